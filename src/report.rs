@@ -192,7 +192,8 @@ fn format_counts(plan: &Plan, steps: usize) -> String {
         0 => String::new(),
         changes => format!("{}, ", count(changes, "access change")),
     };
-    let (before, after) = (plan.voters.before, plan.voters.after);
+    let before = plan.voters.before;
+    let after = plan.voters.after;
     let steps = count(steps, "step");
     let voters = if before + after > 0 { format!(", voters {before} -> {after}") } else { String::new() };
     format!(

@@ -56,7 +56,8 @@ pub fn recent_changes(
     drift: Option<&Drift>,
     now: Timestamp,
 ) -> Vec<Changed> {
-    let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
+    let live = &observed.live;
+    let roster = Roster::of(&desired.names, observed);
     let mut changes = Vec::new();
     for field in drift.iter().flat_map(|drift| &drift.fields) {
         let by = field.by.as_ref();

@@ -49,10 +49,9 @@ struct LastObservation {
 impl GuardStatus {
     /// Creates the status of a guard that has not observed its stack yet.
     pub fn new(namespace: &str, stack: &str) -> Self {
-        let (namespace, stack) = (namespace.to_owned(), stack.to_owned());
         GuardStatus {
-            namespace,
-            stack,
+            namespace: namespace.to_owned(),
+            stack: stack.to_owned(),
             mode: None,
             inactive: None,
             observed_at: None,
@@ -64,9 +63,11 @@ impl GuardStatus {
     /// Stores an observation and the decision made from it.
     pub fn observe(&mut self, desired: Desired, observed: Observed, decision: &Decision, now: Timestamp) {
         self.mode = desired.stack.guard.as_ref().map(|guard| guard.mode_name());
-        (self.inactive, self.observed_at) = (decision.inactive, Some(now));
+        self.inactive = decision.inactive;
+        self.observed_at = Some(now);
         let blocked = decision.notices.iter().filter(|notice| notice.reason == Reason::RepairBlocked);
-        let (needed, blocked) = (decision.needed.clone(), blocked.map(|notice| notice.repair).collect());
+        let needed = decision.needed.clone();
+        let blocked = blocked.map(|notice| notice.repair).collect();
         let obstacles = decision.notices.iter().filter_map(|notice| notice.obstacle.clone()).collect();
         self.seen =
             Some(LastObservation { desired, observed, needed, blocked, obstacles, confirmed_at: now });
@@ -81,12 +82,16 @@ impl GuardStatus {
     /// the guard has only just made it.
     pub fn stand_down(&mut self, why: Inactive) {
         self.inactive = Some(why);
-        self.seen.take_if(|_| why != Inactive::Forbidden);
+        if why != Inactive::Forbidden {
+            self.seen = None;
+        }
     }
 
     /// Increments the `result` counter for each repair of a finished run.
     pub fn count(&mut self, repairs: impl IntoIterator<Item = Repair>, result: &'static str) {
-        repairs.into_iter().for_each(|repair| *self.repairs.entry((repair, result)).or_default() += 1);
+        for repair in repairs {
+            *self.repairs.entry((repair, result)).or_default() += 1;
+        }
     }
 
     /// Returns the members' last observed state.
@@ -97,7 +102,8 @@ impl GuardStatus {
     /// Refreshes the members' figures after a poll found no significant change.
     pub(crate) fn confirm(&mut self, members: Members, now: Timestamp) {
         if let Some(seen) = &mut self.seen {
-            (seen.observed.members, seen.confirmed_at) = (members, now);
+            seen.observed.members = members;
+            seen.confirmed_at = now;
         }
     }
 

@@ -34,7 +34,8 @@ pub fn last_release(live: &Live) -> Option<Release> {
 /// plan deletes or stops, so it cannot approve a different change or a repeat of this one.
 pub fn to_allow(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let needs = needed(plan);
-    let (data_loss, downtime) = (needs.claims(), !needs.downtime.is_empty());
+    let data_loss = needs.claims();
+    let downtime = !needs.downtime.is_empty();
     let kinds = [
         ("data-loss-", !data_loss.is_empty()),
         ("delete-", !needs.delete.is_empty()),

@@ -101,7 +101,8 @@ fn past_run_entry(run: &PastRun) -> Entry {
 pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
     let runs = history("", "", journal, None).runs;
     let repair_runs = runs.iter().take_while(|run| !run.repairs.is_empty()).count();
-    let (newest, earlier) = (runs.first()?, repair_runs.checked_sub(1)?);
+    let newest = runs.first()?;
+    let earlier = repair_runs.checked_sub(1)?;
     let proofs: Vec<String> =
         newest.repairs.iter().map(|(repair, proof)| format!("`{repair}`: {proof}")).collect();
     let earlier = if earlier == 0 { String::new() } else { format!("; `history` shows {earlier} more") };

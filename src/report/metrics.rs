@@ -129,7 +129,8 @@ pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
 
 /// Returns a stack's metrics. If `now` is given, healthy voters are counted exactly as in `status`.
 pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Timestamp>) -> Vec<Sample> {
-    let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
+    let live = &observed.live;
+    let roster = Roster::of(&desired.names, observed);
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
     let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(u8::from(is_set)));
     // Members that we cannot reach may still be serving clients.
@@ -139,7 +140,8 @@ pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Ti
         Vec::from_iter((is_known && !is_hibernating).then(|| flag(HAS_QUORUM, roster.has_quorum())));
     if let Some(reading) = roster.reading {
         let healthy = crate::plan::healthy::voters(desired, observed, &roster, now);
-        let (voters, statuses) = (roster.voters(), || reading.statuses.values().flatten());
+        let voters = roster.voters();
+        let statuses = || reading.statuses.values().flatten();
         let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];
         result.extend(counts.map(|(metric, count)| sample(metric, count as f64)));

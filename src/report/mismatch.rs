@@ -80,7 +80,9 @@ fn diff_value(
     approved: impl Into<String>,
     now: impl Into<String>,
 ) -> Option<Differing> {
-    let (about, approved, now) = (about.into(), approved.into(), now.into());
+    let about = about.into();
+    let approved = approved.into();
+    let now = now.into();
     (approved != now).then_some(Differing { about, approved, now })
 }
 
@@ -126,7 +128,8 @@ fn diff_operations(approved: &Plan, now: &Plan) -> Vec<Differing> {
 }
 
 fn diff_objects(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let (before, after) = (&approved.basis.objects, &now.basis.objects);
+    let before = &approved.basis.objects;
+    let after = &now.basis.objects;
     let keys: BTreeSet<&ObjectKey> = before.keys().chain(after.keys()).collect();
     let differ = keys.into_iter().filter(|key| before.get(*key) != after.get(*key));
     differ.flat_map(|key| diff_object(key, approved, now)).collect()
@@ -243,7 +246,8 @@ fn diff_dry_runs(approved: &Plan, now: &Plan) -> Vec<Differing> {
 
 fn diff_steps(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let titles = |plan: &Plan| plan.steps.iter().map(|step| step.title.clone()).collect::<Vec<_>>();
-    let (before, after) = (titles(approved), titles(now));
+    let before = titles(approved);
+    let after = titles(now);
     let gone = before
         .iter()
         .filter(|title| !after.contains(title))

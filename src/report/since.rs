@@ -41,7 +41,8 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         return Err(("nothing has been applied yet".to_owned(), "run `apply` first"));
     };
     let Some(finished_at) = run.finished_at else {
-        let (all, done) = (run.steps.all, run.steps.done);
+        let all = run.steps.all;
+        let done = run.steps.done;
         let (what, help) = describe_unfinished_run(run);
         return Err((format!("{what} is unfinished, with {done} of {all} steps done"), help));
     };
@@ -73,7 +74,8 @@ mod tests {
     use crate::world::observed::{Intended, journal::StepCount};
 
     fn journal(end: Option<Ending>, finished_at: Option<Timestamp>) -> Lookup<(Journal, ())> {
-        let (intended, steps) = (Intended { end, ..Intended::default() }, StepCount { all: 5, done: 2 });
+        let intended = Intended { end, ..Intended::default() };
+        let steps = StepCount { all: 5, done: 2 };
         let stack = "[stack]".into();
         let run = Run { finished_at, intended, steps, stack, ..Run::started(Timestamp::UNIX_EPOCH) };
         Lookup::Found((Journal { run: Some(run), ..Journal::default() }, ()))

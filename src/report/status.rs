@@ -49,7 +49,7 @@ mod way_in;
 mod within;
 
 pub(crate) use crate::world::observed::Clue;
-use advice::Situation;
+use advice::{RunState, Situation};
 pub use attention::SOON;
 pub use member::members;
 
@@ -256,14 +256,17 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     trust::add_handshakes(&mut members, observed, &roster, &outlived);
     if plan.against.is_some() {
         // Recordings omit database sizes because they change constantly.
-        members.iter_mut().for_each(|member| (member.db_size, member.db_size_in_use) = (None, None));
+        for member in &mut members {
+            member.db_size = None;
+            member.db_size_in_use = None;
+        }
     }
     let voters = reading.map(|reading| reading.membership.voters());
     let healthy = plan::healthy::voters(desired, observed, &roster, Some(now));
     let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) =
         reading.into_iter().flat_map(links::gaps).partition(|gap| gap.is_cut);
-    let (healthy_voters, can_lose) =
-        (healthy.len(), voters.map(|voters| links::can_lose(&healthy, voters, &connection_failures)));
+    let healthy_voters = healthy.len();
+    let can_lose = voters.map(|voters| links::can_lose(&healthy, voters, &connection_failures));
     let alarms = reading.map(|reading| reading.alarms.clone()).unwrap_or_default();
     let recorded = recorded_cluster(desired, live).ok().flatten();
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
@@ -276,7 +279,8 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     // During an unfinished restore, the new cluster can be running before its ID is recorded.
-    let other_cluster = within::other_cluster(&roster, recorded.filter(|_| !is_unfinished), now);
+    let expected_cluster = if is_unfinished { None } else { recorded };
+    let other_cluster = within::other_cluster(&roster, expected_cluster, now);
     problems.extend(other_cluster.iter().map(|failure| failure.problem.clone()));
     problems.extend(health::unexplained_data(desired, observed));
     let has_fault = !problems.is_empty() || !alarms.is_empty();
@@ -294,8 +298,14 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let lock_holder =
         live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| inert(&holder.identity));
     let lock_holder = lock_holder.as_deref();
-    let next =
-        advice::next(plan, state, has_learner || recorded.is_none() || is_unfinished, lock_holder.is_some());
+    let run = if lock_holder.is_some() {
+        RunState::InProgress
+    } else if has_learner || recorded.is_none() || is_unfinished {
+        RunState::Interrupted
+    } else {
+        RunState::Finished
+    };
+    let next = advice::next(plan, state, run);
     let advice = advice::remedy(Situation { plan, desired, observed, state, next, lock_holder, now });
     let (remedy, last_resort) =
         advice.map_or((None, None), |advice| (Some(advice.remedy), advice.last_resort));

@@ -56,7 +56,8 @@ pub(super) fn describe_next_step(
             fault.problem
         );
     }
-    let (namespace, port) = (sender.namespace, desired.names.ports.client);
+    let namespace = sender.namespace;
+    let port = desired.names.ports.client;
     let is_stale =
         sender.secret(desired).is_some_and(|key| status.application_secrets.get(&key) == Some(&"stale"));
     let has_pending_changes = status.pending.state == PendingState::Changes;

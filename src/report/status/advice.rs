@@ -45,16 +45,30 @@ pub fn remedy(
         .map(Advice::from)
 }
 
+/// The state of the stack's latest run.
+#[derive(Clone, Copy)]
+pub enum RunState {
+    /// A run holds the lock.
+    InProgress,
+    /// The last run did not finish, a learner is left over, or no cluster is recorded.
+    Interrupted,
+    Finished,
+}
+
 /// Returns the basic next step, without flags. Returns `None` while a run is in progress or if there is no step to
 /// suggest.
-pub fn next(plan: &Plan, state: State, unfinished: bool, busy: bool) -> Option<Next> {
+pub fn next(plan: &Plan, state: State, run: RunState) -> Option<Next> {
+    let is_interrupted = match run {
+        RunState::InProgress => return None,
+        RunState::Interrupted => true,
+        RunState::Finished => false,
+    };
     let forbidden = plan.blocked.iter().any(|blocked| blocked.is(Code::MissingPermissions));
     match state {
-        _ if busy => None,
         State::Absent | State::Unknown if forbidden => Some(Next::Rights),
         State::Absent if plan.is_applicable() => Some(Next::Apply),
         State::Absent | State::Unknown => Some(Next::Plan),
-        State::Healthy | State::Unhealthy | State::Hibernating if plan.is_applicable() && unfinished => {
+        State::Healthy | State::Unhealthy | State::Hibernating if plan.is_applicable() && is_interrupted => {
             Some(Next::ApplyAgain)
         }
         State::Unhealthy if !plan.is_empty() || !plan.blocked.is_empty() => Some(Next::Plan),

@@ -51,7 +51,8 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
 
 /// Reports members that are degraded or reject some clients.
 fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
-    let (live, roster) = (&observed.live, Roster::of(&desired.names, observed));
+    let live = &observed.live;
+    let roster = Roster::of(&desired.names, observed);
     status.attention.extend(attention::attention(status));
     status.attention.extend(clients::unknown_users(desired, &roster));
     status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
@@ -79,12 +80,14 @@ fn add_auxiliary_findings(
         let state = live.bound[&key]
             .as_ref()
             .map_or("unreadable", |bound| if bound.is_current { "current" } else { "stale" });
-        status.attention.extend(trouble.filter(|_| state != "current"));
+        if state != "current" {
+            status.attention.extend(trouble);
+        }
         status.application_secrets.insert(key, state);
     }
-    let (continuous_backup, streamer_trouble) = streamer::state(desired, live, now);
-    status.continuous_backup = continuous_backup;
-    status.attention.extend(streamer_trouble);
+    let streamer = streamer::state(desired, live, now);
+    status.continuous_backup = streamer.is_ready;
+    status.attention.extend(streamer.trouble);
     status.attention.extend(
         plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
     );

@@ -79,7 +79,7 @@ pub fn problems(
     match &observed.members {
         Members::Read(reading) => {
             let all = [
-                quorum_problem(reading, healthy_voters).filter(|_| !roster.is_out_of_reach()),
+                if roster.is_out_of_reach() { None } else { quorum_problem(reading, healthy_voters) },
                 membership_problem(desired, observed, roster),
                 disabled_auth_problem(desired, observed, reading),
             ];

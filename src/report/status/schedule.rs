@@ -20,7 +20,8 @@ fn timestamp_at(job: &Object, pointer: &str) -> Option<Timestamp> {
 /// Reports a CronJob that is suspended or overdue, or whose last job failed or hangs. `what` names the task, such
 /// as `backup`.
 pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
-    let (spec, succeeded) = (&job.body["spec"], succeeded(job));
+    let spec = &job.body["spec"];
+    let succeeded = succeeded(job);
     let is_running = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
     let pending_since =
         timestamp_at(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
@@ -28,7 +29,8 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     let since = succeeded.or_else(|| job.created());
     let gap = longest_gap(spec["schedule"].as_str().unwrap_or_default());
     let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + MAX_JOB_DURATION);
-    let (pods, cron_job) = ("pods -l app.kubernetes.io/name=etcdctl", format!("cronjob {}", job.key.name));
+    let pods = "pods -l app.kubernetes.io/name=etcdctl";
+    let cron_job = format!("cronjob {}", job.key.name);
     let (problem, look_at) = match pending_since {
         _ if spec["suspend"] == true => (format!("the scheduled {what} is suspended"), cron_job.as_str()),
         Some(_) if !is_running => (format!("the last scheduled {what} failed"), pods),

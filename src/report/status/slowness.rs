@@ -40,14 +40,15 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
     let is_recent = |at: Timestamp| now.duration_since(at).as_secs() < i64::from(WINDOW_SECONDS);
     let unless_starved =
         |is_starved: bool| if is_starved || memory_warning.is_some() { &[] } else { &measured[..] };
-    let (recent, since_start) =
-        (unless_starved(killed.is_some_and(is_recent)), unless_starved(killed.is_some()));
-    let (disk, link) = (slow_disk(recent, since_start), slow_peer_connection(since_start, &status.members));
+    let recent = unless_starved(killed.is_some_and(is_recent));
+    let since_start = unless_starved(killed.is_some());
+    let disk = slow_disk(recent, since_start);
+    let link = slow_peer_connection(since_start, &status.members);
     let urgent: Vec<String> = frequent_elections(recent).into_iter().chain(memory_warning).collect();
-    let uncounted = incomplete_log_note(recent, stack).filter(|_| urgent.is_empty());
+    let uncounted = if urgent.is_empty() { incomplete_log_note(recent, stack) } else { None };
     match disk {
-        Some((true, line)) => status.attention.push(line),
-        Some((false, line)) => status.notes.push(line),
+        Some(DiskFinding { is_urgent: true, line }) => status.attention.push(line),
+        Some(DiskFinding { is_urgent: false, line }) => status.notes.push(line),
         None => {}
     }
     status.notes.extend(link.into_iter().chain(uncounted));
@@ -61,18 +62,24 @@ fn p99_above(latency: &Latency, threshold: u64) -> Option<u64> {
     Some(latency.p99_above_microseconds).filter(|took| *took >= threshold && latency.slow >= MIN_SLOW_SAMPLES)
 }
 
+struct DiskFinding {
+    /// Whether the line belongs in `attention` rather than in `notes`.
+    is_urgent: bool,
+    line: String,
+}
+
 /// Reports the slowest disk. Recent stalled writes take priority over percentiles since startup.
-fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool, String)> {
+fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFinding> {
     const ADVICE: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
     let stalls =
         recent.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
     if let Some((stalls @ 3.., name)) = stalls.max() {
-        return Some((
-            true,
-            format!(
+        return Some(DiskFinding {
+            is_urgent: true,
+            line: format!(
                 "the disk of {name} is slow: {stalls} writes took over 1 s in the last 15 minutes, {ADVICE}"
             ),
-        ));
+        });
     }
     let kinds = since_start.iter().flat_map(|(member, figures)| {
         let kinds =
@@ -84,10 +91,10 @@ fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<(bool,
     });
     let (is_urgent, took, name, what, advised) = kinds.max()?;
     let figure = format!("since it started, 1% of the writes to its {what} took over {} ms", took / 1000);
-    Some((
+    Some(DiskFinding {
         is_urgent,
-        format!("the disk of {name} is slow: {figure} (etcd advises {} ms), {ADVICE}", advised / 1000),
-    ))
+        line: format!("the disk of {name} is slow: {figure} (etcd advises {} ms), {ADVICE}", advised / 1000),
+    })
 }
 
 fn slow_peer_connection(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {

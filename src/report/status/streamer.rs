@@ -12,22 +12,33 @@ use crate::{
 /// How long a new streamer may take to save its first snapshot.
 const STARTUP_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(1);
 
-/// Returns whether the streamer's pod is Ready, and any problem that has outlasted the startup period. Readiness is
-/// `None` if no streamer should run or its Deployment has no status.
-pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, Option<String>) {
-    let wanted = desired.streamer.as_ref().filter(|_| !desired.stack.hibernate);
-    let Some(deployment) = wanted.and_then(|wanted| live.object(&wanted.key)) else { return (None, None) };
+/// The health of the continuous backup.
+#[derive(Default)]
+pub struct StreamerState {
+    /// Whether the streamer's pod is Ready. `None` if no streamer should run or its Deployment has no status.
+    pub is_ready: Option<bool>,
+    /// A problem that has outlasted the startup period.
+    pub trouble: Option<String>,
+}
+
+/// Reads the streamer's health from its Deployment.
+pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
+    let wanted = if desired.stack.hibernate { None } else { desired.streamer.as_ref() };
+    let Some(deployment) = wanted.and_then(|wanted| live.object(&wanted.key)) else {
+        return StreamerState::default();
+    };
     let available =
         items(&deployment.body["status"]["conditions"]).find(|condition| condition["type"] == "Available");
     // Objects in a recording have no status.
-    let Some(available) = available else { return (None, None) };
+    let Some(available) = available else { return StreamerState::default() };
     let is_ready = deployment.body["status"]["readyReplicas"].as_u64() > Some(0);
     let is_new =
         deployment.created().is_some_and(|created| now.duration_since(created) < STARTUP_GRACE_PERIOD);
     let since = available["lastTransitionTime"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
     let since =
         since.map(|since| format!(" since {}", since.strftime("%Y-%m-%d %H:%M UTC"))).unwrap_or_default();
-    let (namespace, name) = (&desired.names.namespace, &deployment.key.name);
+    let namespace = &desired.names.namespace;
+    let name = &deployment.key.name;
     let trouble = match is_ready {
         false if !is_new => Some(format!(
             "the continuous backup has stopped, or is more than {} s behind{since}: `kubectl -n {namespace} logs \
@@ -40,7 +51,7 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> (Option<bool>, O
         )),
         _ => None,
     };
-    (Some(is_ready), trouble)
+    StreamerState { is_ready: Some(is_ready), trouble }
 }
 
 /// Whether an old pod remains and the rollout has stopped making progress.

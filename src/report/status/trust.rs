@@ -92,10 +92,12 @@ fn refused_certificate(
 /// Reports an unexpired, stack-managed server certificate that lacks the client Service's DNS name.
 fn missing_service_name(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
     let names = &desired.names;
-    let (secret, host) =
-        (names.server_secret(), format!("{}.{}.svc", names.client_service().name, names.namespace));
-    let facts =
-        live.secrets.get(&secret).filter(|_| desired.has(&secret))?.certificate.as_ref()?.as_ref().ok()?;
+    let secret = names.server_secret();
+    let host = format!("{}.{}.svc", names.client_service().name, names.namespace);
+    if !desired.has(&secret) {
+        return None;
+    }
+    let facts = live.secrets.get(&secret)?.certificate.as_ref()?.as_ref().ok()?;
     (facts.not_after > now && !facts.dns_names.contains(&host)).then(|| {
         let dns_names = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
         Failure::new(

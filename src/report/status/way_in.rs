@@ -60,7 +60,7 @@ pub fn links(
     };
     let needs_probe = || needs_probe_with(None);
     let policies =
-        read_error(&live.network.policies).filter(|_| !desired.application_namespaces().is_empty());
+        if desired.application_namespaces().is_empty() { None } else { read_error(&live.network.policies) };
     let logs = read_error(&live.network.rejections).map(|why| format!("rejected clients are unknown: {why}"));
     let (of_peers, of_clients): (Vec<_>, Vec<_>) = (roster.mismatches(&desired.names, live, now).into_iter())
         .partition(|mismatch| matches!(mismatch, Mismatch::LeftOut(_, Side::Peer)));
@@ -90,7 +90,9 @@ pub fn links(
         Checked::of_clients(Link::Endpoints, endpoints),
         Checked::of_clients(Link::Connection, Verdict::of(from_guard, needs_probe_with(policies))),
     ];
-    links.extend(desired.uses_tls().then_some(Checked::of_clients(Link::Tls, tls)));
+    if desired.uses_tls() {
+        links.push(Checked::of_clients(Link::Tls, tls));
+    }
     links.push(Checked::of_clients(Link::Login, needs_probe()));
     links.extend(Checked::of_peers(Link::Endpoints, to_failures(of_peers)));
     links
@@ -106,7 +108,8 @@ fn read_error<T>(lookup: &Lookup<T>) -> Option<String> {
 /// Reports deleted Services, and a client Service whose selector or ports were edited or lack the client port.
 /// Port-forwards keep working in all of these cases.
 fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: Timestamp) -> Vec<Failure> {
-    let (key, mut failures) = (desired.names.client_service(), Vec::new());
+    let key = desired.names.client_service();
+    let mut failures = Vec::new();
     for gone in drift.iter().flat_map(|drift| &drift.gone).filter(|gone| gone.kind == Kind::Service) {
         failures.push(Failure::new(
             describe_deletion(gone),
@@ -119,7 +122,10 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
         drift.iter().flat_map(|drift| &drift.fields).filter(|field| field.object == key).find_map(|field| {
             let is_routing = field.path.starts_with("spec.selector")
                 || field.path.starts_with("spec.ports") && field.applied.is_some();
-            let manager = &field.by.as_ref().filter(|_| is_routing)?.manager;
+            if !is_routing {
+                return None;
+            }
+            let manager = &field.by.as_ref()?.manager;
             Some(format!(
                 "{} has changed {} of `{key}`, by which clients find the members",
                 inert(manager),
@@ -148,8 +154,8 @@ fn describe_routing(spec: &Value) -> String {
 }
 
 fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) -> Failure {
-    let (names, seen_on_pod) =
-        (&desired.names, |pod: &Pod, text: String| Seen::new(format!("pod {}", pod.name), now, text));
+    let names = &desired.names;
+    let seen_on_pod = |pod: &Pod, text: String| Seen::new(format!("pod {}", pod.name), now, text);
     match mismatch {
         Mismatch::Stranger(endpoint) => non_member_failure(&names.client_service().name, endpoint, now),
         Mismatch::Unlabelled(pod) => Failure::new(

@@ -81,7 +81,8 @@ pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
 
 /// Returns a failure if the members report a cluster ID other than `recorded`.
 pub fn other_cluster(roster: &Roster<'_>, recorded: Option<Id>, now: Timestamp) -> Option<Failure> {
-    let (actual, recorded) = (roster.reading?.membership.cluster_id, recorded?);
+    let actual = roster.reading?.membership.cluster_id;
+    let recorded = recorded?;
     let seen = Seen::new("the member list", now, format!("cluster {actual}"));
     (actual != recorded)
         .then(|| Failure::new(format!("another cluster answers in the place of {recorded}"), seen))
