@@ -128,30 +128,30 @@ pub struct Report {
 pub enum Outcome {
     /// Everything is done.
     Completed,
-    /// Someone interrupted it, and it stopped between two steps.
+    /// The run was interrupted and stopped between two steps.
     Interrupted,
-    /// Someone interrupted it twice, and it aborted in the middle of a step.
+    /// The run was interrupted twice and aborted in the middle of a step.
     BrokenOff {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it should have done.
+        /// The step's title.
         title: String,
-        /// The actions that are done, in words.
+        /// Descriptions of the completed actions.
         acted: Vec<String>,
         /// The actions that are not confirmed to be done.
         not_acted: Vec<String>,
-        /// What it was waiting for.
+        /// The condition that the step was waiting for.
         waiting_for: Option<String>,
     },
     /// A step failed.
     Stopped {
-        /// Its number.
+        /// The step number.
         number: usize,
-        /// What it should have done.
+        /// The step's title.
         title: String,
-        /// Why it stopped.
+        /// Why the step failed.
         reason: String,
-        /// More details, a line each: what is wrong with the pod, events, the members.
+        /// Further lines of detail about the pod, its Events and the members.
         details: Vec<String>,
     },
     /// Another run took the lock.

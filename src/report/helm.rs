@@ -121,7 +121,7 @@ pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String
         .map(|text| format!(": {text}"))
         .unwrap_or_default();
     format!(
-        "a release never rolls data back, so a person has to choose the data{restore_advice}. To continue with the planned \
+        "a release never rolls data back, so you have to choose the data{restore_advice}. To continue with the planned \
          data instead, run {}. Then upgrade again",
         Command::apply(Intent::default())
     )

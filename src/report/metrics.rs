@@ -47,7 +47,7 @@ metrics! {
     VOTERS_HEALTHY: "voters_healthy", "How many voters are healthy.";
     CAN_LOSE: "can_lose", "How many more voters can fail without losing the quorum.";
     DATABASE: "database_bytes", "The size of the largest database file.";
-    DATABASE_USED: "database_used_bytes", "The most that is in use in any database file.";
+    DATABASE_USED: "database_used_bytes", "The largest number of bytes in use in any member's database file.";
     QUOTA: "quota_bytes", "The smallest quota that a member runs with.";
     ALARM: "alarm", "Whether etcd has raised this alarm.";
     CERTIFICATE: "certificate_expiry_timestamp_seconds", "When the certificate in this Secret expires.";
@@ -58,12 +58,12 @@ metrics! {
     DRIFTED: "drifted_objects", "How many objects others have changed or deleted since the last apply.";
     RUN_UNFINISHED: "run_unfinished", "Whether the last run has not finished its plan.";
     GUARD_INFO: "guard_info", "The version and the mode of the guard.";
-    GUARD_ACTIVE: "guard_active", "Whether the guard does its work, and otherwise the reason.";
+    GUARD_ACTIVE: "guard_active", "Whether the guard is active. If not, the reason label says why.";
     GUARD_OBSERVED: "guard_observed_timestamp_seconds", "When the guard last read the whole stack.";
     GUARD_NEEDED: "guard_repair_needed", "Whether this repair is proven to be needed, or unfinished.";
-    GUARD_BLOCKED: "guard_repair_blocked", "Whether something holds this repair up; unproven is a fault without a proof.";
-    GUARD_REPAIRS: "guard_repairs_total", "How many runs of this repair have ended in this way.";
-    GUARD_BREAKER: "guard_breaker_open", "Whether this repair is stopped until a person resumes it.";
+    GUARD_BLOCKED: "guard_repair_blocked", "Whether this repair is blocked. The label value unproven means a fault with no proven repair.";
+    GUARD_REPAIRS: "guard_repairs_total", "How many runs of this repair have finished with this result.";
+    GUARD_BREAKER: "guard_breaker_open", "Whether this repair is stopped until a user resumes it.";
 }
 
 /// The value of a metric for one set of labels.

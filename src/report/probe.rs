@@ -34,7 +34,7 @@ const STAGE_ORDER: [Link; 6] =
     [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
 
 /// The advice to give if every stage passes.
-const ALL_PASSED_ADVICE: &str = "if an application still fails, read its log. This pod has not tried its settings, its \
+const ALL_PASSED_ADVICE: &str = "if an application still fails, read its log. The probe did not test its settings, its \
                                 access to the Secret's files, or its requests";
 
 /// One container's request.
@@ -106,7 +106,7 @@ pub fn pointless(
 ) -> Option<String> {
     match status.state {
         State::Absent => Some("the stack has not been created".to_owned()),
-        State::Hibernating => Some("the stack hibernates".to_owned()),
+        State::Hibernating => Some("the stack is hibernating".to_owned()),
         _ if !probes::is_refused(desired, sender, namespace_labels) => None,
         _ if probes::is_left_out(desired, probing.any_pod()) => Some(format!(
             "`network.allow_clients` keeps the namespace `{}` out{}",
@@ -183,7 +183,7 @@ pub fn judge(
         _ => None,
     });
     let unclassified = merge_failures(unclassified, now, |target| {
-        format!("the request to {target} has failed, at no known link")
+        format!("the request to {target} has failed with an unrecognised error")
     });
     let mut probed = Probed {
         path: path.filter(is_in_use).collect(),
@@ -242,7 +242,7 @@ fn classify_attempt(
         Some((Link::Login, error))
             if error.ends_with("permission denied") && sender.readable_key(desired).is_none() =>
         {
-            AttemptOutcome::Undecided(Link::Login, "the stack file lets this user read no key")
+            AttemptOutcome::Undecided(Link::Login, "the stack file does not let this user read any key")
         }
         Some((Link::Tls, error)) if entries.is_empty() => AttemptOutcome::Unsent(innermost_error(error)),
         Some((link, error)) => AttemptOutcome::Failed(link, innermost_error(error)),
@@ -283,11 +283,11 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
     let unchecked_reason = outcomes.iter().find_map(|(_, outcome)| match outcome {
         AttemptOutcome::Passed => None,
         AttemptOutcome::Failed(at, _) => {
-            (position(at) < position(&link)).then_some("not every request got so far")
+            (position(at) < position(&link)).then_some("not every request got this far")
         }
         AttemptOutcome::Undecided(at, why) => (position(at) <= position(&link)).then_some(*why),
         AttemptOutcome::Unsent(_) => Some("no request was sent"),
-        AttemptOutcome::Unclassified(_) => Some("a request has failed at no known link"),
+        AttemptOutcome::Unclassified(_) => Some("a request has failed with an unrecognised error"),
     });
     let problem = |target: &str| match link {
         Link::Name => format!("the pod cannot look up {target}"),
@@ -295,7 +295,7 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
         Link::Tls => format!("the pod cannot complete a handshake with {target}"),
         Link::Quorum => format!("the pod's read is not confirmed by {target}"),
         Link::Login => format!("the user is refused by {target}"),
-        _ => format!("the wrong answer comes from {target}"),
+        _ => format!("the wrong cluster or member answers for {target}"),
     };
     Verdict::of(
         Vec::from_iter(merge_failures(failed, now, problem)),

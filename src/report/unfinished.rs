@@ -15,18 +15,18 @@ use crate::{
 /// The run that a plan resumes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Unfinished {
-    /// Who ran it.
+    /// Who started the run.
     pub who: String,
-    /// When it started.
+    /// When the run started.
     #[schemars(with = "String")]
     pub started_at: Timestamp,
-    /// The digest that was approved for it.
+    /// The digest of the approved plan.
     pub digest: String,
-    /// How many steps it had, and how many of them are done.
+    /// The total and completed step counts.
     pub steps: StepCount,
-    /// Its one-time operations, in words.
+    /// Descriptions of the run's one-time operations.
     pub asked_for: Vec<String>,
-    /// Whether it holds the lock: then it is still in progress.
+    /// Whether the run holds the lock, which means that it is still in progress.
     pub holds_lock: bool,
 }
 

@@ -71,11 +71,11 @@ pub(super) fn describe_next_step(
         _ => false,
     });
     let label_hint =
-        "If a policy admits pods by their labels, give this one the application's with `--label`";
+        "If a policy admits pods by their labels, give the probe the application's labels with `--label`";
     let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
         _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),
         Some(Link::Tls | Link::Login) if has_pending_changes => {
-            "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks".to_owned()
+            "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks before changing anything".to_owned()
         }
         Some(Link::Connection | Link::Quorum) if !restarted.is_empty() => format!(
             "run `etcdctl-stack status FILE`, because {restarted} restarted during the probe or just before it"
@@ -85,7 +85,7 @@ pub(super) fn describe_next_step(
              {label_hint}"
         ),
         Some(Link::Connection) if only_service_fails => {
-            "check kube-proxy, or what replaces it, on the pod's node: the members' own addresses work".to_owned()
+            "check kube-proxy, or its replacement, on the pod's node: the members' own addresses work".to_owned()
         }
         Some(Link::Connection) if is_kept_out(probing) => format!(
             "add {} to `network.allow_clients`, which keeps the namespace `{namespace}` out, and apply",
@@ -109,7 +109,7 @@ pub(super) fn describe_next_step(
     let are_healthy =
         status.members.iter().all(|member| member.healthy == Some(true)) && status.has_quorum == Some(true);
     let members = if are_healthy && restarted.is_empty() {
-        ". The members are healthy: restart and replace none"
+        ". The members are healthy: do not restart or replace them"
     } else {
         ""
     };

@@ -60,9 +60,9 @@ fn metrics_by_member(observed: &Observed) -> BTreeMap<&str, &Vitals> {
 /// `api/v3rpc/rpctypes/error.go`.
 fn typical_cause(code: &str) -> &'static str {
     match code {
-        "NotFound" => " (as for a lease that has expired)",
-        "OutOfRange" => " (as for a revision that was compacted)",
-        "ResourceExhausted" => " (as for a full database)",
+        "NotFound" => " (for example, an expired lease)",
+        "OutOfRange" => " (for example, a compacted revision)",
+        "ResourceExhausted" => " (for example, a full database)",
         _ => "",
     }
 }

@@ -88,7 +88,7 @@ fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> 
     Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
         what: format!(
             "run `etcdctl-stack status FILE` again{}. Only this tool's own \
-             connections are known to fail, so restart and replace nothing",
+             connections are known to fail, so do not restart or replace any member",
             probes::command(desired)
                 .map(|command| format!(", or ask from inside the cluster with `{command}`"))
                 .unwrap_or_default()

@@ -12,7 +12,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
     let mut grown = roster.grown();
     let compare_sizes = |(own, usual)| {
         format!(
-            "{}, against {} on another member",
+            "{}, compared with {} on another member",
             Quantity::in_mebibytes(own),
             Quantity::in_mebibytes(usual)
         )
@@ -33,7 +33,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
         );
         let files = roster.outliers(500, |known| Some(roster.vitals(known)?.open_files)).into_iter();
         status.notes.extend(files.map(|(name, (own, usual))| {
-            format!("{name} has {own} open files and connections, against {usual} on another member")
+            format!("{name} has {own} open files and connections, compared with {usual} on another member")
         }));
     }
 }

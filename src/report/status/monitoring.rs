@@ -41,7 +41,10 @@ pub fn notes(names: &Names, live: &Live) -> Vec<String> {
                 )
             }
             None if all.is_empty() => "this Kubernetes cluster has none".to_owned(),
-            None => format!("let the selectors of one include it, and namespace {}", names.namespace),
+            None => format!(
+                "change a Prometheus's selectors to match this object and namespace {}",
+                names.namespace
+            ),
         };
         Some(format!("no Prometheus selects `{}`, so {result}: {help}", object.key))
     };

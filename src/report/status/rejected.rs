@@ -70,7 +70,7 @@ fn suggest_fix(
         Some("The client has refused the server certificate: check its ca.crt, the address that it uses, and its clock".to_owned())
     } else {
         error.contains("certificate").then(|| {
-            "Let that client mount a Secret that this stack keeps current, and restart it if it reads that only once"
+            "Let that client mount a Secret that this stack keeps current, and restart it if it only loads certificates at startup"
                 .to_owned()
         })
     }

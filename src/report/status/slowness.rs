@@ -70,7 +70,7 @@ struct DiskFinding {
 
 /// Reports the slowest disk. Recent stalled writes take priority over percentiles since startup.
 fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFinding> {
-    const ADVICE: &str = "so writes wait and leaders can be lost: give it a faster disk, or one of its own";
+    const ADVICE: &str = "so writes wait and leaders can be lost: give it a faster disk, or a dedicated one";
     let stalls =
         recent.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
     if let Some((stalls @ 3.., name)) = stalls.max() {
@@ -157,6 +157,6 @@ fn memory_pressure(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) 
     });
     let (share, name, limit): (u64, _, Quantity) = shares.max()?;
     (share >= MEMORY_WARNING_PERCENT).then(|| {
-        format!("{name} holds {share}% of its {limit} of memory, and is killed at the limit: raise `resources.limits.memory`")
+        format!("{name} holds {share}% of its {limit} of memory, and will be killed at the limit: raise `resources.limits.memory`")
     })
 }

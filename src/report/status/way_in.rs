@@ -127,7 +127,7 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
             }
             let manager = &field.by.as_ref()?.manager;
             Some(format!(
-                "{} has changed {} of `{key}`, by which clients find the members",
+                "{} has changed {} of `{key}`, which clients need to reach the members",
                 inert(manager),
                 backquoted(&field.path)
             ))
@@ -196,7 +196,7 @@ fn non_member_failure(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) ->
     let pod = endpoint.pod.map(|pod| format!("pod {pod}"));
     let Some(slice) = endpoint.slice else {
         let pod = pod.unwrap_or_default();
-        let problem = format!("Service {service} also selects {pod}, which is no member");
+        let problem = format!("Service {service} also selects {pod}, which is not an etcd member");
         return Failure::new(problem, Seen::new(pod, now, "Ready, with the members' labels"));
     };
     let address = address.unwrap_or_else(|| "an address".to_owned());
@@ -205,7 +205,7 @@ fn non_member_failure(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) ->
     let text = text.into_iter().chain([last.map(|owner| format!("last written by {}", owner.manager))]);
     let source = format!("EndpointSlice {}", slice["metadata"]["name"].as_str().unwrap_or_default());
     Failure::new(
-        format!("Service {service} leads to {address}, which is no member"),
+        format!("Service {service} leads to {address}, which is not an etcd member"),
         Seen::new(source, now, Vec::from_iter(text.flatten()).join(", ")),
     )
 }
