@@ -1,19 +1,20 @@
-//! Backups: snapshots and the change log, the folders, buckets and claims that keep them, and the way from there
-//! to the data of a restore. A snapshot is proven by restoring and reading a copy, because etcd's checksum only
-//! shows that it has arrived whole.
+//! Saves snapshots and the change log to directories, buckets and PVCs, and finds the data for a restore.
+//!
+//! etcd's checksum only shows that a snapshot was transferred intact. A snapshot is *proven* once a drill has
+//! restored it in a pod and read all of its data. A *proof* is the small file that records this.
 //!
 //! ```text
-//! route.rs        where a snapshot goes, and who takes it there
-//! on_request.rs   `backup` and `drill`: by_pod.rs, or else this file, drill.rs and store.rs
-//! in_pod.rs       this tool in the pods of desired/jobs/backup.rs: scheduled.rs, then store.rs
-//! asked.rs        what `--restore` and `drill` name, and where that is
-//! store/pod.rs    a pod that reads a store for this machine
-//! follow.rs       runs such a pod
-//! keys.rs         what differs under a prefix, and changes.rs what has happened there
-//! stream.rs       copies every change to the bucket, where log.rs finds it
+//! route.rs        decides where a new snapshot is stored, and whether a pod or this machine transfers it
+//! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
+//! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
+//! asked.rs        parses and resolves the argument of `--restore` and `drill`
+//! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
+//! follow.rs       runs a backup or drill pod, and reports its progress
+//! keys.rs         compares the keys under a prefix; changes.rs lists their history
+//! stream.rs       writes every change to the bucket; log.rs reads those changes
 //! ```
 //!
-//! Nothing here changes etcd. In Kubernetes, it only creates and deletes its own pods.
+//! This module never writes to etcd. In Kubernetes, it only creates and deletes its own pods.
 
 pub(crate) mod asked;
 pub mod bucket;
@@ -69,67 +70,67 @@ pub(crate) use scheduled::certificate_in;
 pub(crate) use store::Stored;
 pub(crate) use stream::{Finder, Streamer};
 
-/// Why there is no backup, or no proof.
+/// An error from saving or proving a snapshot.
 #[derive(Debug, Error)]
 pub enum Error {
-    /// Nobody can be asked for a snapshot.
+    /// No healthy member is available to send a snapshot.
     #[error("no healthy member can send a snapshot: {0}")]
     Nobody(String),
-    /// No snapshot was saved.
+    /// The snapshot could not be saved or read.
     #[error("{0}")]
     Snapshot(#[from] snapshot::Error),
-    /// No snapshot was saved, because a member was killed for memory.
+    /// The member was OOM-killed while it was sending the snapshot.
     #[error("the snapshot failed, because {0}")]
     Killed(String),
-    /// The API server refused something.
+    /// A request to the API server failed.
     #[error("{0}")]
     Cluster(#[from] kubernetes::Error),
-    /// A copy of the snapshot could not be restored or read.
+    /// The snapshot could not be restored, or the restored data could not be read.
     #[error("the snapshot cannot be restored: {0}")]
     Bad(String),
-    /// Its pod is gone, which says nothing about the snapshot.
+    /// The pod was deleted before it finished. The snapshot may be fine.
     #[error("`{0}` was deleted before it was done")]
     Deleted(ObjectKey),
-    /// Its node took the pod away, which says nothing about the snapshot either.
+    /// The pod was evicted from its node. The snapshot may be fine.
     #[error("`{0}` {1}")]
     Evicted(ObjectKey, String),
-    /// The copy did not arrive in its pod.
+    /// The snapshot could not be sent to the pod.
     #[error("the snapshot could not be sent: {0}")]
     NotSent(String),
-    /// A pod cannot get the snapshot by itself, so it has to go through this machine.
+    /// A pod cannot transfer the snapshot, so this machine has to.
     #[error("{0}")]
     NeedsHelp(String),
     /// A pod has saved the snapshot, but could not prove it or store it.
     #[error("{0}")]
     NotStored(String),
-    /// Its pod needs a Secret that does not exist.
+    /// The pod mounts a Secret that does not exist.
     #[error(
         "the drill cannot start: {0}; run `apply`, or create it yourself if `[tls.existing]` names it. Before an adoption, use `backup --no-drill`"
     )]
     NoSecret(String),
-    /// The image of the stack cannot restore a snapshot.
+    /// The stack's etcd image is too old to restore a snapshot.
     #[error(
         "etcd {0} has no `etcdutl`, which a drill needs; use `backup --no-drill` until the cluster runs 3.5"
     )]
     TooOld(Version),
-    /// It took too long.
+    /// The pod made no progress within the timeout.
     #[error("timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
     Late {
-        /// How long it waited.
+        /// The timeout that expired.
         time: Duration,
-        /// What it was doing by then.
+        /// What we were waiting for.
         last: String,
     },
 }
 
-/// A snapshot, and what the member that sent it has.
+/// A saved snapshot, with the name and data hash of the member that sent it.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Backup {
-    /// The file.
+    /// The snapshot file.
     pub saved: Saved,
     /// The member's name.
     pub member: String,
-    /// The hash of its data up to the snapshot's revision, if it told.
+    /// The member's data hash at the snapshot's revision, or `None` if the member did not report it.
     pub hash: Option<DataHash>,
 }
 
@@ -148,8 +149,8 @@ impl Backup {
         Ok(Backup { saved, member, hash })
     }
 
-    /// How a restored copy differs from the member. A compaction in between changes the hash, but
-    /// not what the copy can do.
+    /// Describes how the restored cluster's hash differs from the member's. Returns `None` if they match or cannot
+    /// be compared. Compaction changes the hash, so both must have the same compaction revision.
     pub fn differs_from(&self, copy: &Copy) -> Option<String> {
         let hash = self.hash.filter(|it| it.compacted == copy.hash.compacted && *it != copy.hash)?;
         let (member, is) = (&self.member, copy.hash.hash);
@@ -161,12 +162,12 @@ impl Backup {
     }
 }
 
-/// What a restored copy has.
+/// The state of a cluster that was restored from a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Copy {
-    /// Its newest revision.
+    /// The restored cluster's latest revision.
     pub revision: i64,
-    /// The hash of its data, up to the revision that was asked for.
+    /// The data hash up to the requested revision.
     pub hash: DataHash,
 }
 
@@ -176,7 +177,7 @@ pub struct Source<'a> {
     pub reader: Reader,
     /// Creates and deletes the pod of a drill.
     pub writer: Writer,
-    /// The stack, with the version that runs.
+    /// The desired stack, with its version set to that of the running cluster.
     pub desired: &'a Desired,
 }
 
@@ -184,7 +185,7 @@ pub struct Source<'a> {
 struct Sender<'a> {
     ordinal: usize,
     pod: &'a Pod,
-    /// The size of its database.
+    /// The size of the member's database.
     bytes: u64,
 }
 
@@ -200,7 +201,7 @@ impl Source<'_> {
         Ok(Operator { credentials, password })
     }
 
-    /// A healthy follower, or the leader if there is none.
+    /// Picks a healthy follower, or the leader if there is none.
     fn sender<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
         let roster = Roster::of(&self.desired.names, observed);
         let candidate = |known: &Known<'_>| {
@@ -217,7 +218,7 @@ impl Source<'_> {
             let bytes = u64::try_from(known.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
             Some(Sender { ordinal, pod: known.pod?, bytes })
         };
-        // The roster's complaints cover the cluster's ID and its alarms.
+        // `Roster::complaint` has already checked the cluster ID and the alarms.
         let senders = match snapshots::senders(&voters, None, &[]) {
             Err(complaints) if !complaints.is_empty() => return Err(Error::Nobody(complaints.join("; "))),
             senders => senders.unwrap_or_default(),
@@ -225,7 +226,7 @@ impl Source<'_> {
         senders.into_iter().find_map(sender).ok_or_else(|| Error::Nobody("none answers".to_owned()))
     }
 
-    /// A connection to that member, and its ordinal.
+    /// Returns the ordinal of a healthy follower and a client for it. Falls back to the leader.
     pub(crate) async fn follower(&self, observed: &Observed) -> Result<(usize, Client), Error> {
         let Sender { ordinal, pod, .. } = self.sender(observed)?;
         let member = tunnel::client(&self.reader, &self.desired.names, ordinal, pod, &self.operator().await?);
@@ -236,7 +237,7 @@ impl Source<'_> {
     ///
     /// # Errors
     ///
-    /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
+    /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
     pub async fn save(&self, observed: &Observed, folder: &Path, now: Timestamp) -> Result<Backup, Error> {
         let names = &self.desired.names;
         let (ordinal, member) = self.follower(observed).await?;
@@ -249,7 +250,8 @@ impl Source<'_> {
         }
     }
 
-    /// Says that a member was killed for memory since this time, once the kubelet reports it.
+    /// Waits briefly for the kubelet to report that the member was OOM-killed after `since`, and describes the
+    /// kill.
     async fn killed(&self, ordinal: usize, since: Timestamp) -> Option<String> {
         let reported = async {
             loop {

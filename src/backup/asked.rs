@@ -1,4 +1,4 @@
-//! What was typed after `--restore`. It only means certain data once a [`Finder`] has looked for it.
+//! Parses the argument of `--restore`. A [`Finder`] then resolves it to a specific snapshot or revision.
 
 use std::{
     fmt,
@@ -19,29 +19,30 @@ pub use finder::{Error, Finder};
 /// The value of `--restore`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Asked {
-    /// What the members had before the last restore.
+    /// The data that the members had before the last restore.
     Previous,
     Data(Data),
 }
 
-/// Data outside of the members, as `drill` takes it too.
+/// A snapshot or restore point. Both `--restore` and `drill` accept these.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Data {
     Snapshot(Snapshot),
-    /// On the timeline of a snapshot, or else in the stack's own history.
+    /// A point on the given snapshot's timeline, or in the stack's own history if no snapshot is given.
     Point(Option<Snapshot>, Point),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Snapshot {
-    /// The newest proven one.
+    /// The newest proven snapshot.
     Latest,
     File(PathBuf),
     Address(Address),
 }
 
 impl Asked {
-    /// Enough to print its flag, and to plan which allowances it needs. Not for a plan that is applied.
+    /// Returns a placeholder without reading any snapshot. It is enough to print the flag and to work out the
+    /// required allowances, but must not be used in a plan that is applied.
     pub fn assumed(&self) -> Restore {
         match self {
             Asked::Previous => Restore::Previous,
@@ -61,8 +62,8 @@ impl FromStr for Asked {
 impl FromStr for Data {
     type Err = String;
 
-    /// Splits `SNAPSHOT@POINT`, where the snapshot may be left out. A file with that whole name wins, and so
-    /// does a folder with an `@` in its name.
+    /// Parses `SNAPSHOT`, `SNAPSHOT@POINT` or `@POINT`. The `@` is not a separator if the whole text names an
+    /// existing file, or if it is part of a directory name.
     fn from_str(typed: &str) -> Result<Self, String> {
         let split = typed.rsplit_once('@').filter(|_| !Path::new(typed).exists());
         match split.filter(|(_, point)| !point.contains('/') || point.parse::<Point>().is_ok()) {

@@ -1,5 +1,5 @@
-//! Snapshots in a bucket: of S3 or anything that speaks its protocol, of Google, or of Azure. This is
-//! the only user of `object_store`.
+//! Access to S3-compatible, Google Cloud and Azure buckets, and to PVCs used as buckets. Only this module uses
+//! `object_store`.
 
 mod compression;
 mod connect;
@@ -39,74 +39,74 @@ pub use snapshots::Described;
 pub(crate) use snapshots::plain_name;
 pub(crate) use stored::may_get_database;
 
-/// How long a new pod waits for a first answer before it asks again.
+/// How long a new pod waits for the server's first response before it retries.
 const ANSWER: Duration = Duration::from_secs(10);
 
 /// Why something in a bucket cannot be read or written.
 #[derive(Debug, Error)]
 pub enum Error {
-    /// The variables do not say where the bucket is.
+    /// The connection settings are missing or invalid.
     #[error("the bucket cannot be used: {0}")]
     Settings(String),
-    /// The server refused it, or does not answer.
+    /// The server rejected the request or did not respond.
     #[error("{what} failed: {reason}")]
     Refused {
-        /// What was tried.
+        /// The operation that failed.
         what: String,
-        /// The server's words.
+        /// The server's error message.
         reason: String,
     },
-    /// Only a stack file from the cluster names the server.
+    /// The server is named only by a stack file stored in the cluster, and the user has not confirmed it.
     #[error(
         "{what} is not sent to `{value}`, which only the stack file in the cluster names. If you trust that \
          server, set {variable}={}",
         crate::value::shell::quoted(value)
     )]
     Unconfirmed {
-        /// What it would get.
+        /// What would have been sent to the server.
         what: &'static str,
-        /// The variable that has to name it too.
+        /// The environment variable that confirms the server.
         variable: &'static str,
-        /// The server, or a region that would lead to one.
+        /// The server's URL, or a region value that could redirect requests to another host.
         value: String,
     },
-    /// It is damaged, or cannot be saved.
+    /// The snapshot is corrupt or cannot be saved.
     #[error("{0}")]
     Snapshot(#[from] snapshot::Error),
-    /// There is no key that fits.
+    /// An encryption key is missing, invalid or does not match.
     #[error("{0}")]
     Key(String),
-    /// An object is not as it was written, for this reason.
+    /// An object is corrupt, too large or deleted. The string gives the reason.
     #[error("{0} cannot be used: {1}")]
     Unusable(Address, String),
-    /// A file on this machine.
+    /// A local file cannot be read or written.
     #[error("cannot read or write `{}`: {reason}", .path.display())]
     File {
-        /// Which one.
+        /// The file's path.
         path: PathBuf,
-        /// The system's words.
+        /// The I/O error.
         reason: std::io::Error,
     },
 }
 
-/// One bucket.
+/// A client for one bucket.
 pub struct Bucket {
     settings: Settings,
     store: Box<dyn Server>,
     keys: Keys,
     /// Whether new snapshots are compressed.
     compresses: bool,
-    /// For a bucket that has asked for checksums.
+    /// A client that sends checksums, created once the server has rejected a write without them.
     with_checksums: OnceLock<Box<dyn Server>>,
 }
 
 impl Bucket {
-    /// Where the stack says that it is, or else the environment. Who asks comes from there too.
-    /// Nothing is sent yet.
+    /// Creates a client without sending any request. Credentials come from the environment. So does the server's
+    /// location, unless the stack's settings in `of` specify it for this bucket.
     ///
     /// # Errors
     ///
-    /// If a variable is missing or wrong.
+    /// Fails if a variable is missing or invalid.
     pub fn open(address: &Address, of: Option<&Backup>, ca: Option<&Path>) -> Result<Self, Error> {
         let of = of.filter(|backup| backup.bucket.shares_bucket(address));
         let given = of.into_iter().flat_map(Backup::variables);
@@ -117,11 +117,11 @@ impl Bucket {
         Ok(Bucket::with(address, set.into_iter().chain(given), ca)?.with_encoding(encoding))
     }
 
-    /// Uses these variables, and trusts this authority besides those of the machine.
+    /// Creates a client from `variables` instead of the environment. `ca` is trusted in addition to the system CAs.
     ///
     /// # Errors
     ///
-    /// If one is missing or wrong.
+    /// Fails if a variable is missing or invalid.
     pub fn with(
         address: &Address,
         variables: impl IntoIterator<Item = (String, String)>,
@@ -140,7 +140,8 @@ impl Bucket {
         })
     }
 
-    /// A bucket that a pod reads. The pod also decrypts, unless this machine has a private key.
+    /// Creates a client that goes through a relay pod. The pod also decrypts, unless this machine has a private
+    /// key.
     pub(crate) fn through(address: &Address, relay: Relay) -> Result<Self, Error> {
         let (mut settings, private) =
             (Settings::new(address, [], None)?, std::env::var(VARIABLE).unwrap_or_default());
@@ -154,7 +155,7 @@ impl Bucket {
         })
     }
 
-    /// The pod that has to decrypt an object.
+    /// Returns the relay if its pod has to decrypt this object for us.
     fn decrypter(&self, of: &Address) -> Option<&Relay> {
         self.settings.relay.as_ref().filter(|_| is_encrypted(of) && self.keys.private.is_empty())
     }
@@ -167,19 +168,19 @@ impl Bucket {
         self
     }
 
-    /// The name that a new object with data gets.
+    /// Adds the compression and encryption suffixes that a new snapshot or segment gets.
     pub(crate) fn name_for(&self, plain: &str) -> String {
         Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.name_for(plain)
     }
 
-    /// Fails unless what is stored here can be read again.
+    /// Checks that the private keys can decrypt what this client writes. Sends no request.
     pub(crate) fn can_read_back(&self, below: &Address) -> Result<(), Error> {
         let address = below.below(&self.name_for("*"));
         let bytes = self.as_stored(&address, b"")?;
         if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
     }
 
-    /// Waits until the server answers this pod, which is new.
+    /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod.
     pub(crate) async fn await_admission(&self, below: &Address, say: impl FnOnce(&str)) {
         let (any, what) = (key(&below.below("hello")), || format!("connecting to {below}"));
         let ask = async || match tokio::time::timeout(ANSWER, self.store.head(&any)).await {
@@ -189,11 +190,11 @@ impl Bucket {
         until_admitted(ask, say).await;
     }
 
-    /// Reads a small object; `None` if there is none.
+    /// Reads a small object. Returns `None` if it does not exist.
     ///
     /// # Errors
     ///
-    /// If the server refuses it.
+    /// Fails if the request fails.
     pub async fn read(&self, from: &Address) -> Result<Option<Vec<u8>>, Error> {
         let read = async { self.store.get(&key(from)).await?.bytes().await };
         match read.await {
@@ -212,12 +213,12 @@ impl Bucket {
     ///
     /// # Errors
     ///
-    /// If there is none.
+    /// Fails if the object is missing or unreadable.
     pub async fn tail(&self, from: &Address, bytes: usize) -> Result<Vec<u8>, Error> {
         self.end(from, self.head(from).await?.size, bytes).await
     }
 
-    /// The same for an object of this size. Azure cannot count from the end.
+    /// Reads the last bytes of an object of known size. Azure does not support suffix ranges.
     async fn end(&self, from: &Address, size: u64, bytes: usize) -> Result<Vec<u8>, Error> {
         self.range(from, size.saturating_sub(bytes as u64)..size).await
     }
@@ -230,11 +231,11 @@ impl Bucket {
         read.map(|bytes| bytes.to_vec()).map_err(|error| not_read(from, &error))
     }
 
-    /// How large an object is; `None` if there is none.
+    /// Returns an object's size, or `None` if it does not exist.
     ///
     /// # Errors
     ///
-    /// If the server refuses to say.
+    /// Fails if the request fails.
     pub async fn size(&self, of: &Address) -> Result<Option<u64>, Error> {
         match self.store.head(&key(of)).await {
             Ok(found) => Ok(Some(found.size)),
@@ -250,7 +251,7 @@ impl Bucket {
         }
     }
 
-    /// The answer to `HEAD` has no body, so a refusal has no reason. That to `GET` has.
+    /// Repeats a rejected `HEAD` request as a `GET` to learn the reason, since a `HEAD` response has no body.
     async fn explained(&self, of: &Address, error: &object_store::Error) -> Error {
         let told = match error {
             object_store::Error::Generic { .. } => None,
@@ -259,7 +260,7 @@ impl Bucket {
         told.unwrap_or_else(|| not_read(of, error))
     }
 
-    /// Deletes an object. If there is none, that is as good.
+    /// Deletes an object. A missing object is not an error.
     ///
     /// # Errors
     ///
@@ -271,7 +272,7 @@ impl Bucket {
         }
     }
 
-    /// The objects below an address, with their sizes.
+    /// Lists the objects below an address recursively, with their sizes.
     ///
     /// # Errors
     ///
@@ -288,7 +289,7 @@ impl Bucket {
         Ok(found)
     }
 
-    /// The first object at any depth below an address whose name can be parsed.
+    /// Searches below an address recursively, and returns the first object name that `parse` accepts, parsed.
     pub(crate) async fn first_below<T>(
         &self,
         below: &Address,
@@ -309,12 +310,12 @@ impl Bucket {
         })
     }
 
-    /// The names of the folders and of the objects directly below an address, each with its size.
+    /// Lists one level below an address. Returns the directory names, and the object names with their sizes.
     pub(crate) async fn level(&self, below: &Address) -> Result<(Vec<String>, Vec<(String, u64)>), Error> {
         let prefix = (!below.path.is_empty()).then(|| format!("{}/", key(below)));
         let (what, name) = (|| format!("listing {below}"), |of: &Key| of.filename().map(str::to_owned));
         let (mut folders, mut objects, mut page_token) = (Vec::new(), Vec::new(), None);
-        // An empty page counts too, or a server could send them forever.
+        // Empty pages count towards the limit too, or a server could send them forever.
         for pages in 0.. {
             let options =
                 PaginatedListOptions { delimiter: Some("/".into()), page_token, ..Default::default() };
@@ -351,7 +352,7 @@ fn not_read(from: &Address, error: &object_store::Error) -> Error {
     refused(format!("reading {from}"), error)
 }
 
-/// The server's code and message. The rest of its answer holds the string that was signed.
+/// Extracts the server's error code and message. The rest of the response may contain the string that was signed.
 fn server_message(error: &(dyn std::error::Error + 'static)) -> String {
     let innermost = std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error);
     let text = format!("{error} {innermost}");

@@ -1,5 +1,5 @@
-//! Lets a pod save a snapshot in the stack's bucket, so that it crosses neither the API server nor
-//! this machine; or store one that had to.
+//! Runs pods that save a snapshot directly to the stack's bucket, bypassing the API server and this machine. A pod
+//! can also upload a snapshot that is already on this machine.
 
 use std::time::Duration;
 
@@ -24,26 +24,26 @@ use crate::{
     },
 };
 
-/// What a container of this tool leaves in its pod's status.
+/// The result that a container running this tool reports in its pod's status.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Reported {
-    /// What it has moved.
+    /// The transfer that the container performed.
     pub transfer: Option<Transfer>,
-    /// What it has stored.
+    /// The snapshot that the container stored.
     pub stored: Option<Stored>,
-    /// The hash of the snapshot that it has built.
+    /// The data hash of the snapshot that the container built from the change log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub built: Option<DataHash>,
 }
 
 impl Source<'_> {
-    /// What to ask a pod for: a snapshot of a healthy follower, or of the leader if there is none.
+    /// Returns the parameters for a pod that saves a snapshot of a healthy follower, or else of the leader.
     pub(super) fn saving(&self, observed: &Observed, is_proven: bool) -> Result<Saving, Error> {
         let Sender { ordinal, bytes, .. } = self.sender(observed)?;
         Ok(Saving { ordinal, bytes, has_quorum: true, is_proven })
     }
 
-    /// Saves a snapshot in a pod of this name. [`Error::NeedsHelp`] if the pod did not get the snapshot.
+    /// Saves a snapshot using a pod named `key`. Returns [`Error::NeedsHelp`] if the pod did not get the snapshot.
     pub(crate) async fn save_by_pod(
         &self,
         key: ObjectKey,
@@ -63,12 +63,12 @@ impl Source<'_> {
         self.follow(Errand { task, pod, unsent: None, time }, reported).await
     }
 
-    /// Runs a pod that moves no snapshot.
+    /// Runs a pod that transfers no snapshot, and waits for it to succeed.
     pub(crate) async fn ask_pod(&self, pod: &Object, time: Duration) -> Result<(), Error> {
         self.follow(Errand { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
     }
 
-    /// Lets a pod store a snapshot that is on this machine, which may have no access to the bucket.
+    /// Uploads a local snapshot through a pod, since this machine may have no access to the bucket.
     pub(crate) async fn store_by_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
         let Desired { stack, names, .. } = self.desired;
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();

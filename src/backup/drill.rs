@@ -1,4 +1,4 @@
-//! Proves a snapshot, or the database on a volume, in a pod: a copy is restored, started, and read to the end.
+//! Proves a snapshot, or the database on a volume: a pod restores it and starts etcd, which reads all the data.
 
 use std::{path::Path, time::Duration};
 
@@ -18,19 +18,19 @@ use crate::{
     world::rules::restorer::{Task, fetched},
 };
 
-/// What is to be proven.
+/// The parameters of a drill.
 #[derive(Clone, Copy, Debug)]
 pub struct Drill<'a> {
     /// The snapshot.
     pub path: &'a Path,
-    /// The revision up to which its data is compared; `None` for all of it.
+    /// The revision up to which the data is hashed; `None` for the latest.
     pub revision: Option<i64>,
-    /// How long each part may take. Sending the snapshot can take any time.
+    /// The timeout for each stage. It does not apply to sending the snapshot.
     pub time: Duration,
 }
 
 impl Copy {
-    /// Fails unless etcd has computed the hash that was expected of a snapshot that this tool has built.
+    /// Checks that etcd's hash matches the hash that this tool computed when it built the snapshot.
     pub(super) fn is_as_built(&self, built: DataHash) -> Result<(), Error> {
         let why = || format!("etcd computes the hash {:x} for it, not {:x}", self.hash.hash, built.hash);
         if self.hash == built { Ok(()) } else { Err(Error::Bad(why())) }
@@ -38,11 +38,11 @@ impl Copy {
 }
 
 impl Source<'_> {
-    /// Restores a copy of a snapshot in this pod, and reads all of it. The pod is deleted afterwards.
+    /// Creates `pod`, restores the snapshot in it, and reads all the data. The pod is deleted afterwards.
     ///
     /// # Errors
     ///
-    /// [`Error::Bad`] if the snapshot is of no use.
+    /// Returns [`Error::Bad`] if the snapshot is unusable.
     pub async fn drill(
         &self,
         drill: Drill<'_>,
@@ -56,14 +56,15 @@ impl Source<'_> {
         .await
     }
 
-    /// The same for a caller that watches.
+    /// Like [`Self::drill`], for callers that handle progress updates themselves.
     pub(super) async fn prove_file(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
         let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
         let bytes = drill.path.metadata().map_err(in_file)?.len();
         self.prove(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time).await
     }
 
-    /// The same with a pod that has its disk. Without a file, the pod gets the snapshot by itself.
+    /// Runs a drill in a pod that already requests enough disk. If `unsent` is `None`, the pod fetches the snapshot
+    /// itself.
     pub(crate) async fn prove(
         &self,
         pod: &Object,
@@ -80,8 +81,8 @@ impl Source<'_> {
         self.follow(Errand { task: Task::Prove, pod, unsent, time }, read).await
     }
 
-    /// Proves the database on the volume of a member that cannot be asked, and hands the copy and its revision
-    /// to `keep`. [`Error::Bad`] if there is no usable database.
+    /// Proves the database on an unresponsive member's volume, then calls `keep` with a client for the restored
+    /// cluster and its revision. Returns [`Error::Bad`] if the volume has no usable database.
     pub(crate) async fn read_volume<T>(
         &self,
         pod: &Object,
@@ -100,7 +101,7 @@ impl Source<'_> {
         if version.is_before_3_5() { Err(Error::TooOld(version)) } else { Ok(()) }
     }
 
-    /// Lets the copy that a pod serves read all of its data.
+    /// Connects to the restored etcd in `pod` and requests its hash, which makes it read all of its data.
     async fn copy(
         &self,
         pod: &ObjectKey,

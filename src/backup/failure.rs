@@ -11,7 +11,7 @@ use crate::{
     desired::{DISK, SHARED},
 };
 
-/// Why the work of `backup`, of `drill` or of one of their pods has ended early.
+/// A failure of `backup`, `drill` or one of their pods.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
     #[error("{0}")]
@@ -19,13 +19,13 @@ pub enum Failure {
     /// A pod has failed to save the snapshot.
     #[error("{0}")]
     InPod(Error),
-    /// The snapshot is in this file, without a proof.
+    /// The drill failed. The unproven snapshot remains in this file.
     #[error("{0}")]
     NotProven(Error, PathBuf),
-    /// The restored copy differs from the member.
+    /// The restored cluster's hash differs from the member's.
     #[error("{0}")]
     Differs(String),
-    /// So does what the change log gives.
+    /// Replaying the change log gives a hash that differs from the member's.
     #[error("{0}")]
     LogDiffers(String),
     #[error("{0}")]
@@ -47,7 +47,7 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Whether what is stored is at fault, so that neither another attempt nor another way would help.
+    /// Whether the stored data is corrupt, so that neither a retry nor another network path would help.
     pub fn is_damage(&self) -> bool {
         match self {
             Failure::Store(store::Error::Log(error)) => error.is_damage(),
@@ -55,7 +55,7 @@ impl Failure {
         }
     }
 
-    /// What a person can do about it.
+    /// Returns advice for the user.
     pub fn help(&self) -> Option<String> {
         let (error, then) = match self {
             Failure::NotSaved(error) => (error, None),
@@ -82,13 +82,13 @@ impl Failure {
 }
 
 impl Error {
-    /// Whether the API server has refused a pod for the disk that it asks for.
+    /// Whether the API server rejected a pod because of its ephemeral storage request.
     pub(super) fn is_about_disk(&self) -> bool {
         matches!(self, Error::Cluster(error) if error.to_string().contains(DISK))
     }
 }
 
-/// Says that a snapshot without a proof is still there.
+/// Tells the user where an unproven snapshot was left.
 pub(super) fn kept(file: &Path) -> String {
     format!("the file was kept: {}", file.display())
 }

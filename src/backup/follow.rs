@@ -1,4 +1,4 @@
-//! Runs a pod that works on a snapshot, and tells what it is doing.
+//! Runs a backup or drill pod, and reports its progress.
 
 use std::{mem::discriminant, path::Path, time::Duration};
 
@@ -24,10 +24,9 @@ use crate::{
 };
 
 const PAUSE: Duration = Duration::from_millis(500);
-/// How long a pod has to say how far it has got.
 const ANSWER: Duration = Duration::from_secs(5);
 
-/// How far the transfer in a pod has got; `None` if it does not say.
+/// Asks a pod for the progress of its transfer. Returns `None` if it does not respond or the transfer is done.
 pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
     let ask = async {
         let said = input::output(reader.forward(pod, PROGRESS_PORT).await.ok()?, limit::PROOF).await.ok()?;
@@ -36,7 +35,8 @@ pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
     tokio::time::timeout(ANSWER, ask).await.ok()?
 }
 
-/// The pod without its request for disk, if no node would take it with one.
+/// Returns the pod, minus its ephemeral storage request if the nodes report no such capacity. With the request, the
+/// pod could never be scheduled.
 pub async fn as_nodes_allow(reader: &Reader, pod: &Object) -> Object {
     let mut pod = pod.clone();
     if !reader.nodes_count_disk().await {
@@ -51,12 +51,12 @@ pub(super) struct Errand<'a> {
     pub pod: &'a Object,
     /// The snapshot that is still to be sent to the pod.
     pub unsent: Option<&'a Path>,
-    /// How long nothing may happen.
+    /// How long the pod may go without making progress.
     pub time: Duration,
 }
 
 impl Source<'_> {
-    /// Creates the pod, and follows it until `finish` has a result. The pod is deleted afterwards.
+    /// Creates the pod and polls it until `finish` returns a result. The pod is deleted afterwards.
     pub(super) async fn follow<T>(
         &self,
         errand: Errand<'_>,
@@ -65,10 +65,10 @@ impl Source<'_> {
         let (key, mut has_begun) = (&errand.pod.key, false);
         let stores = matches!(errand.task, Task::Save { .. } | Task::Store);
         let done = match self.watch(errand, &mut has_begun, finish).await {
-            // A connection breaks before the kubelet says why.
+            // If the pod was evicted, the connection breaks before the kubelet reports the eviction.
             Err(error @ Error::NotSent(_)) => Err(self.taken_away(key).await.unwrap_or(error)),
             Err(Error::Bad(why)) if stores => Err(Error::NotStored(format!("{} failed: {why}", key.name))),
-            // A pod that is refused or never starts is no reason to go without a snapshot.
+            // If the pod is rejected or never starts, this machine can still transfer the snapshot.
             Err(Error::NoSecret(why)) if stores && !has_begun => Err(Error::NeedsHelp(why)),
             Err(error @ (Error::Cluster(_) | Error::Late { .. })) if stores && !has_begun => {
                 Err(Error::NeedsHelp(error.to_string()))
@@ -79,7 +79,7 @@ impl Source<'_> {
         done
     }
 
-    /// Deletes such a pod. If that fails, the pod ends by itself.
+    /// Deletes a backup or drill pod. Errors are ignored, because the pod eventually exits on its own.
     pub async fn end(&self, pod: &ObjectKey) {
         if let Lookup::Found(found) = self.reader.object(pod).await
             && let Some(uid) = found.uid()
@@ -151,7 +151,8 @@ impl Source<'_> {
                 report(Update::Waits(what));
             }
             let is_moving = stage == Some(discriminant(&Progress::Moves));
-            // Before its first byte, the pod may be waiting for a NetworkPolicy. It says by itself if that fails.
+            // Until the first byte, the pod may be waiting for a NetworkPolicy to admit it. Allow it time to report
+            // that failure itself.
             let time = if is_moving && moved == 0 { time + POLICY_DELAY } else { time };
             if since.elapsed() >= time {
                 let last = if is_moving && task != Task::Ask {
@@ -165,7 +166,7 @@ impl Source<'_> {
         }
     }
 
-    /// Sends a file to a pod that receives; `false` if it does not listen yet.
+    /// Sends a snapshot to the pod's receiver. Returns `false` if the receiver is not listening yet.
     async fn send(&self, pod: &ObjectKey, file: &Path) -> Result<bool, Error> {
         match snapshot::send(&tunnel::dial(&self.reader, pod.clone(), RECEIVER), file, None).await {
             Ok(()) => Ok(true),
@@ -175,7 +176,7 @@ impl Source<'_> {
         }
     }
 
-    /// Only an event tells of a Secret that cannot be mounted.
+    /// Describes why a pod has not started, and fails if a Secret is missing. Mount failures only appear in Events.
     async fn why_it_waits(&self, pod: &Object, why: String) -> Result<String, Error> {
         let events = self.reader.events(&pod.key, pod.uid().unwrap_or_default()).await;
         let of_mount = events.into_iter().find(|event| event.reason == "FailedMount");
@@ -189,6 +190,7 @@ impl Source<'_> {
         Ok(format!("{} to start{why}", pod.key.name))
     }
 
+    /// Waits briefly to see whether the pod was deleted or evicted.
     async fn taken_away(&self, pod: &ObjectKey) -> Option<Error> {
         let reported = async {
             loop {

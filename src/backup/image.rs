@@ -1,5 +1,5 @@
-//! A container image with this program: a docker archive of one layer, the same bytes for the
-//! same program and libraries. `tar` and `rustls_native_certs` are used only here.
+//! Packs this program into a container image, as a Docker archive with one layer. The same program, libraries and
+//! CAs always give the same bytes. Only this module uses `tar` and `rustls_native_certs`.
 
 pub(crate) mod libraries;
 
@@ -13,22 +13,21 @@ use tar::{Builder, Header};
 use self::libraries::Files;
 use crate::{desired::PROGRAM, value::canonical::hex};
 
-/// Where programs look for certificate authorities.
 const AUTHORITIES: &str = "etc/ssl/certs/ca-certificates.crt";
 
-/// As members run by default.
+/// The user and group that members run as by default.
 const USER: &str = "65532:65532";
 
-/// The archive for a static program.
+/// Builds the image archive for a statically linked program.
 ///
 /// # Errors
 ///
-/// Only if the program is too large for one.
+/// Fails only if the program is too large for a tar archive.
 pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
     archive_with(program, &Files::new(), name)
 }
 
-/// The archive for a program and the files that it needs.
+/// Builds the image archive for a program and the files that it needs.
 pub(crate) fn archive_with(program: &[u8], needed: &Files, name: &str) -> io::Result<Vec<u8>> {
     let authorities = authorities();
     let mut files = vec![(Path::new(AUTHORITIES), authorities.as_bytes(), 0o644)];
@@ -66,7 +65,7 @@ fn packed(files: &[(impl AsRef<Path>, &[u8], u32)]) -> io::Result<Vec<u8>> {
     archive.into_inner()
 }
 
-/// Those that this machine trusts, as PEM: a server with a bucket may have a certificate of one.
+/// Returns the CAs that this machine trusts, as PEM. One of them may have signed the bucket server's certificate.
 fn authorities() -> String {
     let found = rustls_native_certs::load_native_certs().certs;
     let mut all: Vec<String> =

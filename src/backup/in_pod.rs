@@ -1,5 +1,5 @@
-//! The parts that containers with this tool play, such as those of the CronJob. They hand the snapshot to
-//! each other in a shared folder.
+//! The tasks that this tool performs inside pods, such as those of the backup CronJob. A pod's containers pass the
+//! snapshot to each other through a shared directory.
 
 use std::{
     fs,
@@ -25,10 +25,10 @@ use crate::{
     world::{observed::ancestry::Choice, rules::way_back::Judge},
 };
 
-/// How long the copy can take to start and to be read.
+/// How long the restored etcd may take to start and read its data.
 const LONG: Duration = Duration::from_secs(15 * 60);
 
-/// Where `save` tells `store` what the member has.
+/// The file in which `save` passes its `Backup` to `store`.
 fn handover() -> PathBuf {
     Path::new(SHARED).join("backup.json")
 }
@@ -38,7 +38,7 @@ fn handed_over() -> Result<Backup, Failure> {
     made.map_err(Failure::NotHandedOver)
 }
 
-/// Saves a snapshot of a healthy member, or of the first one if no quorum is to confirm it.
+/// Saves a snapshot of a healthy member. With [`Confirmed::No`], uses the first member, healthy or not.
 pub async fn save(
     members: &Members<'_>,
     confirmed: Confirmed,
@@ -54,7 +54,7 @@ pub async fn save(
     Ok(made)
 }
 
-/// Stores the snapshot that was saved. With `members`, its restored copy is compared with its member first.
+/// Stores the snapshot from [`save`]. If `members` is given, proves the snapshot first.
 pub async fn store(
     store: &Store<'_>,
     members: Option<&Members<'_>>,
@@ -67,14 +67,14 @@ pub async fn store(
         None => None,
     };
     let location = store.keep(&made.saved.path, say).await.map_err(|error| match error {
-        // The file ends with the pod, so no help may point to it.
+        // The file disappears with the pod, so avoid the advice that says where it was kept.
         store::Error::NotStored { error, .. } => Failure::Bucket(error),
         other => other.into(),
     })?;
     Ok(Stored { location, proven_at, ..made.saved.into() })
 }
 
-/// Compares the copy with the member as soon as it is served, and records that.
+/// Waits for the restored etcd, compares its hash with the member's, and writes the proof.
 async fn prove(members: &Members<'_>, made: &Backup, clock: &Clock) -> Result<Timestamp, Failure> {
     let end = Instant::now() + LONG;
     loop {
@@ -89,8 +89,8 @@ async fn prove(members: &Members<'_>, made: &Backup, clock: &Clock) -> Result<Ti
     Ok(now)
 }
 
-/// Proves the change log up to the snapshot that was just stored, and says how that went. The snapshot before
-/// it takes its place on the disk.
+/// Proves the change log up to the snapshot that was just stored, and describes the outcome. The local snapshot is
+/// deleted first, to make room for the previous snapshot, on which the log is replayed.
 pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Failure> {
     let unproven = |why: &str| Ok(format!("The change log was not proven: {why}"));
     let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) = (&stored.location, handed_over()?)
@@ -109,7 +109,7 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
     }
 }
 
-/// Builds the snapshot of a revision, where the receiver would have put it.
+/// Builds the snapshot of a revision from the change log, at the path where the receiver would have saved it.
 pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, Failure> {
     let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
     let built = async {
@@ -128,8 +128,8 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
     Ok(hash)
 }
 
-/// Reads a snapshot from its bucket, to where the receiver would have put it. [`Failure::Damaged`] if it
-/// would be of no use by any other way either.
+/// Downloads a snapshot to the path where the receiver would have saved it. Returns [`Failure::Damaged`] if the
+/// snapshot itself is at fault, so that sending it from the user's machine would not help.
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
@@ -143,26 +143,28 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
     fs::write(mark_file(Mark::Arrived), "").map_err(Failure::NotShared)
 }
 
-/// Verifies the snapshot that the receiver has, and stores it.
+/// Verifies the snapshot that the receiver saved, and uploads it.
 pub async fn forward(to: &Address, encoding: Encoding<'_>) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
     Ok(Bucket::open(to, None, Some(&authority_in_pod()))?.with_encoding(encoding).store_as(&file, to).await?)
 }
 
-/// Records a choice for a machine that cannot, and that may not have seen what the bucket has.
+/// Records a choice on behalf of a machine that cannot write to the bucket. That machine may not have listed the
+/// bucket either, so the abandoned backups are determined here.
 pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
     let known = store.catalog().await?.known;
     Ok(store.record(&Judge::of(&known).settle(choice)).await?)
 }
 
-/// Waits until this pod, which is new, can reach a bucket.
+/// Waits until this pod can reach the bucket. A NetworkPolicy may take a while to admit a new pod.
 pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<(), Failure> {
     Bucket::open(address, None, Some(&authority_in_pod()))?.await_admission(address, say).await;
     Ok(())
 }
 
-/// Takes the way of a backup: asks one of `members` for a snapshot, and lists, writes and reads the bucket.
+/// Tests the access that a backup needs: requests a snapshot from a member, then lists, writes and reads the
+/// bucket.
 pub async fn test(
     members: Option<&Members<'_>>,
     below: &Address,
@@ -179,12 +181,12 @@ pub async fn test(
     bucket.level(below).await?;
     bucket.put_sample(Path::new(SHARED), &address).await?;
     bucket.whole(&address).await?;
-    // A locked bucket keeps it.
+    // A locked bucket may refuse the deletion.
     drop(bucket.delete(&address).await);
     Ok(())
 }
 
-/// Reads the bucket for the tool that has created this pod, which comes in by a port-forward.
+/// Serves the bucket to the process that created this pod, which connects through a port-forward.
 pub async fn relay(below: &Address, hash: &str) -> Result<(), Failure> {
     let bucket = Bucket::open(below, None, Some(&authority_in_pod()))?;
     let serve = async {

@@ -1,4 +1,4 @@
-//! The work of `backup` and `drill`. A pod moves the snapshot if it can, and otherwise this machine does.
+//! Implements `backup` and `drill`. A pod transfers the snapshot if it can; otherwise this machine does.
 
 use std::{
     path::{Path, PathBuf},
@@ -30,7 +30,7 @@ use crate::{
 pub struct Work<'a> {
     source: Source<'a>,
     clock: Clock,
-    /// How long a pod may do nothing.
+    /// How long a pod may go without making progress.
     time: Duration,
     /// The last pod that was created.
     pod: Option<ObjectKey>,
@@ -40,9 +40,9 @@ pub struct Work<'a> {
 
 /// A snapshot that a member has sent.
 pub enum Taken {
-    /// A pod has got it from the member with this name, and has done the rest too.
+    /// A pod took the snapshot from the named member and stored it, after proving it if requested.
     ByPod(String, Stored),
-    /// It is in the folder.
+    /// The snapshot is in the local directory.
     Here(Backup),
 }
 
@@ -51,7 +51,7 @@ impl<'a> Work<'a> {
         Work { source, clock, time, pod: None, unproven: None }
     }
 
-    /// The first half of a backup.
+    /// Takes a snapshot. Pass the result to [`Work::keep`] to finish the backup.
     pub async fn take(
         &mut self,
         observed: &Observed,
@@ -76,7 +76,7 @@ impl<'a> Work<'a> {
         Ok(Taken::Here(self.source.save(observed, folder, self.clock.now()).await?))
     }
 
-    /// The second half: proves a snapshot that is in the folder, and moves it to the end of its route.
+    /// Finishes a backup: proves a local snapshot if `is_proven` is set, and uploads it if the route says so.
     pub async fn keep(
         &mut self,
         taken: Taken,
@@ -101,10 +101,10 @@ impl<'a> Work<'a> {
         Ok(stored)
     }
 
-    /// Proves an older snapshot, and keeps the proof with it. `sha256` is known if its file was verified.
+    /// Proves an existing snapshot, and stores the proof next to it. Pass `sha256` if the file is already verified.
     pub async fn drill(&mut self, location: Location, sha256: Option<String>) -> Result<Stored, Failure> {
         let stack = &self.source.desired.stack;
-        // For the proof of a snapshot in a bucket, and for a copy if that is needed.
+        // For a snapshot in a bucket, this holds the proof until it is uploaded, and the download if one is needed.
         let folder = tempfile::tempdir().map_err(Failure::NoTemporaryFolder)?;
         let (file, mut stored) = if let Some(address) = location.for_pods(stack)
             && let Some(stored) = self.prove_in_bucket(&location).await?
@@ -125,7 +125,7 @@ impl<'a> Work<'a> {
         Ok(stored)
     }
 
-    /// Deletes the pod that was at work. Returns a sentence about a file that is left without a proof.
+    /// Deletes the current pod. If a file was being proven, returns a message that says where it was left.
     pub async fn abandon(&self) -> Option<String> {
         if let Some(pod) = &self.pod {
             self.source.end(pod).await;
@@ -141,7 +141,7 @@ impl<'a> Work<'a> {
         copy.map_err(|error| Failure::NotProven(error, path.to_owned()))
     }
 
-    /// `None` if no pod can read the snapshot.
+    /// Proves a snapshot in a pod that downloads it directly. Returns `None` if no pod can read the snapshot.
     async fn prove_in_bucket(&mut self, location: &Location) -> Result<Option<Stored>, Failure> {
         let (stack, location) = (&self.source.desired.stack, location.clone());
         let Described { sha256, bytes, .. } = location.describe(stack).await?;
@@ -175,7 +175,7 @@ impl<'a> Work<'a> {
     }
 }
 
-/// What a pod has done; `None` if this machine has to do it.
+/// Turns [`Error::NeedsHelp`] into a note and `None`, which means that this machine has to do the transfer.
 fn or_here<T>(done: Result<T, Error>) -> Result<Option<T>, Error> {
     let Err(Error::NeedsHelp(why)) = done else { return done.map(Some) };
     report(Update::Note(format!("no pod can move the snapshot, so it goes through this machine: {why}")));

@@ -1,4 +1,5 @@
-//! Where a new snapshot goes, and who takes it there. A plan prints its route, and the run follows it.
+//! Decides where a new snapshot is stored, and whether a pod or this machine transfers it. A plan prints this
+//! route, and the run follows it.
 
 mod detour;
 
@@ -13,20 +14,20 @@ use crate::{
 
 pub use detour::{Carrier, Detour};
 
-/// The way of a snapshot.
+/// How a snapshot gets from a member to its destination.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Route {
-    /// To the folder on this machine.
+    /// The snapshot is saved in the local directory.
     Folder,
-    /// A pod takes it from the member to the bucket.
+    /// A pod transfers the snapshot from the member to the bucket.
     ByPod(Fallback),
-    /// To the folder, which keeps a copy, and from there on a [`Detour`] to the bucket.
+    /// The snapshot is saved locally, and then copied to the bucket by a [`Detour`].
     ThroughHere(Fallback),
-    /// To the folder, and this machine moves it on to the bucket.
+    /// The snapshot is saved locally, and then this machine moves it to the bucket.
     Uploaded,
 }
 
-/// What happens if that pod cannot run. A run tries a [`Detour`] first.
+/// What happens if a pod cannot store the snapshot. A run tries a [`Detour`] before it falls back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fallback {
     /// The snapshot stays in the folder.
@@ -35,7 +36,7 @@ pub enum Fallback {
     Upload,
     /// The run stops.
     Stop,
-    /// The run stops, because the folder would need an allowance: see [`Risk`].
+    /// The run stops, because keeping the snapshot only locally would need an allowance. See [`Risk`].
     StopAtRisk,
 }
 
@@ -44,31 +45,32 @@ pub enum Fallback {
 pub enum Saver {
     /// The `backup` command.
     Backup(FolderFrom),
-    /// A person's run.
+    /// A run that the user started.
     Run(FolderFrom, Risk),
-    /// A guard. Its pod can reach the bucket, and its folder does not last.
+    /// A guard. Its pod can reach the bucket, and its local directory is ephemeral.
     Guard,
 }
 
-/// Who has chosen the folder for snapshots.
+/// How the snapshot directory was configured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FolderFrom {
     /// `--snapshot-dir`, or a program that uses the library.
     Argument,
     /// `ESTACK_SNAPSHOT_DIR`.
     Variable,
-    /// Nobody.
+    /// No directory was specified.
     Default,
 }
 
 impl FolderFrom {
-    /// For the setting of a program that uses the library.
+    /// Classifies the directory that a library caller passed, if any.
     pub fn setting(folder: Option<&Path>) -> Self {
         if folder.is_some() { FolderFrom::Argument } else { FolderFrom::Default }
     }
 }
 
-/// What a plan risks if its snapshot is not in the bucket: an autoscaler may take local volumes away.
+/// Whether a plan risks data loss if its snapshot is not in the bucket, and whether the user has allowed that. The
+/// risk is that an autoscaler removes nodes with local volumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Risk {
     None,
@@ -77,7 +79,7 @@ pub enum Risk {
 }
 
 impl Risk {
-    /// `is_allowed` judges the plan as it would be with its snapshot in a folder.
+    /// Assesses the risk. `is_allowed` is called with a variant of the plan that saves its snapshot locally.
     pub fn of(plan: &Plan, is_allowed: impl FnOnce(&Plan) -> bool) -> Self {
         if !plan.relies_on_bucket() {
             return Risk::None;
@@ -95,7 +97,7 @@ impl Route {
         let has_pods = stack.bucket_for_pods().is_some();
         match saver {
             Saver::Guard => Route::Uploaded,
-            // The variable takes the place of the bucket in a run, but not for `backup`.
+            // `ESTACK_SNAPSHOT_DIR` overrides the bucket for a run, but not for `backup`.
             Saver::Backup(Argument) | Saver::Run(Argument | Variable, Risk::None | Risk::Allowed) => {
                 Route::Folder
             }
@@ -107,13 +109,13 @@ impl Route {
         }
     }
 
-    /// The same route for `--strict-snapshot`, if that is given.
+    /// Applies `--strict-snapshot`, which stops the run instead of falling back to the local directory.
     pub fn strict_if(self, is_strict: bool) -> Self {
         if is_strict && self == Route::ByPod(Fallback::Folder) { Route::ByPod(Fallback::Stop) } else { self }
     }
 
-    /// Why a plan that saves a snapshot on this route may not begin: it would stop part way, and a `destroy` only
-    /// after it has shut clients out.
+    /// Blocks a plan that needs to save a snapshot locally but has no writable directory. The run would otherwise
+    /// fail partway, and a `destroy` would already have disconnected the clients.
     pub(crate) fn refusal(self, plan: &Plan, folder: Option<&Path>) -> Option<Blocked> {
         let route = if plan.intended.end.is_some() { self.by_port_forward() } else { self };
         if matches!(route, Route::ByPod(_)) || !plan.steps.iter().any(Step::saves_snapshot) {
@@ -129,7 +131,7 @@ impl Route {
         Some(Blocked::because(Code::NoSnapshot, reason, help))
     }
 
-    /// The route from a member that no pod can reach, as before its stack is destroyed.
+    /// Adapts the route for members that no pod can reach, as during a `destroy`.
     pub fn by_port_forward(self) -> Self {
         if let Route::ByPod(fallback) = self { Route::ThroughHere(fallback) } else { self }
     }
@@ -164,7 +166,7 @@ mod tests {
             (Saver::Run(Default, Risk::None), [Folder, Folder, ByPod(Fallback::Folder)]),
             (Saver::Run(Default, Risk::Allowed), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
             (Saver::Run(Argument, Risk::Allowed), [Folder; 3]),
-            // A program has set a folder, but not the allowance that the folder would need.
+            // A library caller has set a directory, but not the allowance that saving there needs.
             (Saver::Run(Argument, Risk::NotAllowed), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
             (Saver::Guard, [Uploaded; 3]),
         ] {

@@ -1,5 +1,5 @@
-//! A backup from inside a pod, such as the CronJob's. The pod has no permissions in Kubernetes: it
-//! reaches members by their names, and finds the copy beside it.
+//! Connects to etcd from inside a backup pod, such as the CronJob's. The pod has no Kubernetes permissions, so it
+//! reaches members by their DNS names. The restored etcd runs in the same pod, on localhost.
 
 use std::{io, path::Path};
 
@@ -27,9 +27,9 @@ use crate::{
 /// Members of a cluster, by their URLs.
 #[derive(Debug)]
 pub struct Members<'a> {
-    /// One for each.
+    /// The client URL of each member.
     pub urls: &'a [Uri],
-    /// For members with TLS.
+    /// The client certificate, if the members use TLS.
     pub credentials: Option<&'a Credentials>,
 }
 
@@ -38,13 +38,13 @@ impl Members<'_> {
     ///
     /// # Errors
     ///
-    /// If no member is healthy, or the file cannot be written. Then nothing is left behind.
+    /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
     pub async fn save(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
         let (client, member) = self.sender().await?;
         Ok(Backup::of(&client, member, Confirmed::ByQuorum, place, now).await?)
     }
 
-    /// Waits until a healthy member answers this pod, which is new.
+    /// Waits until this pod can reach a healthy member. A NetworkPolicy may take a while to admit a new pod.
     pub(crate) async fn await_admission(&self, say: impl FnOnce(&str)) {
         until_admitted(async || self.sender().await, say).await;
     }
@@ -56,7 +56,7 @@ impl Members<'_> {
         first.map(drop).map_err(|error| Error::Nobody(format!("{member}: {error}")))
     }
 
-    /// The member to ask for a snapshot, and its name.
+    /// Picks the member to take a snapshot from, and returns its client and name.
     async fn sender(&self) -> Result<(Client, String), Error> {
         let clients: Vec<_> = self.urls.iter().map(|url| self.member(url)).collect();
         let ask = async |ordinal: usize| {
@@ -75,17 +75,17 @@ impl Members<'_> {
         first(&healthy.alarms().await.map_err(nobody)?)
     }
 
-    /// Saves a snapshot of the first member, which has no quorum to confirm it.
+    /// Saves a snapshot of the first member, without requiring a quorum.
     pub(super) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
         let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
         Ok(Backup::of(&self.member(url).map_err(nobody)?, name(url), Confirmed::No, place, now).await?)
     }
 
-    /// Reads all of the copy, which is served under a member's name.
+    /// Returns the revision and hash of the restored etcd in this pod, which serves under a member's host name.
     ///
     /// # Errors
     ///
-    /// If it does not answer, or not yet.
+    /// Fails if the restored etcd does not respond, for example because it is still starting.
     pub async fn copy(&self, revision: i64) -> Result<Copy, etcd::Error> {
         let url = self.urls.first().ok_or_else(|| etcd::Error::Unusable("there is no member".to_owned()))?;
         let client = self.client(url, format!("127.0.0.1:{COPY_PORT}"))?;

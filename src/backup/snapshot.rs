@@ -1,8 +1,7 @@
-//! A snapshot of one member, verified and saved to a file.
+//! Saves a member's snapshot to a file, and verifies it.
 //!
-//! The file gets its name only once it is complete, matches what the member sent, and
-//! is on disk. Until then it has a hidden name and is removed whatever happens. Nothing
-//! here chooses the member or the folder. `tempfile` is used here and in `cli`.
+//! The snapshot is written to a hidden temporary file, which is removed on error or cancellation. The file gets its
+//! final name only once it is complete, verified and synced to disk. Callers choose the member and the directory.
 
 use std::{
     fs::File,
@@ -50,10 +49,10 @@ pub(crate) use kept::{PROOF, Proof, TIME};
 use partial::{folder, has_room, keep, open};
 pub(crate) use passing::save_and_send;
 
-/// How many bytes at the end of a snapshot are the SHA-256 of the rest.
+/// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
 pub const TRAILER: usize = etcd::TRAILER as usize;
 
-/// Where to save a snapshot, and of which stack.
+/// The directory to save a snapshot in, and the stack to name it after.
 #[derive(Clone, Copy, Debug)]
 pub struct Place<'a> {
     /// The folder, created with its parents if it does not exist.
@@ -64,10 +63,10 @@ pub struct Place<'a> {
     pub stack: &'a str,
 }
 
-/// Whether a snapshot must have everything that the cluster has.
+/// Whether a snapshot must contain every write that the cluster has acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Confirmed {
-    /// Yes: a quorum confirms it.
+    /// The member must catch up with the quorum first.
     ByQuorum,
     /// There is no quorum, and this member may be all that is left.
     No,
@@ -78,62 +77,62 @@ pub enum Confirmed {
 pub struct Saved {
     /// The file, as an absolute path.
     pub path: PathBuf,
-    /// Its size: the database and the 32 bytes of its SHA-256.
+    /// The file's size, including the 32-byte trailer.
     pub bytes: u64,
     /// The SHA-256 of the database alone, in hexadecimal: the last 32 bytes of
     /// the file.
     pub sha256: String,
-    /// The member's revision just before: the snapshot contains this one and perhaps
-    /// later ones. etcd does not say which the last one is.
+    /// The member's revision just before the snapshot. The snapshot may also contain later revisions, since etcd
+    /// does not report its exact revision.
     pub revision: i64,
 }
 
-/// Why there is no snapshot. Nothing is left behind.
+/// An error from saving or reading a snapshot. A failed save leaves no file behind.
 #[derive(Debug, Error)]
 pub enum Error {
-    /// It did not answer, or the stream ended early.
+    /// The member did not respond, or its stream ended early.
     #[error("the member did not send a snapshot: {0}")]
     Member(#[from] etcd::Error),
-    /// The same for a server with a bucket.
+    /// The download from a bucket failed.
     #[error("the snapshot cannot be copied: {0}")]
     NotSent(String),
-    /// Too short, or not as long as a database and a hash.
+    /// The length is not that of a database followed by a SHA-256.
     #[error("the snapshot of {bytes} bytes does not end with a SHA-256, so it cannot be verified")]
     NoTrailer {
-        /// All that came.
+        /// The number of bytes received.
         bytes: u64,
     },
     /// The bytes do not match the hash that the member sent.
     #[error("the snapshot is damaged: its SHA-256 is {got}, but it ends with {wanted}")]
     Damaged {
-        /// Of what came.
+        /// The SHA-256 of the received database.
         got: String,
-        /// The member's own.
+        /// The SHA-256 in the trailer.
         wanted: String,
     },
-    /// It arrived whole, but is not in a format that this tool can read.
+    /// The snapshot is intact, but this tool cannot parse its database.
     #[error("a member's database cannot be read")]
     Unreadable,
-    /// Another snapshot of the same second.
+    /// The file already exists, for example because another snapshot was saved in the same second.
     #[error("the snapshot `{}` already exists", .0.display())]
     Exists(PathBuf),
-    /// No permission, a full disk, or a file with the name of the folder.
+    /// The directory is not writable, its disk is full, or a file has its name.
     #[error("cannot save a snapshot in the folder `{}`: {reason}", .folder.display())]
     Folder {
-        /// Where.
+        /// The directory's path.
         folder: PathBuf,
-        /// The system's words.
+        /// The I/O error.
         reason: io::Error,
     },
-    /// It does not exist, or cannot be read.
+    /// The snapshot file is missing or unreadable.
     #[error("the snapshot `{}` cannot be read: {reason}", .path.display())]
     File {
-        /// Where.
+        /// The file's path.
         path: PathBuf,
-        /// The system's words.
+        /// The I/O error.
         reason: io::Error,
     },
-    /// It is another one by now.
+    /// The snapshot has changed since the plan was made.
     #[error("`{}` is not the snapshot that the plan was made for", .0.display())]
     Another(PathBuf),
 }
@@ -148,7 +147,7 @@ impl Error {
         }
     }
 
-    /// What a person can do about it.
+    /// Returns advice for the user.
     pub fn help(&self) -> &'static str {
         match self {
             Error::NotSent(_) => "nothing was saved; try again",
@@ -176,8 +175,8 @@ pub async fn save(
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<Saved, Error> {
-    // A member answers this only once it has caught up with the quorum. One that lags
-    // behind would otherwise send an old snapshot.
+    // A member only answers this linearizable request once it has caught up with the quorum. A lagging member would
+    // otherwise send a stale snapshot.
     if confirmed == Confirmed::ByQuorum {
         member.members(true).await?;
     }
@@ -185,7 +184,8 @@ pub async fn save(
     save_as(member, cluster_id, revision, place, now).await
 }
 
-/// The same under the ID of the cluster that the data is from: a restored copy has one of its own.
+/// Saves a snapshot named after the given cluster ID and revision. A restored cluster has a new ID, so callers pass
+/// the ID of the cluster that the data came from.
 pub(crate) async fn save_as(
     member: &Client,
     cluster_id: Id,
@@ -198,7 +198,7 @@ pub(crate) async fn save_as(
     Ok(Saved { path, bytes, sha256, revision })
 }
 
-/// The hidden file for a new snapshot, and the name that it gets once it is complete.
+/// Creates the temporary file for a new snapshot, and returns it with the snapshot's final path.
 fn create(
     cluster_id: Id,
     revision: i64,
@@ -213,12 +213,12 @@ fn create(
     Ok((open(&path).map_err(in_folder)?, path))
 }
 
-/// Which of these members this member's database marks as removed. The download uses space in the
-/// folder, but the file is unlinked, so nothing is left behind.
+/// Returns the IDs in `among` that the member's database lists as removed. This downloads a snapshot to an unlinked
+/// file in `folder`, so it needs disk space but leaves nothing behind.
 ///
 /// # Errors
 ///
-/// If it does not arrive whole, cannot be read, or there is no room for it.
+/// Fails if the snapshot is incomplete or unreadable, or does not fit on the disk.
 pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Result<Vec<Id>, Error> {
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join("check");
@@ -227,12 +227,11 @@ pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Res
     contents::marked_removed(file, among).ok_or(Error::Unreadable)
 }
 
-/// Saves a snapshot that comes from elsewhere, if it is complete and undamaged. Another file with
-/// that name stays as it is.
+/// Saves and verifies a snapshot from any stream. Never overwrites an existing file.
 ///
 /// # Errors
 ///
-/// If it is damaged, or there is no room for it. Then nothing is left behind.
+/// Fails if the snapshot is corrupt or cannot be saved. No partial file is left behind.
 pub async fn receive<E: ToString>(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, E>> + Unpin,
@@ -249,7 +248,7 @@ pub(crate) async fn save_pieces(
     fill(file, pieces, path).await.map(drop)
 }
 
-/// Saves a snapshot that is made here, once all of it is written.
+/// Calls `write` to fill a temporary file, and renames that file to `path` if it succeeds.
 pub(crate) fn make<T, E: From<Error>>(
     path: &Path,
     write: impl FnOnce(&File) -> Result<T, E>,
@@ -260,13 +259,13 @@ pub(crate) fn make<T, E: From<Error>>(
     Ok(made)
 }
 
-/// Sends the snapshot in a file to a scratch etcd, which keeps it as a file. With a SHA-256, only
-/// if that is still the file's.
+/// Sends a snapshot file to the receiver, a scratch etcd that saves it as a file. If `sha256` is given, first
+/// checks that the file still matches it.
 ///
 /// # Errors
 ///
-/// If the file cannot be read, or if the connection ends before all of it has arrived: then
-/// nothing is left there.
+/// Fails if the file is unreadable or has changed, or if the connection breaks. The receiver does not keep an
+/// incomplete snapshot.
 pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> Result<(), Error> {
     let in_file = |reason| Error::File { path: path.to_owned(), reason };
     let mut file = File::open(path).map_err(in_file)?;
@@ -282,20 +281,20 @@ pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> R
     Ok(etcd::send_snapshot(receiver, tokio::fs::File::from_std(file), bytes).await?)
 }
 
-/// Whether this file exists, is complete, and contains this database. Journals of the first
-/// release have no hash, so an empty one is unknown, and any database counts.
+/// Whether the file is an intact snapshot with this SHA-256. An empty `sha256` matches any snapshot, because the
+/// first release did not record hashes in its journals.
 pub fn is_there(path: &Path, sha256: &str) -> bool {
     self::sha256(path).is_ok_and(|found| sha256.is_empty() || found == sha256)
 }
 
-/// The SHA-256 of the database in a file, which is complete and undamaged.
+/// Verifies a snapshot file, and returns the SHA-256 of its database.
 ///
 /// # Errors
 ///
-/// If it cannot be read, or is not a snapshot as etcd sends it.
+/// Fails if the file is unreadable, or is not an intact etcd snapshot.
 pub fn sha256(path: &Path) -> Result<String, Error> {
     let in_file = |reason| Error::File { path: path.to_owned(), reason };
-    // A snapshot has no limit and is read more than once, which rules out devices and pipes.
+    // Reject devices and pipes, because we read a snapshot more than once and without a size limit.
     if !path.metadata().map_err(in_file)?.is_file() {
         return Err(in_file(io::Error::other("it is not a regular file")));
     }
@@ -313,8 +312,7 @@ fn of_file(mut file: File, path: &Path) -> Result<String, Error> {
     }
 }
 
-/// Writes, verifies, and names the file. Any error removes the file, and so does
-/// dropping the future.
+/// Writes and verifies the temporary file, then renames it to `path`. An error or cancellation removes the file.
 async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
     partial: NamedTempFile,
     snapshot: impl Stream<Item = Result<P, E>> + Unpin,
@@ -364,9 +362,9 @@ struct Verified {
 
 /// The hash of a stream except for its last 32 bytes.
 struct Hash {
-    /// Unlike `sha2`, this is also fast on processors without instructions for SHA.
+    /// Uses `ring`, which unlike `sha2` is also fast on CPUs without SHA instructions.
     sha256: digest::Context,
-    /// The newest bytes: the trailer, if no more come.
+    /// The last 32 bytes seen, which are the trailer if the stream ends here.
     tail: Vec<u8>,
     bytes: u64,
 }
@@ -406,7 +404,7 @@ mod tests {
 
     use super::*;
 
-    /// Pages of a database, in pieces of another size, and what must follow.
+    /// A fake database in chunks that do not align with its pages, followed by its trailer.
     fn pieces() -> Vec<Vec<u8>> {
         let database: Vec<u8> = (0..40_960_u32).map(|at| (at % 251) as u8).collect();
         let trailer = Sha256::digest(&database).to_vec();
@@ -503,7 +501,7 @@ mod tests {
     async fn a_full_disk_leaves_nothing_behind() {
         let home = tempfile::tempdir().unwrap();
         let path = home.path().join("orders.db");
-        // What is written goes to a disk that is always full, under a name in the folder.
+        // The temporary file exists in the directory, but writes go to `/dev/full`.
         let on_full = |name: &Path| {
             File::create_new(name)?;
             File::options().write(true).open("/dev/full")
@@ -517,7 +515,7 @@ mod tests {
         assert_eq!(left(home.path()), [""; 0]);
     }
 
-    /// That it compiles is the test: saving may continue on another thread.
+    /// This is a compile-time check.
     #[tokio::test]
     async fn it_can_be_saved_on_another_thread() {
         fn sendable<T: Send>(_: T) {}
@@ -535,7 +533,7 @@ mod tests {
         let never_asked = || stream::poll_fn(|_| panic!("the member was asked")).boxed();
         let error = save_as(&file.join("orders.db"), never_asked()).await.err();
         assert_eq!(error.unwrap(), "File exists (os error 17)");
-        // Root may write everywhere but here.
+        // Not even root can create a directory in `/proc`.
         let error = save_as(Path::new("/proc/snapshots/orders.db"), never_asked()).await.err();
         assert_eq!(error.unwrap(), "No such file or directory (os error 2)");
     }

@@ -38,7 +38,7 @@ use crate::{
 
 pub mod pod;
 
-/// How long a bucket has to answer a question that a run can do without.
+/// The timeout for bucket requests whose result is optional.
 const ASIDE: Duration = Duration::from_secs(5);
 
 /// The snapshots of one stack.
@@ -47,30 +47,30 @@ pub struct Store<'a> {
     namespace: &'a str,
     stack: &'a str,
     place: Location,
-    /// How the bucket is reached, as far as the environment does not say.
+    /// The stack file's settings for connecting to the bucket.
     settings: Option<&'a Backup>,
-    /// An authority to trust besides those of the machine.
+    /// A CA to trust in addition to the system CAs.
     authority: Option<PathBuf>,
     /// How new snapshots in a bucket are stored.
     encoding: Encoding<'a>,
-    /// Whether the answer is not worth a first pod.
+    /// Whether the request is optional. If so, it only uses a relay pod if the command has already needed one.
     is_aside: bool,
 }
 
-/// A snapshot that was saved or proven, wherever it is. Pods report it in this form, also to other releases,
-/// and `backup --json` prints it.
+/// A saved or proven snapshot in any location. The JSON form must stay compatible: pods report it to other releases
+/// of this tool, and `backup --json` prints it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Stored {
     /// The file, or its address.
     #[serde(rename = "path")]
     pub location: Location,
-    /// The revision that it includes at least.
+    /// A lower bound on the snapshot's revision.
     pub revision: i64,
-    /// The SHA-256 of its database.
+    /// The SHA-256 of the snapshot's database.
     pub sha256: String,
-    /// Its size.
+    /// The snapshot's size.
     pub bytes: u64,
-    /// When a copy was restored and read.
+    /// When the snapshot passed a drill.
     pub proven_at: Option<Timestamp>,
 }
 
@@ -81,13 +81,13 @@ impl From<Saved> for Stored {
 }
 
 impl Stored {
-    /// What the journal keeps of the snapshot.
+    /// Converts the snapshot to its journal record.
     pub fn recorded(self, saved_at: Timestamp) -> Snapshot {
         Snapshot { path: self.location.into(), revision: self.revision, sha256: self.sha256, saved_at }
     }
 }
 
-/// A snapshot, or the folder that holds it.
+/// The location of a snapshot, or of a directory of snapshots.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub enum Location {
@@ -95,7 +95,7 @@ pub enum Location {
     Local(PathBuf),
     /// In a bucket.
     Bucket(Address),
-    /// Nowhere yet: it is built from the snapshot at this address and the change log, up to this revision.
+    /// A snapshot yet to be built, by replaying the change log on the base at this address up to this revision.
     Point(Address, i64),
 }
 
@@ -134,7 +134,7 @@ impl Error {
             .map_or(self.to_string(), |help| format!("{}; {help}", self.to_string().trim_end_matches('.')))
     }
 
-    /// What to do about it.
+    /// Returns advice for the user.
     pub fn help(&self) -> Option<String> {
         match self {
             Error::Bucket(cloud, error) => error.help(*cloud),
@@ -156,7 +156,7 @@ impl Error {
 }
 
 impl Location {
-    /// A path, or an address such as `s3://bucket/name`, perhaps with `@REVISION`.
+    /// Parses a local path, or an address such as `s3://bucket/name` with an optional `@REVISION`.
     pub fn named(name: &str) -> Result<Self, Error> {
         if Cloud::of(name).is_none() {
             return Ok(Location::Local(name.into()));
@@ -168,8 +168,7 @@ impl Location {
         parsed.map_err(|why| Error::Address(name.to_owned(), why))
     }
 
-    /// The snapshot as a file on this machine. One in a bucket is copied to the folder, unless it
-    /// is there.
+    /// Returns the snapshot as a local file, downloading or building it in `folder` unless it is already there.
     pub async fn fetch(&self, stack: &Stack, folder: &Path) -> Result<PathBuf, Error> {
         match self {
             Location::Local(path) => Ok(path.clone()),
@@ -189,7 +188,7 @@ impl Location {
         }
     }
 
-    /// What a snapshot says about itself. Of one in a bucket, only a little is read.
+    /// Returns the snapshot's metadata, without downloading the whole snapshot.
     pub async fn describe(&self, stack: &Stack) -> Result<Described, Error> {
         match self {
             Location::Local(path) => Described::of(path).map_err(|error| Error::Log(error.into())),
@@ -203,8 +202,10 @@ impl Location {
         }
     }
 
-    /// The same as [`fetch`](Self::fetch), if this is still the snapshot that a plan has described. Also returns
-    /// the SHA-256 of the file, which that of a point only stands for.
+    /// Like [`fetch`](Self::fetch), but also returns the SHA-256 that the file must have.
+    ///
+    /// For a restore point, the planned `sha256` only identifies the recipe. We check that the recipe is unchanged,
+    /// and return the built file's hash. For other snapshots, `sha256` is returned unchecked.
     pub async fn fetch_as_planned(
         &self,
         stack: &Stack,
@@ -220,13 +221,14 @@ impl Location {
         Ok((file, built.map_or(sha256.to_owned(), |tail| hex(&tail))))
     }
 
-    /// Its address, if the stack's pods can read it from there by themselves.
+    /// Returns the snapshot's address if the stack's pods can download it directly.
     pub fn for_pods(&self, stack: &Stack) -> Option<&Address> {
         let (Location::Bucket(address) | Location::Point(address, _)) = self else { return None };
         stack.can_fetch(address).then_some(address)
     }
 
-    /// Keeps the proof that is beside this other file with the snapshot itself.
+    /// Uploads the proof of the local file `copy` next to this snapshot. Does nothing for local snapshots, restore
+    /// points and read-only PVCs.
     pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
         let Location::Bucket(address) = self else { return Ok(()) };
         if stack.only_reads(address) {
@@ -235,7 +237,7 @@ impl Location {
         of_stack(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
     }
 
-    /// The disk that it needs once it is downloaded; `None` if that cannot be found out soon.
+    /// Returns the disk space needed to download or build the snapshot, or `None` on an error or timeout.
     pub async fn size(&self, stack: &Stack) -> Option<u64> {
         match self {
             Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
@@ -251,7 +253,8 @@ impl Location {
     }
 }
 
-/// Finds a point: on the timeline of a snapshot, which may be of another stack, or else in this stack's log.
+/// Finds a restore point. With `On::Snapshot`, searches that snapshot's timeline, which may belong to another
+/// stack. Otherwise searches this stack's change log.
 pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Result<Found, Error> {
     let On::Snapshot(base) = on else {
         let store = Store::in_bucket(stack).ok_or(Error::NoBucket)?;
@@ -271,12 +274,12 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
     log.find(on, point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
 
-/// Fails if the change log has this revision of another cluster too. Otherwise says what a reviewer should know.
+/// Fails if another cluster in the change log also has this revision. May return a note for the user.
 pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result<Option<String>, Error> {
     let Some(store) = Store::in_bucket(stack).filter(|_| stack.continuous().is_some()) else {
         return Ok(None);
     };
-    // etcd's own history needs no bucket.
+    // An unreadable bucket is not an error, because restoring from etcd's own history does not need it.
     match Box::pin(store.list_in_passing()).await {
         Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
         Err(why) => Ok(Some(format!(
@@ -285,8 +288,8 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
     }
 }
 
-/// The snapshots in the folder and in the stack's bucket, and the ends of its change log. If there are none, the
-/// newest snapshot of a move is all that is left of the stack.
+/// Lists the snapshots in `folder` and in the stack's bucket, and the ends of its change log. If there are none,
+/// falls back to the newest snapshot that a move saved.
 pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let mut all = own_backups(stack, folder).await;
     if let Some(folder) = folder.filter(|_| all.found.is_empty())
@@ -324,10 +327,10 @@ async fn with_recipe<T>(
     Box::pin(done).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
 
-/// Whether the snapshot that a run has saved is still there. Large files take a while to read.
+/// Whether a snapshot that a run saved still exists. A local file is read in full, which can be slow.
 ///
-/// A pod can save one in a bucket that this machine cannot read. So that one is there unless the bucket
-/// says otherwise.
+/// A pod may have saved the snapshot in a bucket that this machine cannot read, so we assume that it exists unless
+/// the bucket shows otherwise.
 pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     match Location::named(name) {
         Ok(Location::Bucket(address)) => {
@@ -345,7 +348,7 @@ pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     }
 }
 
-/// Asks the bucket of an address, as the stack file says to reach it.
+/// Opens the bucket of `address` with the stack's settings, and runs a request on it.
 async fn of_stack<T>(
     address: &Address,
     stack: &Stack,
@@ -361,12 +364,12 @@ pub async fn upload(file: &Path, stack: &Stack) -> Result<Location, Error> {
     stored.await.map(Location::Bucket).map_err(|error| Error::Bucket(backup.bucket.cloud, error))
 }
 
-/// A stack's bucket without a pod in between.
+/// Opens a stack's bucket directly, without a relay pod.
 pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
     Bucket::open(&backup.bucket, Some(backup), Some(&authority_in_pod()))
 }
 
-/// Whether an object is another tool's archive. The names that this tool gives to its own snapshots save the request.
+/// Whether an object is another tool's archive. No request is needed if it has one of this tool's own suffixes.
 pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, Error> {
     if [".db", crate::value::recipient::ENCRYPTED].iter().any(|end| address.path.ends_with(end))
         || is_compressed(&address.path)
@@ -377,7 +380,7 @@ pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, 
     Ok(snapshot::foreign::is_packed(&start))
 }
 
-/// Copies an object without verifying it.
+/// Downloads an object without verifying it.
 pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
     let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };
     of_stack(address, stack, async |bucket| {
@@ -390,7 +393,7 @@ pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(),
     .await
 }
 
-/// Asks a bucket a question that a run can do without.
+/// Runs an optional bucket request with a short timeout. Returns `None` on any failure.
 async fn aside<T>(
     address: &Address,
     stack: &Stack,
@@ -427,7 +430,7 @@ impl TryFrom<String> for Location {
     }
 }
 
-/// The authority that a pod trusts for its bucket, besides those of its image.
+/// Returns the path of the bucket's CA in a pod. It is trusted in addition to the image's CAs.
 pub fn authority_in_pod() -> PathBuf {
     Path::new(BUCKET_SECRET).join("ca.crt")
 }
@@ -457,7 +460,7 @@ impl<'a> Store<'a> {
         Some(Store::of(stack, Location::Bucket(stack.backup.as_ref()?.bucket.clone())))
     }
 
-    /// The same for a pod of the CronJob, which has no stack file.
+    /// The store in a bucket, for a CronJob pod, which has no stack file.
     pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
         let (place, authority) = (Location::Bucket(below), Some(authority_in_pod()));
         Store { namespace, stack, place, settings: None, authority, encoding, is_aside: false }
@@ -484,7 +487,7 @@ impl<'a> Store<'a> {
         Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.with_encoding(self.encoding))
     }
 
-    /// Works with the change log beside the snapshots.
+    /// Runs `work` on the store's change log. Fails for a local store.
     pub async fn with_log<T>(
         &self,
         work: impl AsyncFnOnce(&Log<'_>) -> Result<T, log::Error>,
@@ -495,12 +498,12 @@ impl<'a> Store<'a> {
         done.map_err(|error| Error::of_log(below.cloud, error))
     }
 
-    /// Where it is.
+    /// Returns the store's directory or bucket address.
     pub fn place(&self) -> &Location {
         &self.place
     }
 
-    /// All that it has.
+    /// Lists the store's snapshots and timelines, and reads its recorded choice.
     pub async fn catalog(&self) -> Result<Catalog, Error> {
         let Store { namespace, stack, .. } = *self;
         match &self.place {
@@ -522,7 +525,7 @@ impl<'a> Store<'a> {
         folder.join(format!("{}_{}.choice.v1.json", self.namespace, self.stack))
     }
 
-    /// Records a choice beside the backups that it is about.
+    /// Records the user's choice of which data to continue with, next to the backups.
     pub async fn record(&self, choice: &Choice) -> Result<(), Error> {
         let Location::Local(folder) = &self.place else {
             return self.with_log(async |log| Ok(log.record(choice).await?)).await;
@@ -532,13 +535,13 @@ impl<'a> Store<'a> {
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
 
-    /// Whether variables say who asks, or nobody has to.
+    /// Whether the environment has credentials for the bucket. Always true for a local store.
     pub fn has_credentials(&self) -> bool {
         !matches!(&self.place, Location::Bucket(below) if !bucket::has_credentials(below.cloud))
     }
 
-    /// The catalog for a caller that was not asked for it: it waits only briefly, and does not ask the
-    /// machine's metadata service for credentials.
+    /// A best-effort [`catalog`](Self::catalog), for commands that can do without it. Unless a relay pod is already
+    /// in use, it has a short timeout. It never asks this machine's metadata service for credentials.
     pub async fn list_in_passing(&self) -> Result<Catalog, String> {
         if matches!(self.place, Location::Bucket(_)) && pod::was_needed().await {
             return self.catalog().await.map_err(|error| error.to_string());
@@ -555,8 +558,8 @@ impl<'a> Store<'a> {
         listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 
-    /// Keeps a snapshot that was just saved on this machine: it moves into a bucket, with its
-    /// proof. If that fails, it stays where it is.
+    /// Moves a local snapshot and its proof to the bucket. The files stay in place if the upload fails, or if this
+    /// is a local store.
     pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
         let stored = self.ask(below, async |bucket| Ok(bucket.store(file, below).await)).await?;
@@ -571,8 +574,8 @@ impl<'a> Store<'a> {
         Ok(Location::Bucket(stored))
     }
 
-    /// Deletes the snapshots and the parts of the change log that `retention` does not keep. Nothing here is an
-    /// error: a locked bucket may keep all.
+    /// Deletes the snapshots and change log segments that `retention` does not keep. Failures are only reported
+    /// through `say`, because a locked bucket may refuse every deletion.
     pub async fn prune(&self, newest: &Location, retention: Retention, mut say: impl FnMut(&str)) {
         let Location::Bucket(newest) = newest else { return };
         if retention.keep.is_none() && retention.since.is_none() {

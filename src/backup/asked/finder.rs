@@ -1,4 +1,4 @@
-//! Finds the data that was asked for, once the stack is known.
+//! Resolves the argument of `--restore` or `drill` against a stack's backups.
 
 use std::{
     fs, io,
@@ -31,18 +31,18 @@ const FENCED: &str = "this snapshot has the fence of a move, an alarm CORRUPT, s
                       runs. Make sure that the source of that move is stopped for good. Then run `etcdctl-stack connect \
                       FILE -- etcdctl alarm disarm`, and apply again";
 
-/// Looks for snapshots and points of a stack.
+/// Locates a stack's snapshots and restore points.
 pub struct Finder<'a> {
     pub stack: &'a Stack,
-    /// The folder for snapshots on this machine, and who has chosen it.
+    /// The local snapshot directory. `from` says how it was configured.
     pub folder: Option<PathBuf>,
     pub from: FolderFrom,
     pub now: Timestamp,
-    /// Whether a database without its checksum will do.
+    /// Whether to accept a database without a checksum (`--skip-hash-check`).
     pub allows_bare: bool,
-    /// Since when an unfinished restore has saved members that may lag behind.
+    /// When an unfinished restore started saving the members' data. Those snapshots may lag behind the change log.
     pub rescued: Option<Timestamp>,
-    /// What a reviewer should know about what was found.
+    /// Collects notes for the user who reviews the plan.
     pub notes: Vec<String>,
 }
 
@@ -66,7 +66,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// What to do about it.
+    /// Returns advice for the user.
     pub fn help(&self) -> Option<String> {
         let help = match self {
             Error::Store(error) => return error.help(),
@@ -84,13 +84,14 @@ impl Error {
 }
 
 impl<'a> Finder<'a> {
-    /// What was asked for means now. A snapshot in a bucket stays there if a pod can read it; otherwise it is
-    /// copied to the folder for snapshots, where a later run finds it.
+    /// Resolves `asked` to specific data. A snapshot in a bucket is left there if a pod can read it and the user
+    /// has not chosen a snapshot directory. Otherwise it is downloaded to that directory, where later runs reuse
+    /// it.
     pub async fn resolve(&mut self, asked: &Asked, prefix: Option<&Key>) -> Result<Restore, Error> {
         let stack = self.stack;
         let location = match asked {
             Asked::Previous => return Ok(Restore::Previous),
-            // Whether etcd still has a revision only shows once it is asked.
+            // We only find out later, by querying etcd, whether it still has this revision.
             Asked::Data(Data::Point(None, Point::Revision(revision)))
                 if means_keys(&Names::of(stack), prefix) =>
             {
@@ -98,7 +99,7 @@ impl<'a> Finder<'a> {
             }
             Asked::Data(data) => self.locate(data).await?,
         };
-        // What stands for a point in an approval must not depend on the folder.
+        // An approval covers a restore point's digest, which must not depend on the choice of directory.
         let stays = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
             Location::Local(file) => {
@@ -116,7 +117,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// Where a snapshot is, or what that of a point is built from.
+    /// Returns the location of a snapshot. For a restore point in a bucket, that is its base snapshot and revision.
     pub async fn locate(&mut self, data: &Data) -> Result<Location, Error> {
         let (base, point) = match data {
             Data::Snapshot(snapshot) => return self.snapshot(snapshot, None).await,
@@ -135,15 +136,15 @@ impl<'a> Finder<'a> {
         Ok(Location::Point(found.base, found.revision))
     }
 
-    /// What `@end` means, if only the snapshots of an unfinished restore make that unclear. Their revisions are lower
-    /// than the log's, as those of a rolled-back volume would be.
+    /// Resolves `@end` if it is ambiguous only because of snapshots that an unfinished restore saved. Their
+    /// revisions can be lower than the change log's, so they look like snapshots of a rolled-back volume.
     async fn end_despite_rescue(&self) -> Option<Data> {
         let (rescued, catalog) = (self.rescued?, Store::in_bucket(self.stack)?.catalog().await.ok()?);
         let judge = Judge::knowing(&catalog.known, None, Some(rescued));
         judge.chosen().filter(|_| catalog.end().is_err())?.path.parse().ok()
     }
 
-    /// Where `backup` puts the stack's snapshots.
+    /// Returns the store that `backup` saves to.
     pub fn store(&self) -> Result<Store<'a>, store::Error> {
         match Store::in_bucket(self.stack) {
             Some(store) if Route::of(self.stack, Saver::Backup(self.from)) != Route::Folder => Ok(store),
@@ -187,9 +188,9 @@ impl<'a> Finder<'a> {
         Ok(Location::Local(plain))
     }
 
-    /// The newest proven snapshot.
+    /// Locates the newest proven snapshot.
     async fn latest(&mut self, point: Option<Point>) -> Result<Location, Error> {
-        // With a bucket, the folder is only where the copy goes.
+        // If the stack has a bucket, search only there. The local directory is just the download target.
         let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
         let catalog = store.catalog().await?;
         let none =
@@ -205,7 +206,7 @@ impl<'a> Finder<'a> {
         Ok(Location::named(&latest.path)?)
     }
 
-    /// Builds a revision that a file still has, from before its own.
+    /// Builds a snapshot of an earlier revision from the history in a local snapshot file.
     fn earlier_in(&self, file: &Path, point: Point) -> Result<Location, Error> {
         let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
         let sha256 = snapshot::sha256(file)?;
@@ -219,7 +220,7 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// Reads all of a file, so that nothing begins with a damaged one.
+/// Verifies the file's checksum, so that a restore never starts from a corrupt snapshot.
 fn verified(file: &Path) -> Result<Restore, Error> {
     let failed = |error: io::Error| Error::File { path: file.to_owned(), error };
     let path = path::absolute(file).map_err(failed)?;

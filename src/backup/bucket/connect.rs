@@ -1,8 +1,7 @@
-//! How each cloud is reached.
+//! Creates the client for each cloud.
 //!
-//! Where a bucket is and who asks comes from the same variables as for other programs: those that
-//! start with `AWS_`, `GOOGLE_` or `AZURE_`. Without any for credentials, the machine's or the pod's
-//! own identity is used.
+//! Endpoints and credentials come from the standard `AWS_`, `GOOGLE_` and `AZURE_` variables. If no variable
+//! provides credentials, the machine's or the pod's own identity is used.
 
 use std::{path::Path, str::FromStr, time::Duration};
 
@@ -22,23 +21,23 @@ use crate::{
     value::{limit, transfer::SILENCE},
 };
 
-/// How long one part may take, answer included: its progress cannot be seen. A link that is down
-/// ends it much sooner.
+/// The timeout for uploading one part and receiving the response. It is long because we cannot observe a part's
+/// progress. A broken connection fails much sooner.
 const SLOWEST_PART: Duration = Duration::from_secs(3600);
 
-/// Names that Azure's own command line uses, and those of `object_store` for them.
+/// Maps the Azure CLI's variable names to those of `object_store`.
 const ALIASES: [(&str, &str); 2] = [
     ("AZURE_STORAGE_ACCOUNT", "AZURE_STORAGE_ACCOUNT_NAME"),
     ("AZURE_STORAGE_KEY", "AZURE_STORAGE_ACCOUNT_KEY"),
 ];
 
-/// The variables of this process.
+/// Returns the environment variables that are valid UTF-8.
 pub fn environment() -> Vec<(String, String)> {
     let all = std::env::vars_os();
     all.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?))).collect()
 }
 
-/// Whether a variable says who asks.
+/// Whether an environment variable provides credentials for this cloud.
 pub(crate) fn has_credentials(cloud: Cloud) -> bool {
     let names: &[&str] = match cloud {
         Cloud::S3 => &["AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_"],
@@ -58,7 +57,7 @@ pub(crate) fn has_credentials(cloud: Cloud) -> bool {
 
 /// A connection to a bucket.
 pub trait Server: ObjectStore {
-    /// The same, unless it lists everything at once.
+    /// Returns the paginated listing API, or `None` if this store lists everything at once.
     fn in_pages(&self) -> Option<&dyn PaginatedListStore> {
         None
     }
@@ -84,17 +83,17 @@ in_pages!(
 /// What a connection is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// Requests that somebody waits for.
+    /// Short requests, which should fail quickly because the user is waiting.
     Asking,
-    /// Uploads, which outlast an outage. With `true`, S3 gets checksums even from another server
-    /// than Amazon's.
+    /// Uploads, which retry long enough to survive an outage. With `true`, checksums are also sent to S3 servers
+    /// other than Amazon's.
     Uploading(bool),
 }
 
-/// All that is needed to connect.
+/// The connection settings of a bucket.
 pub struct Settings {
     bucket: Address,
-    /// Of two with one meaning, the later one counts.
+    /// If two variables set the same option, the later one wins.
     variables: Vec<(String, String)>,
     options: ClientOptions,
     /// The pod that connects in place of this machine.
@@ -107,7 +106,7 @@ impl Settings {
         variables: impl IntoIterator<Item = (String, String)>,
         ca: Option<&Path>,
     ) -> Result<Self, Error> {
-        // `reqwest` asks for one; this fails only if it is there.
+        // `reqwest` needs a default crypto provider. This call fails only if one is already installed.
         let _already = rustls::crypto::ring::default_provider().install_default();
         let renamed = |(name, value): (String, String)| {
             let alias = ALIASES.iter().find(|(alias, _)| *alias == name);
@@ -117,7 +116,7 @@ impl Settings {
         let bundle = variables
             .iter()
             .rfind(|(name, path)| name == "AWS_CA_BUNDLE" && !path.is_empty() && bucket.cloud == Cloud::S3);
-        // By default, a whole transfer must end within half a minute.
+        // The default timeout would limit a whole transfer to 30 seconds.
         let mut options = ClientOptions::new().with_allow_http(true).with_timeout_disabled();
         for path in ca.filter(|path| path.exists()).into_iter().chain(bundle.map(|(_, path)| Path::new(path)))
         {
@@ -133,14 +132,14 @@ impl Settings {
         self.bucket.cloud
     }
 
-    /// Nothing is sent yet.
+    /// Creates a client without sending any request.
     pub fn connect(&self, purpose: Purpose) -> Result<Box<dyn Server>, Error> {
         if let Some(relay) = &self.relay {
             return Ok(Box::new(relay.clone()));
         }
         let (max_retries, retry_timeout, silence) = match purpose {
             Purpose::Asking => (4, Duration::from_secs(60), SILENCE),
-            // A request is not signed again, and its token may expire after five minutes.
+            // Retries reuse the request's signature, and its token may expire after five minutes.
             Purpose::Uploading(_) => (20, Duration::from_secs(240), SLOWEST_PART),
         };
         let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries, retry_timeout };
@@ -155,7 +154,7 @@ impl Settings {
         }
         Ok(match self.bucket.cloud {
             Cloud::S3 => {
-                // Only single objects are deleted, and some servers cannot delete several.
+                // We only delete one object at a time, and some servers do not support bulk deletion.
                 let mut builder =
                     builder!(AmazonS3Builder, "AWS_").with_bucket_name(name).with_disable_bulk_delete(true);
                 let is_set = |key: AmazonS3ConfigKey| builder.get_config_value(&key).is_some();
@@ -187,7 +186,7 @@ impl Settings {
         })
     }
 
-    /// The variables that mean something to one cloud.
+    /// Returns the variables that start with `prefix` and are valid configuration keys.
     fn known<K: FromStr>(&self, prefix: &str) -> impl Iterator<Item = (K, &str)> {
         let ours = self.variables.iter().filter(move |(name, _)| name.starts_with(prefix));
         ours.filter_map(|(name, value)| Some((name.to_ascii_lowercase().parse().ok()?, value.as_str())))

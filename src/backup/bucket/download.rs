@@ -1,4 +1,4 @@
-//! Reads an object piece by piece. If the connection breaks, the rest is read over a new one.
+//! Streams an object from a bucket. If the connection breaks, the download resumes on a new connection.
 
 use std::{sync::Arc, time::Duration};
 
@@ -18,11 +18,11 @@ use crate::{
 };
 
 impl Bucket {
-    /// Reads an object piece by piece, decrypted and decompressed as its name says.
+    /// Streams an object, decrypting and decompressing it according to its suffixes.
     ///
     /// # Errors
     ///
-    /// If there is none.
+    /// Fails if the object is missing or unreadable.
     pub async fn get(
         &self,
         from: &Address,
@@ -51,7 +51,7 @@ impl Bucket {
         if is_encrypted(from) { self.keys.decrypting(from, pieces.boxed()).await } else { Ok(pieces.boxed()) }
     }
 
-    /// Reads a segment of the change log.
+    /// Reads and decrypts a whole object in memory, up to the size limit of a change log segment.
     pub(crate) async fn whole(&self, from: &Address) -> Result<Vec<u8>, Error> {
         if let Some(pod) = self.decrypter(from) {
             let (mut pieces, mut all) = (pod.decrypted(from).await?, Vec::new());

@@ -1,5 +1,5 @@
-//! Objects whose names end with `.age` are encrypted on their way into the bucket, and decrypted on their
-//! way out. The `age` program reads them too.
+//! Encrypts objects whose names end with `.age` on upload, and decrypts them on download. The format is compatible
+//! with the `age` program.
 
 use std::{
     io::{self, Write},
@@ -26,12 +26,13 @@ use crate::{
 /// How much is decrypted at a time.
 const CHUNK: usize = 64 << 10;
 
-/// The keys of a bucket.
+/// The encryption keys for a bucket.
 #[derive(Default)]
 pub struct Keys {
     /// New objects are encrypted to each of these.
     pub public: Vec<String>,
-    /// The value of the variable: any number of keys, as `age-keygen` writes them or side by side.
+    /// The private keys from the environment: the output of `age-keygen`, or keys separated by whitespace or
+    /// commas.
     pub private: String,
 }
 
@@ -40,7 +41,7 @@ pub fn is_encrypted(address: &Address) -> bool {
 }
 
 impl Keys {
-    /// Takes the bytes of a new object.
+    /// Returns an upload buffer for a new object. The buffer encrypts if the object's name ends with `.age`.
     pub fn outgoing(&self, to: &Address) -> Result<Outgoing, Error> {
         let ready = Ready::default();
         if !is_encrypted(to) {
@@ -110,7 +111,7 @@ fn not_opened(from: &Address, error: DecryptError) -> Error {
     }
 }
 
-/// An error of the bucket stays one.
+/// Recovers a download error that `age` passed through. Any other I/O error means that the object is corrupt.
 fn not_read(from: &Address, error: io::Error) -> Error {
     error.downcast().unwrap_or_else(|_| damaged(from))
 }
@@ -119,14 +120,14 @@ fn damaged(from: &Address) -> Error {
     Error::Unusable(from.clone(), "it is damaged or cut short, and cannot be decrypted".to_owned())
 }
 
-/// An object on its way into the bucket.
+/// Buffers the bytes of an upload, encrypting them if necessary.
 pub struct Outgoing {
     encrypting: Option<StreamWriter<Ready>>,
     ready: Ready,
 }
 
 impl Outgoing {
-    /// Adds its next bytes, which may be its last.
+    /// Appends the object's next bytes. `is_last` finishes the encryption.
     pub fn add(&mut self, bytes: &[u8], is_last: bool) -> io::Result<()> {
         match &mut self.encrypting {
             Some(encrypting) => encrypting.write_all(bytes)?,
@@ -135,12 +136,12 @@ impl Outgoing {
         self.encrypting.take_if(|_| is_last).map_or(Ok(()), |encrypting| encrypting.finish().map(drop))
     }
 
-    /// How much can be sent.
+    /// Returns the number of bytes that are ready to send.
     pub fn ready(&self) -> usize {
         self.ready.bytes().len()
     }
 
-    /// Takes at most this much of that.
+    /// Removes and returns up to `most` bytes that are ready to send.
     pub fn take(&mut self, most: usize) -> Vec<u8> {
         let mut bytes = self.ready.bytes();
         let length = most.min(bytes.len());
@@ -149,7 +150,7 @@ impl Outgoing {
     }
 }
 
-/// The bytes to send. `age` keeps its output to itself until the end, so they are shared.
+/// The bytes to send. The buffer is shared because `age` owns its writer until the encryption finishes.
 #[derive(Clone, Default)]
 struct Ready(Arc<Mutex<Vec<u8>>>);
 

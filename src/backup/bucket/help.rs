@@ -1,10 +1,10 @@
-//! What to do about an error of a bucket, by its cause.
+//! Advice for bucket errors.
 
 use super::{Error, has_credentials};
 use crate::{stack::Cloud, value::recipient::VARIABLE};
 
 impl Error {
-    /// `None` if the cause is not known.
+    /// Returns advice for the user, or `None` if the cause is not recognised.
     pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
         match self {
             Error::Settings(_) => Some(credentials(cloud)),
@@ -32,7 +32,7 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
     } else if !has_credentials
         || says(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
     {
-        // Without variables, it may be the service for the machine's own identity that does not answer.
+        // Without credentials in the environment, a connection error may come from the cloud's metadata service.
         return Some(credentials(cloud));
     } else if says(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
         "this machine has to reach the bucket's server: check the network, and `backup.endpoint`. With `backup.image`, a pod does that instead"

@@ -1,5 +1,6 @@
-//! A bucket that a pod reads for this machine. Each request has a connection of its own: a message of JSON,
-//! one in reply, and then any data. The pod's side is in `serve`.
+//! The client for a relay pod, which reads a bucket on behalf of this machine. The pod's side is in `serve`.
+//!
+//! Each request uses its own connection, which carries a JSON request, a JSON reply, and then any data.
 
 use std::{fmt, io};
 
@@ -22,26 +23,26 @@ use crate::{
     value::limit,
 };
 
-/// The way to such a pod.
+/// A client for a relay pod.
 #[derive(Clone)]
 pub struct Relay {
     pub dial: Dial,
-    /// Shows the pod who has created it.
+    /// Proves to the pod that this process created it.
     pub token: String,
 }
 
-/// What is asked about a path. Nothing can be deleted.
+/// An operation on a path. The relay cannot delete objects.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Ask {
     Hello,
     Size,
-    /// From an offset, perhaps up to another.
+    /// Reads from a start offset to an optional end offset.
     Read(u64, Option<u64>),
     Decrypt,
     Describe,
     List,
     Level,
-    /// A proof or a choice.
+    /// Writes a proof or a choice.
     Write(String),
 }
 
@@ -52,10 +53,10 @@ pub(super) struct Reply {
     pub described: Option<Described>,
 }
 
-/// Why there is no reply; `None` if there is no such object.
+/// The error message of a failed request; `None` means that the object does not exist.
 pub(super) type Refusal = Option<String>;
 
-/// Reads a message, which begins with its length.
+/// Reads a length-prefixed message.
 pub(super) async fn receive(from: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
     let length = from.read_u32().await?;
     limit::SEGMENT.admit(length.into())?;
@@ -97,7 +98,7 @@ impl Relay {
             path: path.to_owned(),
             source: "NoSuchKey: it does not exist".into(),
         };
-        // Only an empty message ends the data, so a broken connection never looks like its end.
+        // An empty message marks the end of the data, so a broken connection is never mistaken for the end.
         let pieces = stream::try_unfold(pod, |mut pod| async move {
             let piece = in_time(receive(&mut pod)).await?;
             Ok((!piece.is_empty()).then(|| (Bytes::from(piece), pod)))
@@ -105,7 +106,7 @@ impl Relay {
         Ok((reply.map_err(|why| why.map_or_else(absent, failed))?, pieces.boxed()))
     }
 
-    /// Whether the pod is there. It then stays for another while.
+    /// Whether the pod responds. The request also resets the pod's idle timeout.
     pub async fn answers(&self) -> bool {
         self.ask(Ask::Hello, "").await.is_ok()
     }
@@ -117,7 +118,7 @@ impl Relay {
             .map_err(|why| not_read(snapshot, &why))
     }
 
-    /// An object as the pod decrypts it.
+    /// Streams an object that the pod decrypts.
     pub(super) async fn decrypted(
         &self,
         from: &Address,

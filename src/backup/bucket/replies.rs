@@ -1,5 +1,5 @@
-//! Limits what is read from the server of a bucket: `object_store` keeps all of a listing or an
-//! error in memory, however long it is.
+//! Limits the size of a bucket server's responses. `object_store` would otherwise buffer a listing or an error of
+//! any length.
 
 use futures::future::BoxFuture;
 use object_store::{
@@ -15,11 +15,11 @@ use crate::{
     value::limit,
 };
 
-/// Marks a request whose reply is read piece by piece, and so can have any size.
+/// Marks a request whose response is streamed, and is therefore exempt from the size limit.
 #[derive(Clone, Copy, Debug)]
 pub struct Streamed;
 
-/// Makes the usual clients, with a limit on their replies.
+/// Wraps the default HTTP client to limit the size of responses.
 #[derive(Debug)]
 pub struct Connector;
 
@@ -43,7 +43,7 @@ impl HttpService for Limited {
             let (parts, body) = response.into_parts();
             match input::body(body, limit::BUCKET_REPLY).await {
                 Ok(bytes) => Ok(HttpResponse::from_parts(parts, bytes.into())),
-                // This kind is not retried.
+                // `object_store` does not retry `Decode` errors.
                 Err(Cut::Exceeded(exceeded)) => Err(HttpError::new(HttpErrorKind::Decode, exceeded)),
                 Err(Cut::Broken(error)) => Err(error),
             }

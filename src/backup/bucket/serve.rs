@@ -20,13 +20,13 @@ use super::{
 };
 use crate::{stack::Address, value::canonical::sha256};
 
-/// How long it waits for the next request of a tool that may have been killed.
+/// The pod exits after this long without a request, since its client may have been killed.
 const IDLE: Duration = Duration::from_secs(300);
 
 type Pieces<'a> = LocalBoxStream<'a, Result<Bytes, Error>>;
 
 impl Bucket {
-    /// Answers whoever has the token with this hash.
+    /// Serves requests whose token hashes to `hash`, until the idle timeout expires.
     pub(crate) async fn serve(&self, bucket: &Address, listener: TcpListener, hash: &str) -> io::Result<()> {
         let mut open = FuturesUnordered::new();
         loop {
@@ -56,7 +56,7 @@ impl Bucket {
             }
         }
         send(&mut tool, &[]).await?;
-        // A port-forward drops what is on its way soon after this side closes.
+        // Let the client close first. A port-forward drops data in flight soon after this side closes.
         drop(tokio::time::timeout(IDLE, tool.read_u8()).await);
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! Snapshots in a bucket, told like those in a folder.
+//! Stores, lists, describes and downloads the snapshots in a bucket.
 
 use std::{
     cell::Cell,
@@ -21,28 +21,28 @@ use crate::{
     },
 };
 
-/// How the name of the file ends that describes an encrypted snapshot.
+/// The extension of the file that describes an encrypted snapshot.
 const ABOUT: &str = "about.json";
 /// How many proofs are read at once.
 const AT_ONCE: usize = 8;
-/// How much of a database is read at a time to look something up, and how often at most.
+/// The size of each range request when looking up values in a remote database.
 const BLOCK: u64 = 64 << 10;
 const BLOCKS: usize = 64;
 
-/// What a snapshot in a bucket says about itself. An encrypted one has this beside it as JSON, and a
-/// compressed one ends with it.
+/// A snapshot's metadata. It is stored as JSON next to an encrypted snapshot, and at the end of a compressed
+/// snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Described {
-    /// The SHA-256 that it ends with. Only reading all of it shows that it is right.
+    /// The SHA-256 in the snapshot's trailer. It is not verified until the whole snapshot is read.
     pub sha256: String,
-    /// Its size as etcd sent it.
+    /// The snapshot's size before compression and encryption.
     pub bytes: u64,
-    /// What it says about its cluster.
+    /// The cluster's state as recorded in the snapshot.
     pub contents: Contents,
 }
 
 impl Described {
-    /// The same for a file.
+    /// Describes a local snapshot file.
     pub(crate) fn of(file: &Path) -> Result<Self, snapshot::Error> {
         let in_file = |reason| snapshot::Error::File { path: file.to_owned(), reason };
         let (tail, found) = (snapshot::tail(file).map_err(in_file)?, file.metadata().map_err(in_file)?);
@@ -55,14 +55,14 @@ impl Bucket {
     ///
     /// # Errors
     ///
-    /// If there is none, or it is cut short.
+    /// Fails if the snapshot is missing or truncated, or no private key matches.
     pub async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
         if let Some(pod) = self.decrypter(snapshot) {
             return pod.describe(snapshot).await;
         }
         let bytes = self.head(snapshot).await?.size;
         if is_encrypted(snapshot) {
-            // Without a key that fits, nothing is to begin.
+            // Check the key now, so that a restore never starts with a snapshot that it cannot decrypt.
             self.keys.decrypt(snapshot, &self.range(snapshot, 0..bytes.min(4 * BLOCK)).await?, 1)?;
             return self.about(snapshot).await;
         }
@@ -74,7 +74,7 @@ impl Bucket {
         snapshot::has_trailer(bytes)?;
         let sha256 = hex(&self.end(snapshot, bytes, TRAILER).await?);
         let mut blocks: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
-        // Each lookup gets as far as the first block that it lacks.
+        // The bbolt reader is synchronous, so run it, download the first block that it missed, and repeat.
         loop {
             let lacks = Cell::new(None);
             let contents = snapshot::contents_of(&|at, into| {
@@ -109,7 +109,7 @@ impl Bucket {
         Ok(compression::description_in(&self.end(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?))
     }
 
-    /// The SHA-256 that a snapshot of this size ends with. If an unencrypted snapshot is truncated, the result
+    /// Returns a snapshot's SHA-256 without verifying it. If an unencrypted snapshot is truncated, the result
     /// matches no proof.
     pub(crate) async fn sha256(&self, snapshot: &Address, size: u64) -> Result<String, Error> {
         if is_encrypted(snapshot) {
@@ -134,7 +134,7 @@ impl Bucket {
         }
     }
 
-    /// Stores a snapshot under this name.
+    /// Uploads a snapshot to `to`. An encrypted snapshot's description is uploaded first.
     pub(crate) async fn store_as(&self, file: &Path, to: &Address) -> Result<(), Error> {
         if !is_encrypted(to) {
             return self.put(file, to).await;
@@ -142,18 +142,19 @@ impl Bucket {
         let about = beside(to, ABOUT);
         self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &about).await?;
         let stored = self.put(file, to).await;
-        // A server may yet finish a write that seems to have failed, and then the description is needed.
+        // Clean up only on a PVC. A server may still complete an upload that appeared to fail, and that snapshot
+        // would need its description.
         if stored.is_err() && to.cloud == Cloud::Claim && matches!(self.size(to).await, Ok(None)) {
             drop(self.delete(&about).await);
         }
         stored
     }
 
-    /// Stores a snapshot, and what proves it.
+    /// Uploads a snapshot, and its proof if it has one.
     ///
     /// # Errors
     ///
-    /// If the server refuses either.
+    /// Fails if either upload fails.
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
         let to = below.below(&self.name_for(&file.file_name().unwrap_or_default().to_string_lossy()));
         self.store_as(file, &to).await?;
@@ -163,16 +164,16 @@ impl Bucket {
         Ok(to)
     }
 
-    /// Stores the proof of a snapshot, of which this is a copy.
+    /// Uploads the proof of the local file `copy` as the proof of `snapshot`.
     ///
     /// # Errors
     ///
-    /// If the server refuses it.
+    /// Fails if the upload fails.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
         self.put(&snapshot::proof_of(copy), &beside(snapshot, PROOF)).await
     }
 
-    /// The snapshots of a stack, the newest first.
+    /// Lists a stack's snapshots, newest first, and reads their proofs.
     ///
     /// # Errors
     ///
@@ -181,13 +182,13 @@ impl Bucket {
         let snapshots = self.listed(below, namespace, stack).await?;
         let proven = async |(kept, address): (Kept, Address)| match self.proof(&address, kept.bytes).await {
             Ok(proof) => kept.with(proof),
-            // It may have moved to an archive. The others are still of use.
+            // The snapshot may have moved to archive storage. That should not hide the other snapshots.
             Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
         };
         Ok(stream::iter(snapshots).map(proven).buffered(AT_ONCE).collect().await)
     }
 
-    /// The same by their names alone.
+    /// Like [`Self::kept`], but does not read the proofs.
     pub(crate) async fn listed(
         &self,
         below: &Address,
@@ -205,28 +206,28 @@ impl Bucket {
         Ok(all)
     }
 
-    /// The proof of a snapshot. It does not count for another object under the same name.
+    /// Reads a snapshot's proof. Returns `None` if it is missing or was written for a different SHA-256.
     async fn proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
         let Some(proof) = self.read(&beside(address, PROOF)).await? else { return Ok(None) };
         Ok(Proof::of(&proof, &self.sha256(address, size).await?))
     }
 
-    /// Deletes a snapshot. Should that end half way, it counts as unproven.
+    /// Deletes a snapshot. The proof is deleted first, so an interruption leaves the snapshot unproven.
     ///
     /// # Errors
     ///
-    /// If the server refuses it.
+    /// Fails if the server rejects a deletion.
     pub async fn delete_snapshot(&self, address: &Address) -> Result<(), Error> {
         self.delete(&beside(address, PROOF)).await?;
         self.delete(address).await?;
         if is_encrypted(address) { self.delete(&beside(address, ABOUT)).await } else { Ok(()) }
     }
 
-    /// Copies a snapshot to a folder on this machine, unless it is there.
+    /// Downloads a snapshot to a local directory, unless an intact copy is already there.
     ///
     /// # Errors
     ///
-    /// If there is none, or no room for it.
+    /// Fails if the snapshot is missing or corrupt, or cannot be saved.
     pub async fn fetch(&self, from: &Address, folder: &Path) -> Result<PathBuf, Error> {
         let file = folder.join(plain_name(from));
         let is_here = snapshot::sha256(&file).ok();
@@ -252,7 +253,7 @@ pub(crate) fn plain_name(address: &Address) -> &str {
     snapshot_name::plain(address.name())
 }
 
-/// The address of a small file about a snapshot.
+/// Returns the address of a snapshot's proof or description.
 fn beside(snapshot: &Address, extension: &str) -> Address {
     let path = Path::new(snapshot.path.trim_end_matches(ENCRYPTED)).with_extension(extension);
     Address { path: path.display().to_string(), ..snapshot.clone() }

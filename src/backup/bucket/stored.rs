@@ -1,15 +1,16 @@
-//! What a server may get that only a stack file from the cluster names. Whoever can apply a stack in any
-//! namespace can write such a file, and `status -A` reads them all.
+//! Avoids sending data or tokens to a server that is named only by a stack file stored in the cluster. Anyone who
+//! can apply a stack in any namespace can write such a file, and `status -A` reads them all.
 
 use super::{Error, connect::environment};
 use crate::stack::{Backup, Cloud};
 
-/// Fails unless the user has named the server, or it is the cloud's own.
+/// Checks that the server may receive a snapshot: it must be the cloud's default, or named by the user.
 pub fn may_get_database(backup: &Backup) -> Result<(), Error> {
     confirmed("the database", backup, &environment())
 }
 
-/// The same, unless requests are signed with a plain key, which gives nothing away.
+/// Checks that the server may receive this machine's credentials. Any server is acceptable if requests are only
+/// signed with a static key, because a signature does not reveal the key.
 pub fn may_get_credentials(backup: &Backup, set: &[(String, String)]) -> Result<(), Error> {
     let has = |names: &[&str]| {
         set.iter().any(|(name, value)| names.contains(&&*name.to_ascii_uppercase()) && !value.is_empty())

@@ -1,5 +1,5 @@
-//! Writes a file to a bucket, in parts if it is large. The parts of an upload that does not finish are
-//! billed, so they are deleted.
+//! Uploads a file to a bucket, using a multipart upload if it is large. Unfinished uploads are aborted, because
+//! clouds charge for their parts.
 
 use std::{fs, path::Path, thread, time::Duration};
 
@@ -19,11 +19,11 @@ use crate::{
 
 /// How many parts are in memory at once.
 const AT_ONCE: usize = 2;
-/// How long the server has to delete the parts.
+/// How long we wait for the server to abort an upload.
 const ABORTING: Duration = Duration::from_secs(5);
 
 impl Bucket {
-    /// Stores a file. The object is there once all of it has arrived, or not at all.
+    /// Uploads a file atomically: the object only appears once it is complete.
     ///
     /// # Errors
     ///
@@ -44,7 +44,7 @@ impl Bucket {
         }
     }
 
-    /// Stores a few bytes in the way of a snapshot, from a file in this folder.
+    /// Uploads a tiny test object through the same code as a snapshot, using a temporary file in `folder`.
     pub(crate) async fn put_sample(&self, folder: &Path, to: &Address) -> Result<(), Error> {
         let in_folder = |reason| Error::File { path: folder.to_owned(), reason };
         let sample = tempfile::NamedTempFile::new_in(folder).map_err(in_folder)?;
@@ -52,8 +52,10 @@ impl Bucket {
         self.put(sample.path(), to).await
     }
 
-    /// Stores a small object, over the connection that is open. Its name is never used for other contents, so
-    /// one that exists counts: the answer to an earlier attempt may be lost, and a bucket may refuse to overwrite.
+    /// Writes a small object over the existing connection.
+    ///
+    /// Names are never reused for different contents, so a failed write counts as a success if the object exists.
+    /// The response to an earlier attempt may have been lost, and the bucket may forbid overwriting.
     pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
         let payload = PutPayload::from(self.as_stored(to, bytes)?);
         loop {
@@ -69,7 +71,7 @@ impl Bucket {
         }
     }
 
-    /// A small object as the server gets it.
+    /// Encrypts a small object if its name requires that.
     pub(super) fn as_stored(&self, to: &Address, bytes: &[u8]) -> Result<Vec<u8>, Error> {
         let mut outgoing = self.keys.outgoing(to)?;
         outgoing
@@ -82,7 +84,7 @@ impl Bucket {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
         let refused = |error: object_store::Error| refused(format!("writing {to}"), &error);
         let mut source = Parts::open(file, to, &self.keys).await?;
-        // The patient connection would take minutes to report a server that is not there at all.
+        // Probe the server first. The upload client would retry for minutes before reporting it unreachable.
         if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&key(to)).await
             && !error.to_string().contains("status code")
         {
@@ -120,8 +122,8 @@ impl Bucket {
     }
 }
 
-/// Says so if a claim is full. The system's own words would be taken for a pod that has run out of disk, where
-/// trying again helps. The next step is included, because only a pod's error reaches the user, and not its help.
+/// Rewords the error for a full PVC. The OS message would be mistaken for a pod that ran out of ephemeral storage,
+/// where a retry helps. The message includes advice, because only a pod's error reaches the user, without its help.
 fn if_full(to: &Address, error: Error) -> Error {
     match error {
         Error::Refused { what, reason } if to.cloud == Cloud::Claim && has_no_room(&reason) => {
@@ -131,7 +133,7 @@ fn if_full(to: &Address, error: Error) -> Error {
     }
 }
 
-/// On a claim, a killed upload leaves `NAME#1`, which no listing shows.
+/// Deletes the `NAME#1` files that killed uploads leave on a PVC, once they are an hour old. Listings hide them.
 fn delete_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -148,7 +150,7 @@ fn has_no_room(reason: &str) -> bool {
     ["no space left", "quota exceeded"].iter().any(|words| reason.to_lowercase().contains(words))
 }
 
-/// Whether a refusal is that of a bucket with Object Lock.
+/// Whether the server demands a checksum, as buckets with Object Lock do.
 fn asks_for_checksum(reason: &str) -> bool {
     ["content-md5", "checksum"].iter().any(|word| reason.to_lowercase().contains(word))
 }
@@ -159,7 +161,7 @@ struct Unfinished(Option<Box<dyn MultipartUpload>>);
 impl Drop for Unfinished {
     fn drop(&mut self) {
         let (Some(mut upload), Ok(runtime)) = (self.0.take(), Handle::try_current()) else { return };
-        // A part that was on its way can outlast the first request.
+        // Abort twice, because a part that is still in flight can survive the first request.
         let twice = async move {
             drop(upload.abort().await);
             tokio::time::sleep(Duration::from_millis(500)).await;
@@ -167,7 +169,7 @@ impl Drop for Unfinished {
         };
         let abort = async move { drop(tokio::time::timeout(ABORTING, twice).await) };
         match runtime.runtime_flavor() {
-            // The process may end next, so this waits. Other threads do the work.
+            // Block, because the process may be about to exit. The runtime's other threads drive the I/O.
             RuntimeFlavor::MultiThread => drop(thread::spawn(move || runtime.block_on(abort)).join()),
             _ => drop(runtime.spawn(abort)),
         }

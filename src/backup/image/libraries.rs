@@ -1,4 +1,4 @@
-//! What a dynamically linked program needs in an image that is otherwise empty.
+//! Collects the files that a dynamically linked program needs in an otherwise empty image.
 //!
 //! The program names its loader, and the loader lists the libraries, as it does for `ldd`. All of
 //! them go into the folder of the C library, which the loader searches without a cache.
@@ -10,7 +10,7 @@ use std::{
     process::Command,
 };
 
-/// Contents by absolute path.
+/// File contents by absolute path.
 pub type Files = BTreeMap<PathBuf, Vec<u8>>;
 
 const GLIBC: &str = "libc.so.6";
@@ -25,7 +25,7 @@ const NAME_SERVICES: (&str, &str) = ("/etc/nsswitch.conf", "hosts: files dns\n")
 ///
 /// # Errors
 ///
-/// If its loader cannot list its libraries, or one of them cannot be read.
+/// Fails if the loader cannot list the libraries, or a library cannot be read.
 pub fn needed_by(path: &Path, program: &[u8]) -> io::Result<Files> {
     let Some(loader) = loader(program) else { return Ok(Files::new()) };
     let listed = list(loader, path)?;
@@ -51,7 +51,7 @@ fn loader(program: &[u8]) -> Option<&Path> {
     str::from_utf8(text).ok().map(Path::new)
 }
 
-/// What the loader says that it would load.
+/// Runs the loader with `--list` and returns its output.
 fn list(loader: &Path, program: &Path) -> io::Result<String> {
     let ended = Command::new(loader).arg("--list").arg(program).env_remove("LD_PRELOAD").output();
     let ended = ended.map_err(|error| failed(loader, &error))?;
@@ -62,7 +62,7 @@ fn list(loader: &Path, program: &Path) -> io::Result<String> {
     Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
 }
 
-/// For each path in the image, the file of this machine that goes there. `listed` has lines such as
+/// Maps each path in the image to the local file to put there. `listed` has lines such as
 /// `libm.so.6 => /lib64/libm.so.6 (0x7f6849df0000)`.
 fn placed(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
     let mut libraries: BTreeMap<&str, PathBuf> = listed
@@ -83,8 +83,8 @@ fn placed(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
     libraries.chain([(loader.to_owned(), loader.to_owned())]).collect()
 }
 
-/// A library in `glibc-hwcaps/LEVEL/` needs a processor that a node may not have. The plain one is
-/// two folders up.
+/// Returns the baseline build of a library. A build in `glibc-hwcaps/LEVEL/` needs CPU features that a node may
+/// lack, and the baseline build is two directories up.
 fn for_any_processor(library: &Path) -> PathBuf {
     let levels = library.ancestors().nth(2).filter(|folder| folder.ends_with("glibc-hwcaps"));
     match (levels, library.file_name()) {
@@ -102,7 +102,7 @@ fn failed(file: &Path, error: &io::Error) -> io::Error {
 mod tests {
     use super::*;
 
-    /// The needs of a program that the C compiler makes with these flags.
+    /// Compiles a C program with these flags, and returns the files that it needs.
     fn needs(source: &str, flags: &[&str]) -> Files {
         let folder = tempfile::tempdir().unwrap();
         fs::write(folder.path().join("a.c"), source).unwrap();

@@ -1,39 +1,39 @@
-//! What is left to try for a snapshot that a plan has promised to the bucket, but that is on this machine.
+//! Tracks the attempts to upload a snapshot that is on this machine, but that the plan says goes to the bucket.
 
 use super::Fallback;
 use crate::stack::Stack;
 
-/// Who takes a snapshot from the folder to the bucket.
+/// What uploads a local snapshot to the bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Carrier {
-    /// A pod, which gets it through the API server and has the stack's credentials.
+    /// A pod with the stack's credentials, which receives the snapshot through the API server.
     Pod,
     /// This machine, with its own credentials.
     Machine,
 }
 
-/// The way of a run's snapshots through this machine. A carrier that has failed is not tried again.
+/// The upload state for a run's local snapshots. A carrier that has failed is not tried again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Detour {
-    /// In the order in which they are tried.
+    /// The remaining carriers, in the order in which they are tried.
     carriers: Vec<Carrier>,
     fallback: Fallback,
     /// Why each attempt has failed.
     reasons: Vec<String>,
-    /// The snapshots that did not get there.
+    /// The quoted paths of the snapshots that could not be uploaded.
     left_here: Vec<String>,
 }
 
 impl Detour {
-    /// With all carriers. Only a pod can write to a claim.
+    /// Starts with every possible carrier. Only a pod can write to a PVC.
     pub fn new(stack: &Stack, fallback: Fallback) -> Self {
         let machine = stack.backup_claim().is_none().then_some(Carrier::Machine);
         let carriers = [Carrier::Pod].into_iter().chain(machine).collect();
         Detour { carriers, fallback, reasons: Vec::new(), left_here: Vec::new() }
     }
 
-    /// After a pod could not get the snapshot from a member. Another pod may fail too, and only after a long wait, so
-    /// this machine goes first if a variable gives it credentials.
+    /// Records that a pod could not get the snapshot from a member. Another pod may also fail, after a long wait,
+    /// so this machine is tried first if it has credentials.
     pub fn without_member(mut self, why: &str, has_credentials: bool) -> Self {
         self.reasons.push(format!("no pod can get it from a member: {why}"));
         if has_credentials {
@@ -42,8 +42,8 @@ impl Detour {
         self
     }
 
-    /// After a pod has run, and could not store the snapshot. If that pod was the planned way, the folder will not do:
-    /// a bucket that refuses backups is a reason to stop.
+    /// Records that a pod ran but could not store the snapshot. If this is the first failure, the run may no longer
+    /// fall back to the local directory, because a bucket that rejects backups is a reason to stop.
     pub fn pod_failed(&mut self, why: &str) {
         if self.reasons.is_empty() && self.fallback == Fallback::Folder {
             self.fallback = Fallback::Stop;
@@ -64,7 +64,7 @@ impl Detour {
         });
     }
 
-    /// Why the run stops, if no carrier is left and the folder will not do.
+    /// Returns the error that stops the run, if every carrier has failed and a local snapshot is not enough.
     pub fn refusal(&self) -> Option<String> {
         let allowance = match self.fallback {
             _ if self.next().is_some() => return None,
@@ -83,7 +83,7 @@ impl Detour {
         self.left_here.push(format!("`{path}`"));
     }
 
-    /// What the result of the run says about snapshots that did not get there.
+    /// Returns a warning for the run's result if any snapshot could not be uploaded.
     pub fn warning(&self) -> Option<String> {
         (!self.left_here.is_empty()).then(|| {
             format!(
@@ -95,7 +95,7 @@ impl Detour {
         })
     }
 
-    /// Why the direct way was not taken; empty if the plan has said so.
+    /// Lists the failures so far. Empty if the detour was planned and nothing has failed.
     pub fn reasons(&self) -> String {
         Vec::from_iter(self.reasons.iter().map(|why| why.trim_end_matches('.'))).join("; ")
     }

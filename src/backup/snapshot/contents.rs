@@ -1,4 +1,4 @@
-//! What a snapshot says about its cluster, read from the bbolt database that it is.
+//! Reads information about a cluster from its snapshot's bbolt database.
 
 use std::{fs::File, os::unix::fs::FileExt as _, path::Path};
 
@@ -14,14 +14,15 @@ use crate::{
     },
 };
 
-/// Reads it. What cannot be read is left out: etcd has the last word on a snapshot.
+/// Reads a snapshot's storage version, downgrade target and auth state. Unreadable values get their defaults, since
+/// it is up to etcd to decide whether a snapshot is usable.
 pub fn contents(path: &Path) -> Contents {
     File::open(path)
         .map(|file| contents_of(&|at, into| file.read_exact_at(into, at).ok()))
         .unwrap_or_default()
 }
 
-/// The same from anything that can be read at an offset.
+/// Like [`contents`], but reads through a callback.
 pub fn contents_of(read: Read<'_>) -> Contents {
     let Some(database) = Database::open(read) else { return Contents::default() };
     let version = database.get("meta", "storageVersion").and_then(|text| String::from_utf8(text).ok());
@@ -36,7 +37,8 @@ pub fn contents_of(read: Read<'_>) -> Contents {
     }
 }
 
-/// Whether it has the fence of a move: an alarm CORRUPT that is about none of its members.
+/// Whether the snapshot contains a fence: the CORRUPT alarm that a move raises to block writes. Unlike a real
+/// alarm, a fence names an ID that was never a member.
 pub(crate) fn has_fence(path: &Path) -> bool {
     let Ok((file, size)) = File::open(path).and_then(|file| file.metadata().map(|about| (file, about.len())))
     else {
@@ -51,7 +53,7 @@ pub(crate) fn has_fence(path: &Path) -> bool {
     alarms.filter_map(|(key, _)| stored_alarm(&key)).any(|alarm| alarm.is_fence(is_member))
 }
 
-/// Its users and roles; `None` if they cannot be read.
+/// Returns the snapshot's users and roles, or `None` if they cannot be read.
 pub(crate) fn auth(path: &Path) -> Option<Auth> {
     let file = File::open(path).ok()?;
     let (size, read) =
@@ -65,7 +67,7 @@ pub(crate) fn auth(path: &Path) -> Option<Auth> {
     })
 }
 
-/// Which of these members it marks as removed; `None` if its list of them cannot be found.
+/// Returns the IDs in `among` that the snapshot lists as removed, or `None` if that list cannot be found.
 pub fn marked_removed(file: File, among: &[Id]) -> Option<Vec<Id>> {
     let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
     let database = Database::open(&read)?;
@@ -85,7 +87,7 @@ mod tests {
     fn a_file_that_is_cut_off_or_points_to_itself_says_nothing() {
         const PAGE: usize = 512;
         let mut bytes = vec![0; 2 * PAGE];
-        // Its root is page 1: a branch with one entry, which has an empty key and points to page 1.
+        // The root is page 1: a branch with one entry, which has an empty key and points to page 1.
         for (at, number) in
             [(16, MAGIC), (24, PAGE as u64), (32, 1), (PAGE + 8, BRANCH | 1 << 16), (PAGE + 24, 1)]
         {

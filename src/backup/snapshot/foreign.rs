@@ -1,5 +1,5 @@
-//! Snapshots as other tools save them: in gzip, zstd or zip, or as a database without its checksum. Each becomes a
-//! snapshot as etcd sends it, so nothing else has to know of them.
+//! Converts other tools' backups to plain etcd snapshots, so that the rest of the code handles only one format.
+//! Supports gzip, zstd, zip, and a database without a checksum.
 
 use std::{
     fs::{self, File},
@@ -14,7 +14,7 @@ use thiserror::Error;
 use super::{BUFFER, TRAILER, bolt::Database, has_trailer, partial};
 use crate::value::{canonical::hex, limit};
 
-/// What is wrong with such a file, in words that follow its name.
+/// Why a file cannot be converted. Each message is printed after the file's name.
 #[derive(Debug, Error)]
 pub enum Unfit {
     #[error("is cut short: it has {has} of at least {needs} bytes")]
@@ -52,9 +52,10 @@ pub(crate) fn is_packed(start: &[u8]) -> bool {
     [GZIP, ZSTD, ZIP].iter().any(|magic| start.starts_with(magic))
 }
 
-/// The file itself if it is none of these, or else a snapshot that is made of it in `folder`.
+/// Converts a file to a plain snapshot in `folder`, and returns the new path. Returns `path` unchanged if the file
+/// needs no conversion or is not recognised.
 pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
-    // Whoever verifies it says why it cannot be read.
+    // An unreadable file is reported later, when it is verified.
     let Some(file) = path.is_file().then(|| File::open(path).ok()).flatten() else {
         return Ok(path.to_owned());
     };
@@ -64,7 +65,7 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
         Ok(ZSTD) => save(zstd::Decoder::new(file)?, folder, allows_bare),
         Ok(ZIP) => {
             let mut archive = zip::ZipArchive::new(file).map_err(broken)?;
-            // RKE adds the state of its cluster, and macOS its own files.
+            // RKE adds its cluster state to the archive, and macOS adds metadata files.
             let is_extra = |name: &str| {
                 name.ends_with('/') || name.ends_with(".rkestate") || name.starts_with("__MACOSX/")
             };
@@ -90,7 +91,7 @@ fn broken(why: impl ToString) -> Unfit {
     Unfit::Broken(why.to_string())
 }
 
-/// Judges by its length, and by what the database says of its own.
+/// Compares the file's length with the database size in its meta page.
 fn check(file: &File) -> Result<(), Unfit> {
     let has = file.metadata()?.len();
     let size = Database::open(&|at, into| file.read_exact_at(into, at).ok()).ok_or(Unfit::Other)?.size;
@@ -103,7 +104,7 @@ fn check(file: &File) -> Result<(), Unfit> {
     }
 }
 
-/// It is named after its checksum, so that `apply` finds what `plan` has made.
+/// Saves the unpacked snapshot. Its name comes from its checksum, so that `plan` and `apply` use the same path.
 fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
     let folder = path::absolute(folder)?;
     let (mut file, mut piece, mut hash) =

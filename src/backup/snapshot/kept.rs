@@ -1,7 +1,8 @@
-//! The snapshots in a folder, and whether each was restored for a test.
+//! Lists the snapshots in a directory, and reads and writes their proofs.
 //!
-//! A snapshot tells by its name what it is of. That it was restored and read is in a small file
-//! beside it, with the hash of what was read: another file with the same name has no proof.
+//! A snapshot's name identifies its stack, cluster, revision and time. Its proof is a small file next to it that
+//! records a successful drill. The proof contains the snapshot's hash, so it does not apply to a different file
+//! with the same name.
 
 use std::{
     fs::{self, File},
@@ -21,57 +22,57 @@ use crate::{
 /// A snapshot of a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Kept {
-    /// The file.
+    /// The file's path, or its address in a bucket.
     pub path: PathBuf,
-    /// When it was saved.
+    /// When the snapshot was saved.
     pub saved_at: Timestamp,
-    /// The revision that it includes at least.
+    /// A lower bound on the snapshot's revision.
     pub revision: i64,
-    /// The ID of the cluster that it is of.
+    /// The ID of the cluster that the snapshot was taken from.
     pub cluster_id: String,
-    /// Its size.
+    /// The file's size.
     pub bytes: u64,
-    /// When a copy was restored and read; `None` if that was never done.
+    /// When the snapshot passed a drill; `None` if it never has.
     pub proven_at: Option<Timestamp>,
-    /// Why it or its proof cannot be read now.
+    /// The error, if the snapshot or its proof cannot be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreadable: Option<String>,
-    /// Whether the snapshot before it and the change log were shown to give the same data.
+    /// Whether replaying the change log on the previous snapshot was shown to give this snapshot's data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub proves_log: bool,
 }
 
 impl Kept {
-    /// The same snapshot, with what its proof says.
+    /// Fills in the fields that come from the snapshot's proof.
     pub(crate) fn with(self, proof: Option<Proof>) -> Self {
         let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
         Kept { proven_at: proof.map(|proof| proof.proven_at), proves_log, ..self }
     }
 }
 
-/// That a copy was restored and read.
+/// The record of a successful drill.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Proof {
     sha256: String,
     proven_at: Timestamp,
-    /// Only beside a log of format 1.
+    /// Only set for change logs in format 1.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     proves_log: bool,
 }
 
 impl Proof {
-    /// Reads a proof; `None` if it is of another snapshot than the one with this SHA-256.
+    /// Parses a proof. Returns `None` if it is invalid or was written for a different SHA-256.
     pub fn of(json: &[u8], sha256: &str) -> Option<Self> {
         serde_json::from_slice::<Proof>(json).ok().filter(|proof| proof.sha256 == sha256)
     }
 }
 
-/// How the name of a proof ends.
+/// The extension of a proof file.
 pub(crate) const PROOF: &str = "proof.json";
 
 pub(crate) const TIME: &str = "%Y%m%dT%H%M%SZ";
 
-/// The snapshots of a stack in its folder, the newest first.
+/// Lists a stack's snapshots in a directory, newest first.
 ///
 /// # Errors
 ///
@@ -86,13 +87,13 @@ pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
     Ok(all)
 }
 
-/// The snapshots that can be deleted once this many newer ones are proven. Those of a former
-/// cluster with the same name are kept: nobody can save them again.
+/// Returns the snapshots that are older than the `keep` newest proven snapshots. Snapshots of an earlier cluster
+/// with the same name are never returned, because they cannot be taken again.
 pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a Kept> {
     let mut ours: Vec<&Kept> = all.iter().filter(|one| one.cluster_id == cluster_id).collect();
     ours.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
-    // A chart gives a new cluster the ID of the old one, but its revisions start again. The
-    // first snapshot after that stays too, because only it shows this.
+    // With a Helm chart, a new cluster can get the old cluster's ID, but its revisions start over. We also keep the
+    // new cluster's first snapshot, because its lower revision is the only evidence of that.
     if let Some(first) = ours.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
         ours.truncate(first);
     }
@@ -105,31 +106,30 @@ pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a K
 ///
 /// # Errors
 ///
-/// If there is no room, or no permission.
+/// Fails if the proof file cannot be written.
 pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()> {
     let proof = Proof { sha256: sha256.to_owned(), proven_at: now, proves_log: false };
     fs::write(proof_of(path), serde_json::to_string(&proof)?)
 }
 
-/// Where the proof of a snapshot is.
+/// Returns the path of a snapshot's proof.
 pub fn proof_of(path: &Path) -> PathBuf {
     path.with_extension(PROOF)
 }
 
-/// When a snapshot was proven, by its proof and the SHA-256 that it ends with; `None` if the proof
-/// is of another one.
+/// Returns the time in a proof, or `None` if the proof does not match the snapshot's trailer `tail`.
 pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
     Some(Proof::of(proof, &hex(tail))?.proven_at)
 }
 
-/// What the names of a stack's snapshots start with. Both of its parts can have hyphens, but no
-/// underscores.
+/// Returns the file name prefix of a stack's snapshots. The separator is an underscore, because namespaces and
+/// stack names can contain hyphens but not underscores.
 pub(super) fn prefix(namespace: &str, stack: &str) -> String {
     format!("{namespace}_{stack}-")
 }
 
-/// What a file of this stack is, by its name:
-/// `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`.
+/// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name is not that of one of
+/// this stack's snapshots.
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
     let rest = name.strip_suffix(".db")?.strip_prefix(&prefix(namespace, stack))?;
     let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
@@ -153,7 +153,7 @@ fn read(place: Place<'_>, path: &Path) -> Option<Kept> {
     Some(Kept { path: path.to_owned(), bytes: fs::metadata(path).ok()?.len(), proven_at, ..kept })
 }
 
-/// The SHA-256 that a snapshot ends with.
+/// Reads the SHA-256 in a snapshot's trailer, without verifying it.
 ///
 /// # Errors
 ///
@@ -214,7 +214,7 @@ mod tests {
             outdated(&all, "a", 1).into_iter().map(|one| one.revision).collect::<Vec<_>>()
         };
         assert!(gone(&[(3, 1), (2, 50), (1, 40)]).is_empty());
-        // Also once the new cluster has overtaken it.
+        // They are still kept once the new cluster's revision has passed the old cluster's.
         assert_eq!(gone(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
     }
 

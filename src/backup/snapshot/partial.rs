@@ -1,4 +1,4 @@
-//! A snapshot while it is being written: under a hidden name, which only its owner can read.
+//! The hidden temporary file that holds a snapshot while it is being written. Only its owner can read it.
 
 use std::{
     fs::{self, DirBuilder, File},
@@ -14,7 +14,7 @@ use crate::value::quantity::Quantity;
 
 const SUFFIX: &str = ".partial";
 
-/// Creates the folder, and in it the file. It is locked for as long as it is open.
+/// Creates a temporary file next to `path`, and any missing directories. The file is locked while it is open.
 pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     let folder = folder(path);
     let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
@@ -29,19 +29,20 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     let prefix = format!(".{name}.");
     let file =
         tempfile::Builder::new().prefix(&prefix).suffix(SUFFIX).make_in(folder, |path| private.open(path))?;
-    // Where files cannot be locked, none is taken for abandoned either.
+    // If the file system does not support locks, `delete_abandoned` cannot lock the file either and leaves it
+    // alone.
     let _unsupported = file.as_file().try_lock();
     Ok(file)
 }
 
-/// Fails if the disk has no room for the database that starts with these bytes. Its first page has its size, so
-/// this works before a download or an archive has filled the disk.
+/// Checks that the disk has room for the database that starts with these bytes. The first page records the
+/// database's size, so we can fail before a download or an archive fills the disk.
 pub fn has_room(file: &File, start: &[u8]) -> io::Result<()> {
     let read = |at: u64, into: &mut [u8]| {
         into.copy_from_slice(start.get(usize::try_from(at).ok()?..)?.get(..into.len())?);
         Some(())
     };
-    // Some file systems in user space report no size.
+    // Some FUSE file systems report a size of zero.
     let disk = rustix::fs::fstatvfs(file).ok().filter(|disk| disk.f_blocks > 0);
     let free = disk.map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
     match Database::open(&read).zip(free) {
@@ -54,7 +55,8 @@ pub fn has_room(file: &File, start: &[u8]) -> io::Result<()> {
     }
 }
 
-/// Deletes what killed runs have left, which can be gigabytes. An empty file may not be locked yet.
+/// Deletes the temporary files of killed processes, which can take up gigabytes. Empty files are skipped, because
+/// their owner may not have locked them yet.
 fn delete_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name();
@@ -68,8 +70,7 @@ fn delete_abandoned(folder: &Path) {
     }
 }
 
-/// Gives the file its name, without ever overwriting another one, and makes sure that
-/// the name is on disk.
+/// Renames the temporary file to `path` and syncs the directory. Never overwrites an existing file.
 pub fn keep(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
     let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
     partial.persist_noclobber(path).map_err(|failed| match failed.error {
@@ -82,7 +83,7 @@ pub fn keep(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
     })
 }
 
-/// The folder of an absolute path; the root's is the root.
+/// Returns the parent of an absolute path, or the path itself if it is the root.
 pub fn folder(path: &Path) -> &Path {
     path.parent().unwrap_or(path)
 }

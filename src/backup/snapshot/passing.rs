@@ -1,4 +1,4 @@
-//! Saves a snapshot and sends it on at the same time, for a move whose clients wait.
+//! Saves a snapshot and forwards it to a receiver at the same time, to shorten the downtime of a move.
 
 use futures::{StreamExt as _, stream};
 use jiff::Timestamp;
@@ -13,7 +13,8 @@ use crate::{
     value::member::Status,
 };
 
-/// Saves what a member has now, and says whether the receiver has all of it too. The file does not depend on that.
+/// Saves a member's snapshot while sending it to `receiver`. The boolean says whether the receiver got all of it.
+/// The file is saved even if sending fails.
 pub(crate) async fn save_and_send(
     member: &Client,
     place: Place<'_>,
@@ -34,7 +35,7 @@ pub(crate) async fn save_and_send(
     Ok((Saved { path, bytes, sha256, revision }, is_sent))
 }
 
-/// The same pieces. Each goes into the pipe first, until its reader has ended.
+/// Passes the stream through unchanged, and also writes each piece to `pipe` until the pipe's reader stops.
 fn passing_on(
     snapshot: etcd::Snapshot,
     pipe: DuplexStream,

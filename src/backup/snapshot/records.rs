@@ -1,5 +1,4 @@
-//! The changes that a snapshot has. etcd keeps each under its revision, so they are read in the order in
-//! which they happened.
+//! Reads the key changes in a snapshot. etcd indexes them by revision, so they are read in chronological order.
 
 use std::{collections::BTreeMap, fs::File, os::unix::fs::FileExt as _, path::Path};
 
@@ -8,21 +7,21 @@ use bytes::Bytes;
 use super::{Error, bolt::Database, contents_of};
 use crate::clients::etcd::Written;
 
-/// The bucket with the changes.
+/// The bbolt bucket that holds the changes.
 pub const KEYS: &str = "key";
-/// The keys in the bucket `meta` that say up to which revision old values are to be deleted, and have been.
+/// The keys in the `meta` bucket that hold the scheduled and the finished compaction revision.
 pub const COMPACTED: [&str; 2] = ["scheduledCompactRev", "finishedCompactRev"];
-/// The newest minor version of etcd whose database is known.
+/// The newest etcd minor version whose database format we support.
 const NEWEST_FORMAT: u16 = 7;
 
-/// The revision of a change, and its place among the changes of that revision.
+/// The revision and sub-revision of a change.
 pub type Place = (i64, i64);
 
 /// A snapshot in a file.
 pub struct Records {
     file: File,
     size: u64,
-    /// The oldest revision whose keys it has; 0 if it was never compacted.
+    /// The compaction revision, which is the oldest readable revision; 0 if there was no compaction.
     pub compacted: i64,
 }
 
@@ -41,7 +40,7 @@ impl Records {
         Ok(Records { file, size, compacted })
     }
 
-    /// Shows every change.
+    /// Calls `each` for every change, in revision order.
     pub fn each<E: From<Error>>(
         &self,
         mut each: impl FnMut(Place, &Written) -> Result<(), E>,
@@ -58,7 +57,7 @@ impl Records {
         Ok(())
     }
 
-    /// Every other bucket: leases, members, users and so on.
+    /// Reads every bucket except [`KEYS`]: leases, members, users and so on. Returns `None` if the file is corrupt.
     pub fn others(&self) -> Option<BTreeMap<String, BTreeMap<Bytes, Bytes>>> {
         let read = |at: u64, into: &mut [u8]| self.file.read_exact_at(into, at).ok();
         let (database, mut all) = (Database::open(&read)?, BTreeMap::new());
@@ -73,12 +72,13 @@ impl Records {
     }
 }
 
-/// The key under which etcd keeps a change.
+/// Encodes the bbolt key of a change. A trailing `t` marks a tombstone.
 pub fn key((revision, within): Place, is_delete: bool) -> Bytes {
     let mark: &[u8] = if is_delete { b"t" } else { b"" };
     [&revision.to_be_bytes()[..], b"_", &within.to_be_bytes(), mark].concat().into()
 }
 
+/// Decodes the bbolt key of a change. The boolean is true for a tombstone.
 fn place(key: &[u8]) -> Option<(Place, bool)> {
     let number = |at: usize| Some(i64::from_be_bytes(key.get(at..at + 8)?.try_into().ok()?));
     Some(((number(0)?, number(9)?), key.len() > 17))

@@ -1,7 +1,8 @@
-//! The pod that reads a store for a machine that cannot: one without a route, credentials or the private key.
+//! Manages the relay pod, which reads a store when this machine lacks network access, credentials or the private
+//! key.
 //!
-//! A command allows that with [`allowed`]. The pod starts when it is first needed, and needs nothing of the stack but
-//! its namespace and `backup.secret`.
+//! A command opts in with [`allowed`]. The pod starts on first use, and only requires the stack's namespace and
+//! `backup.secret` to exist.
 
 use std::{sync::Arc, time::Duration};
 
@@ -27,16 +28,17 @@ use crate::{
     world::rules::restorer::{Progress, progress},
 };
 
-/// How many commands can have one at the same time. Fixed names keep killed commands from piling them up.
+/// How many commands can run a relay pod at once. The pods use a fixed set of names, so killed commands cannot
+/// leave more than this many behind.
 const NAMES: usize = 8;
-/// How long its node, its image and its volume may take.
+/// How long the pod may take to be scheduled, pull its image and mount its volume.
 const START: Duration = Duration::from_secs(180);
 
 tokio::task_local! {
     static ALLOWED: Arc<(Pods, Mutex<State>)>;
 }
 
-/// What it takes to run that pod.
+/// The clients and settings needed to run a relay pod.
 pub struct Pods {
     pub reader: Reader,
     pub writer: Writer,
@@ -44,19 +46,19 @@ pub struct Pods {
     pub stack: Stack,
     /// The image with this tool.
     pub image: String,
-    /// Whether the command reads data, and not only names.
+    /// Whether the command reads object contents, and so may need the private key.
     pub decrypts: bool,
 }
 
 #[derive(Default)]
 struct State {
-    /// Whether this machine reads the stack's own store by itself, once that is decided.
+    /// Whether this machine reads the stack's own store directly; `None` until that is decided.
     is_direct: Option<bool>,
-    /// What the pod reads, its name and its uid.
+    /// The current relay pod.
     running: Option<(Address, ObjectKey, String, Relay)>,
 }
 
-/// Runs the work, and deletes the pod afterwards.
+/// Runs `work`, letting it start a relay pod if `pods` is given. The pod is deleted afterwards.
 pub async fn allowed<T>(pods: Option<Pods>, work: impl Future<Output = T>) -> T {
     let Some(pods) = pods else { return work.await };
     let work = async {
@@ -67,7 +69,7 @@ pub async fn allowed<T>(pods: Option<Pods>, work: impl Future<Output = T>) -> T 
     ALLOWED.scope(Arc::new((pods, Mutex::default())), work).await
 }
 
-/// Deletes the pod, which would keep a claim from other nodes. The next request starts another.
+/// Deletes the relay pod, so that pods on other nodes can mount its PVC. The next request starts a new pod.
 pub async fn end() {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return };
     allowed.0.end(&mut *allowed.1.lock().await).await;
@@ -79,7 +81,7 @@ pub(super) async fn was_needed() -> bool {
     allowed.1.lock().await.is_direct == Some(false)
 }
 
-/// The pod for an address; `None` if this machine is to read it.
+/// Returns a relay for `address`, starting its pod if necessary, or `None` if this machine should connect directly.
 pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Error> {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return Ok(None) };
     let (pods, mut state) = (&allowed.0, allowed.1.lock().await);
@@ -115,7 +117,8 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
     Ok(None)
 }
 
-/// One that runs ends by itself, but the deadline of one without a node never begins.
+/// Whether another command's relay pod can be deleted. A running pod exits on its own, but an unscheduled pod would
+/// stay forever, because its deadline never starts.
 fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
     match progress(pod) {
         Progress::Moves => false,

@@ -14,17 +14,19 @@ use sha2::{Digest as _, Sha256};
 use super::{BRANCH, MAGIC};
 
 const PAGE: usize = 4096;
-/// The bytes at the start of a page, and of each entry of its index.
+/// The size of a page header, which is also the size of each element in the page's index.
 const HEADER: usize = 16;
-/// The flags of a page with values and of the first two pages, and that of a value which is a bucket.
+/// The page flag of a leaf page.
 const LEAF: u64 = 2;
+/// The page flag of a meta page.
 const META: u64 = 4;
+/// The flag of a leaf element whose value is a bucket.
 const BUCKET: u32 = 1;
 
 /// A database that is being written, one bucket after another.
 pub struct Writer<'a> {
     file: BufWriter<&'a File>,
-    /// The number of the next page.
+    /// The ID of the next page.
     next: u64,
     /// The open pages of the current bucket, beginning with its leaf.
     levels: Vec<Page>,
@@ -32,7 +34,7 @@ pub struct Writer<'a> {
     buckets: BTreeMap<String, u64>,
 }
 
-/// Keys with their values, or with the numbers of the pages below.
+/// A page being filled. A leaf maps keys to values, and a branch maps keys to child page IDs.
 #[derive(Default)]
 struct Page {
     entries: Vec<(Bytes, Bytes)>,
@@ -40,14 +42,14 @@ struct Page {
 }
 
 impl<'a> Writer<'a> {
-    /// Begins in an empty file.
+    /// Starts a database in `file`, which must be empty.
     pub fn new(file: &'a File) -> io::Result<Self> {
         let mut file = BufWriter::with_capacity(1 << 20, file);
         file.write_all(&[0; 2 * PAGE])?;
         Ok(Writer { file, next: 2, levels: vec![Page::default()], buckets: BTreeMap::new() })
     }
 
-    /// Adds a key to the current bucket. It is greater than all before it.
+    /// Adds an entry to the current bucket. Keys must be added in ascending order.
     pub fn add(&mut self, key: Bytes, value: Bytes) -> io::Result<()> {
         let mut entry = (key, value);
         for level in 0.. {
@@ -64,7 +66,8 @@ impl<'a> Writer<'a> {
 
     /// Ends the current bucket, and gives it a name.
     pub fn end_bucket(&mut self, name: &str) -> io::Result<()> {
-        // The last entry joins its page even if that is full: bbolt panics at a branch with a single entry.
+        // Add the last entry to its parent even if that page is full, because bbolt panics on a branch with one
+        // entry.
         for level in 1..self.levels.len() {
             let entry = self.close(level - 1, 0)?;
             self.level(level).push(level, entry);
@@ -75,7 +78,7 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// Writes the list of buckets, the first two pages, and the SHA-256 that makes a snapshot of it.
+    /// Writes the root bucket, the meta pages, and the SHA-256 trailer that makes the database a snapshot.
     pub fn finish(mut self) -> io::Result<()> {
         for (name, top) in mem::take(&mut self.buckets) {
             self.level(0).push(0, (name.into(), [top.to_le_bytes(), [0; 8]].concat().into()));
@@ -112,7 +115,7 @@ impl<'a> Writer<'a> {
         page.put_uint_le(if level == 0 { LEAF } else { BRANCH }, 2);
         page.put_uint_le(entries.len() as u64, 2);
         page.put_uint_le((length / PAGE - 1) as u64, 4);
-        // From an entry of the index to its key.
+        // The offset from the current element to its key.
         let mut distance = HEADER * entries.len();
         for entry @ (key, value) in &entries {
             if level == 0 {
@@ -134,7 +137,7 @@ impl<'a> Writer<'a> {
         page.resize(length, 0);
         self.file.write_all(&page)?;
         self.next += (length / PAGE) as u64;
-        // A copy, so that the page which the key was read from can be freed.
+        // Copy the key, so that the page it was read from can be freed.
         let first = entries.first().map(|(key, _)| Bytes::copy_from_slice(key)).unwrap_or_default();
         Ok((first, Bytes::copy_from_slice(&id.to_le_bytes())))
     }
@@ -147,12 +150,12 @@ impl Page {
     }
 }
 
-/// The number of a page below is part of the index.
+/// Returns the bytes that an entry takes up in a page. A branch stores the child's page ID in the element itself.
 fn size(level: usize, (key, value): &(Bytes, Bytes)) -> usize {
     HEADER + key.len() + if level == 0 { value.len() } else { 0 }
 }
 
-/// One of the first two pages. It names no list of free pages, as with etcd, and ends with an FNV-1a hash.
+/// Encodes a meta page, which ends with an FNV-1a checksum. Like etcd, we store no freelist.
 fn meta(id: u64, root: u64, pages: u64) -> Vec<u8> {
     let fields =
         [MAGIC | 2 << 32, PAGE as u64, root, 0, u64::MAX, pages, 1 - id].map(u64::to_le_bytes).concat();
