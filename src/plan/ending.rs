@@ -1,4 +1,4 @@
-//! Deleting or releasing a whole stack.
+//! Plans that destroy or release a whole stack.
 
 pub mod destroy;
 pub mod end_of_stack;

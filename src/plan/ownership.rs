@@ -1,4 +1,4 @@
-//! Which objects and fields are the stack's, and what happens to those of others.
+//! Decides which objects and fields belong to the stack, and how plans treat those that other tools manage.
 
 pub mod adopt;
 pub mod adopt_cluster;

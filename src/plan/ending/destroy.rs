@@ -1,9 +1,9 @@
-//! What is deleted with a stack, what stays, and why.
+//! Decides which objects `destroy` deletes and which it keeps.
 //!
-//! The members stop, and everything that `apply` can create again is deleted. Claims and
-//! authorities stay, so that the same file brings the cluster back, unless they are named
-//! or the file says to delete the claims. The namespace is deleted only if it is named
-//! and no one else has anything in it.
+//! The members stop, and everything that `apply` can recreate is deleted. PVCs and CA Secrets are kept, so
+//! that the same stack file can bring the cluster back. They are only deleted if they are named with
+//! `--delete` or, for PVCs, if `storage.on_destroy` is `delete`. The namespace is only deleted if it is named
+//! and contains nothing else.
 
 use crate::{
     desired::{Desired, ORDINALS},
@@ -39,7 +39,7 @@ mod snapshot;
 
 pub use keeping::takes_claims_along;
 
-/// Makes the plan that deletes a stack.
+/// Adds the steps and warnings for destroying the stack to `plan`, or the reasons that block it.
 pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let without_claims;
     let observed = if desired.names.data_in_pods {
@@ -73,7 +73,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     goes.snapshot = snapshot::snapshot(plan, desired, observed, roster, intent, &goes);
     plan.saved = snapshot::complete(desired, live).cloned();
     deleted_with_owner(plan, live);
-    // Disconnecting clients restarts members, with which this data would go.
+    // Disconnecting the clients restarts the members, which would delete data that is stored in their pods.
     if goes.snapshot && goes.data_in_pods {
         plan.warnings.push(
             "clients can write until the members stop: what they write after the snapshot is lost".to_owned(),
@@ -81,7 +81,8 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     } else if goes.snapshot {
         goes.disconnect = clients::disconnect(desired, observed, &goes);
     }
-    // The run writes a journal if there is none, and that would miss the deleted data.
+    // If there is no journal, the run creates one. It must be deleted too, or later plans would report the
+    // deleted data as missing.
     let records = live.has_records() || !goes.claims.is_empty() || plan.recorded.is_some();
     goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
     warn_of_what_stays(plan, desired, observed, roster, &goes);
@@ -93,8 +94,8 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     plan.voters.after = 0;
 }
 
-/// Blocks the plan if the stack file does not point to the data that the StatefulSet uses, which
-/// would otherwise look deleted. The journal may be gone, or an adoption unfinished.
+/// Blocks the plan if the stack file's storage settings do not match the StatefulSet, because the data would
+/// appear to be deleted already. This can happen if the journal is gone or an adoption is unfinished.
 fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let names = &desired.names;
     let set = observed.live.object(&names.stateful_set())?;
@@ -111,7 +112,8 @@ fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     ))
 }
 
-/// Objects of others that Kubernetes would delete together with their owner.
+/// Blocks the plan if garbage collection would delete objects outside the stack, because a stack object owns
+/// them.
 fn deleted_with_owner(plan: &mut Plan, live: &Live) {
     let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
     if !owned.is_empty() {
@@ -127,7 +129,7 @@ fn deleted_with_owner(plan: &mut Plan, live: &Live) {
     }
 }
 
-/// The members' pods, unless their StatefulSet stays.
+/// Returns the ordinals of the pods to stop. The result is empty if their StatefulSet is kept.
 fn pods(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
     let set = desired.names.stateful_set();
     if live.objects.get(&set).is_some_and(|found| !found.is_absent()) && !goes.has(&set) {
@@ -137,8 +139,8 @@ fn pods(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
     pods.filter_map(|pod| desired.names.ordinal_named(&pod.name)).collect()
 }
 
-/// What was requested by name, as the identity that has the name now, and what an
-/// interrupted run was asked to delete.
+/// Resolves the names given with `--delete` to their current UIDs, and adds them to those of an interrupted
+/// destroy.
 fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
     let begun = intent.unfinished_run(live).filter(|run| run.intended.end == Some(Ending::Destroy));
     let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
@@ -183,8 +185,8 @@ fn is_authority(desired: &Desired, key: &ObjectKey) -> bool {
     secret.is_some_and(|secret| secret.request.usage == Usage::Authority)
 }
 
-/// The objects that runs created, except the namespace. Anything that is not certainly
-/// theirs stays.
+/// Selects the objects to delete, apart from PVCs and the namespace. An object is kept unless we are sure
+/// that this stack created it.
 fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
     let mut goes = Deletions::default();
     let found = live.objects.values().filter_map(Lookup::found);
@@ -210,8 +212,8 @@ fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
     goes
 }
 
-/// Claims that are named, or that hold this cluster's data if the file says to delete
-/// them.
+/// Selects the PVCs to delete, each with the reason: those named with `--delete`, and those with this
+/// cluster's data if `storage.on_destroy` is `delete`.
 fn claims(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
     let by_file = desired.destroys_claims();
     let claims = live.claims.found().into_iter().flatten();
@@ -229,7 +231,7 @@ fn claims(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static 
     goes.collect()
 }
 
-/// Whether a claim is recorded as one of this cluster's.
+/// Returns true if the journal or the PVC's annotation shows that the PVC belongs to this cluster.
 fn holds_data_of(plan: &Plan, live: &Live, claim: &Claim) -> bool {
     let journal = live.journal.found();
     let member =
@@ -243,7 +245,7 @@ fn left_claims<'a>(live: &'a Live, goes: &'a Deletions) -> impl Iterator<Item = 
     all.filter(|claim| !goes.claims.iter().any(|(target, _)| target.uid == claim.uid))
 }
 
-/// What stays of the stack, as `--delete` would name it.
+/// Lists the PVCs and CA Secrets that are kept, in the form that `--delete` accepts.
 fn kept(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
     let claims = left_claims(live, goes).map(|claim| Named::from(&claim_key(desired, claim)).to_string());
     let authorities = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {

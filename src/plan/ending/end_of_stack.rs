@@ -1,8 +1,7 @@
-//! Deletes or releases a stack as a whole: an intent like any other, in a plan of its
-//! own.
+//! Builds the plan that destroys or releases a stack. Such a plan makes no other changes.
 //!
-//! A run of the same kind resumes what an interrupted one began. Any other plan is
-//! blocked: a half-deleted stack must not be recreated by someone who does not know.
+//! Repeating the command resumes an interrupted run. Any other plan is blocked until then, so that nobody
+//! recreates a half-deleted stack by accident.
 
 use std::collections::BTreeSet;
 
@@ -27,8 +26,8 @@ use crate::{
     },
 };
 
-/// The plan that ends a stack, if that was requested, or the one that says that an
-/// earlier run began to.
+/// Returns the plan that destroys or releases the stack, or a blocked plan if such a run is unfinished and
+/// `intent` asks for something else. Returns `None` if neither is requested or in progress.
 pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Plan> {
     let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.intended.end?)));
     if begun.is_none() && intent.end.is_none() {
@@ -47,7 +46,7 @@ pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent, now: Time
     Some(plan.sealed(desired, observed))
 }
 
-/// A plan that does nothing, blocked for these reasons.
+/// Returns a plan with no steps that is blocked for the given reasons.
 pub fn blocked(
     desired: &Desired,
     observed: &Observed,
@@ -61,14 +60,14 @@ pub fn blocked(
     plan.sealed(desired, observed)
 }
 
-/// A plan that does nothing.
+/// Returns a plan with no steps, after checking the permissions and the journal's inventory.
 fn idle(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
     let live = &observed.live;
     let (check, missing) = check::permissions(&live.rights);
     let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
     let version = reported_version(observed).or_else(|| running_version(desired, live));
     Plan {
-        // That of the data which stays, whatever the file says.
+        // Prefer the running version to the stack file's, because it wrote the data that is kept.
         version: version.unwrap_or(desired.stack.version).to_string(),
         blocked: missing.into_iter().chain(inventory::foreign(desired, live)).collect(),
         warnings: inventory::ignored(desired, live).into_iter().collect(),
@@ -79,7 +78,7 @@ fn idle(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
     }
 }
 
-/// What an earlier run began, and the two ways forward.
+/// Reports an interrupted destroy or release, and how to resume or abandon it.
 fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
     let command = Command::apply(Intent { end: Some(begun), ..Intent::default() });
     let (code, what) = match begun {
@@ -96,7 +95,7 @@ fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
     )
 }
 
-/// The kinds of objects that a plan deletes: each needs a permission.
+/// Returns the kinds of objects that a plan deletes, and therefore needs permission to delete.
 pub fn deletes(plan: &Plan) -> BTreeSet<Kind> {
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let kinds = actions.flat_map(|action| match action {

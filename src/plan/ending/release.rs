@@ -1,8 +1,8 @@
 //! Releases a stack: everything keeps running, and this tool no longer manages it.
 //!
-//! Only the two labels by which this tool recognizes its objects are removed, and its
-//! name as a field manager. Everything else stays as it is, including the labels by which
-//! Services and the StatefulSet find the pods.
+//! A release removes the two labels that identify this tool's objects, and its entry in `managedFields`. It
+//! keeps the labels that the Services and the StatefulSet use to select pods. The guard and the journal are
+//! deleted.
 
 use super::{destroy::claim_key, unfinished_adoption};
 use crate::{
@@ -18,7 +18,7 @@ use crate::{
     world::observed::{Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
 };
 
-/// Makes the plan that releases a stack.
+/// Adds the steps and warnings for releasing the stack to `plan`.
 pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let live = &observed.live;
     plan.intended = Intended { end: Some(Ending::Release), ..Intended::default() };
@@ -27,7 +27,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
         match why_not_ours(object, &known(desired, live), desired.has(&object.key), &desired.stack.name) {
             None => targets.push(Target::of(object)),
-            // It was already released, or no run ever created it.
+            // The object was already released, or no run ever created it.
             Some(_) if !known(desired, live).has(&object.key) => {}
             Some(why) => plan.warnings.push(format!("`{}` is left alone, because {why}", object.key)),
         }
@@ -50,7 +50,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     plan.warnings.extend(downgrade(observed));
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
     targets.extend(claims.map(|claim| Target { key: claim_key(desired, claim), uid: claim.uid.clone() }));
-    // Without a journal, the guard could do nothing.
+    // The guard is deleted, because it cannot work without the journal.
     let is_of_guard = |Target { key, .. }: &Target| {
         key.kind != Kind::Secret && key.kind != Kind::Service && *key == desired.names.guard(key.kind)
     };
@@ -62,7 +62,8 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     plan.steps.extend(order::end_of_stack::release(&released));
 }
 
-/// An interrupted run can leave a member free to start without data, which no later plan would accept as its own.
+/// Warns if a run was interrupted while a member was joining. That can leave the bootstrap ConfigMap unsealed
+/// or the PVCs without a cluster ID, and the stack could then not be adopted again.
 fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.bootstrap();
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
@@ -80,7 +81,7 @@ fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
     })
 }
 
-/// An interrupted run can leave a downgrade enabled, even during an upgrade.
+/// Warns if etcd has a downgrade enabled. An interrupted run can leave it that way, even during an upgrade.
 fn downgrade(observed: &Observed) -> Option<String> {
     let Members::Read(reading) = &observed.members else { return None };
     let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;

@@ -1,8 +1,7 @@
-//! Objects with this stack's names that others made: who owns them, which can be adopted,
-//! and which were requested.
+//! Decides whether existing objects that have this stack's names, but were created by others, can be adopted.
 //!
-//! An object is requested by name but adopted by identity, so that a resumed run needs no
-//! flag, and another object with that name stays with its owner.
+//! The user requests an object by name, but the run records its UID. A resumed run therefore needs no flag,
+//! and does not adopt a different object with the same name.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +26,8 @@ use crate::{
     world::observed::{Live, Lookup, journal::Adopted},
 };
 
-/// The objects to adopt, each as it would be applied: what to ask the API server about.
+/// Returns the objects to adopt as they would be applied, for a dry run. Objects that must be recreated are
+/// left out.
 pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let intended = requested(desired, live, intent);
     let pending = |object: &&Object| {
@@ -46,8 +46,8 @@ pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Ad
     adopt
 }
 
-/// Adds the objects requested by name to those of an unfinished run, and says why some
-/// cannot be adopted.
+/// Adds the objects that `intent` requests to `adopt`, which holds those of an unfinished run. Returns the
+/// reasons why any requests are invalid.
 pub fn resolve(
     desired: &Desired,
     live: &Live,
@@ -84,8 +84,7 @@ pub fn resolve(
     blocked
 }
 
-/// Whoever adopts the members of another tool's cluster also adopts how clients and
-/// members find them.
+/// Returns the Services and the PodDisruptionBudget that are adopted along with another tool's StatefulSet.
 fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
     let members = desired.names.stateful_set();
     if desired.names.inherited.is_nothing() || !adopt.iter().any(|one| one.object == members) {
@@ -100,8 +99,8 @@ fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted
     adopted.collect()
 }
 
-/// The UID of an object that can be adopted, or why there is nothing to adopt. Refusals
-/// are reported where the object is compared.
+/// Returns the object's UID if it can be adopted. An error without a reason means that the problem is
+/// reported later, when the object is compared.
 fn adoptable(desired: &Desired, live: &Live, object: &Object) -> Result<String, Option<Blocked>> {
     let key = &object.key;
     let nothing = |why: &str| {
@@ -129,18 +128,18 @@ fn is_foreign(desired: &Desired, found: &Object) -> bool {
     object_owner::others(found, &desired.stack.name).is_some()
 }
 
-/// Whether we have applied it. An object restored by a backup tool has our labels, but
+/// Returns true if this tool has applied the object. An object restored by a backup tool has our labels, but
 /// all its fields belong to that tool.
 fn is_applied(found: &Object) -> bool {
     field::managers(&found.body).iter().any(Owner::is_us)
 }
 
-/// Whether this very object was requested.
+/// Returns true if `adopt` contains the object, with its current UID.
 pub fn is_named(adopt: &BTreeSet<Adopted>, found: &Object) -> bool {
     adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid))
 }
 
-/// Whether this very object is to be adopted, and can be.
+/// Returns true if the object was requested, has not been adopted yet, and can be adopted.
 pub fn is_pending(
     adopt: &BTreeSet<Adopted>,
     desired: &Desired,
@@ -153,29 +152,29 @@ pub fn is_pending(
         && refusal(desired, live, wanted, found).is_none()
 }
 
-/// Whether an object belongs to someone else, or is to be adopted from them.
+/// Returns true if the object lacks this stack's labels, or has them but is still waiting to be adopted.
 pub fn is_of_others(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>, key: &ObjectKey) -> bool {
     let Some(found) = live.object(key) else { return false };
     is_foreign(desired, found) || (is_named(adopt, found) && !is_applied(found))
 }
 
-/// Who gives up their fields when the object is adopted.
+/// Returns the field managers that give up their fields when the object is adopted.
 pub fn predecessors(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Vec<Predecessor> {
     takeover::predecessors(&found.body, &settled(desired, live, wanted).body)
 }
 
-/// The names of everyone who made an object, each once.
+/// Formats the names of an object's previous field managers for a message, without duplicates.
 pub fn makers(predecessors: &[Predecessor]) -> String {
     let names: BTreeSet<&str> = predecessors.iter().map(|one| one.manager.as_str()).collect();
     match names.into_iter().collect::<Vec<_>>().as_slice() {
-        // That run was interrupted after it had taken the fields, or it released the object.
+        // An earlier run either released the object, or was interrupted after taking its fields.
         [] => "an earlier run of this tool".to_owned(),
         [NOBODY] => "an unknown tool or user".to_owned(),
         names => inert(&names.join(", ")),
     }
 }
 
-/// Why a foreign object blocks the plan: who made it, and the way out.
+/// Reports that an object belongs to someone else, with its origin and what the user can do.
 pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
     let (Given { desired, observed, .. }, key) = (given, &wanted.key);
     let (adopt_it, way) = match refusal(desired, &observed.live, wanted, found) {
@@ -204,7 +203,7 @@ fn is_policy_of_adopted_cluster(desired: &Desired, live: &Live, found: &Object) 
         && selects(&found.body["spec"]["podSelector"]["matchLabels"], &desired.names.inherited.labels)
 }
 
-/// Who made an object, and what may apply it again.
+/// Describes who created an object, and which tool may apply it again.
 pub fn origin(found: &Object) -> Vec<Fact> {
     creator_fact(found).into_iter().chain(release(found)).collect()
 }
@@ -219,7 +218,7 @@ fn creator_fact(found: &Object) -> Option<Fact> {
     (!all.is_empty()).then(|| Fact::new("made by", all.join("; ")))
 }
 
-/// The Helm, Flux or Argo CD object that may apply it again.
+/// Names the Helm release, or the Flux or Argo CD resource, that may apply the object again.
 fn release(found: &Object) -> Option<Fact> {
     let helm = || {
         let name = found.annotation("meta.helm.sh/release-name")?;
@@ -231,7 +230,7 @@ fn release(found: &Object) -> Option<Fact> {
     Some(Fact::new("part of", format!("{what}, which may apply it again")))
 }
 
-/// Why an object cannot be adopted, whoever asks.
+/// Explains why an object cannot be adopted, even on request. Returns `None` if it can be.
 fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if let Some(owner) = object_owner::owner(found) {
         return Some(format!("it belongs to {owner}, which creates and deletes it"));
@@ -278,7 +277,8 @@ fn against_service(wanted: &Object, found: &Object) -> Option<String> {
     }
 }
 
-/// A list that is not sealed, or not ours, would let a member start without data.
+/// Refuses a bootstrap ConfigMap that is not sealed or not this stack's, since it could let a member start
+/// without data.
 fn against_bootstrap_list(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
     if !matches!(recorded_cluster(desired, live), Ok(Some(_))) && !live.is_restored() {
         return Some("no cluster is recorded here, so it cannot be this stack's bootstrap list".to_owned());
@@ -288,8 +288,8 @@ fn against_bootstrap_list(desired: &Desired, live: &Live, found: &Object) -> Opt
         .then(|| "it is not the sealed bootstrap list of this stack".to_owned())
 }
 
-/// Members are adopted only if their cluster is recorded, or if the stack file
-/// says what another tool has called everything.
+/// Refuses a StatefulSet unless it runs the recorded cluster and its immutable fields match. If the stack
+/// file has `[inherited]`, `adopt_cluster` does the checking instead.
 fn against_members(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if !desired.names.inherited.is_nothing() {
         return None;
@@ -301,16 +301,16 @@ fn against_members(desired: &Desired, live: &Live, wanted: &Object, found: &Obje
     Some(format!("its `{path}` differs, and can never change in a StatefulSet"))
 }
 
-/// Why a StatefulSet is not known to be that of the cluster on the volumes.
+/// Explains why the StatefulSet may not belong to the cluster whose data is on the volumes.
 fn of_another_cluster(live: &Live, found: &Object) -> Option<String> {
     let (journal, named) = (live.journal.found(), found.annotation(CLUSTER_ID).map(str::parse));
-    // Until a restore has recorded its cluster, the StatefulSet names the one before it, or none.
+    // Until a restore records its new cluster, the StatefulSet has the previous cluster's ID, or none.
     let is_behind = match &named {
         Some(Ok(id)) => journal.is_some_and(|journal| journal.is_dormant(*id)),
         Some(Err(_)) => false,
         None => live.is_restored() || journal.is_some_and(|journal| journal.previous().is_some()),
     };
-    // `release` deletes the journal.
+    // Fall back to the PVC annotations, because `release` deletes the journal.
     let of_claims = || live.claims.found()?.iter().find_map(|claim| claim.cluster_id);
     match (journal.and_then(|journal| journal.cluster_id).or_else(of_claims), named) {
         _ if is_behind => None,

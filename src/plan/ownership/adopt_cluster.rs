@@ -1,15 +1,13 @@
-//! A cluster that another tool runs, and that this stack adopts with its pods, data and
-//! addresses.
+//! Adopts a cluster that another tool runs, keeping its pods, data and addresses.
 //!
-//! `[inherited]` in the stack file has the names that it came with. Once its ID is recorded,
-//! it is planned like any other cluster: the StatefulSet is recreated around the running
-//! pods, and then one member after another restarts from our template.
+//! `[inherited]` in the stack file holds the cluster's existing names. An adoption begins with these steps:
 //!
-//! ```text
-//! save a snapshot
-//! record the cluster: from now on, it belongs to this stack
-//! disarm the stop hooks, which would take members out of the cluster
-//! ```
+//! 1. Save a snapshot.
+//! 2. Record the cluster ID. From then on, the cluster belongs to this stack.
+//! 3. Disarm the `preStop` hooks, which would remove members from the cluster.
+//!
+//! After that, the cluster is planned like any other. The StatefulSet is recreated while its pods keep
+//! running, and then the members restart one at a time with our pod template.
 
 use std::collections::BTreeSet;
 
@@ -48,28 +46,28 @@ mod running_options;
 
 pub use refusals::refused;
 
-/// The way out if a cluster cannot be adopted.
+/// The advice for a cluster that cannot be adopted.
 const INTO_A_NEW_STACK: &str = "move it into a new stack with `--move-in`, which keeps every write and its revision, as \
                                 docs/moving.md describes. Before etcd 3.4, stop the clients, save a snapshot with \
                                 `etcdctl-stack backup FILE --no-drill`, and restore it into a new stack with \
                                 `--restore SNAPSHOT`";
 
-/// The StatefulSet of another tool that is to be adopted.
+/// Returns the StatefulSet if it still belongs to another tool and is being adopted with `[inherited]`.
 pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
     let found = live.object(&desired.names.stateful_set())?;
     let is_theirs = is_named(adopt, found) && others(found, &desired.stack.name).is_some();
     (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
 }
 
-/// Whether the members of this StatefulSet make their own certificates for each other.
+/// Returns true if the members generate their own peer certificates (`--peer-auto-tls`).
 pub fn is_self_signed(set: &Object, live: &Live) -> bool {
     let mut pods = live.pods.found().into_iter().flatten();
     live.as_started(set).etcd().is_some_and(has_self_signed_peers)
         && !pods.any(|pod| pod.plain.contains(&Side::Peer))
 }
 
-/// Why members would not find their data, although their adoption has begun: an earlier release may
-/// have begun it without knowing their options.
+/// Blocks an unfinished adoption if the members would not find their data after a restart. An older version
+/// of this tool may have started the adoption without reading their options.
 pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
     let set = &*live.as_started(set);
     let misplaced = || running_options::misplaced_data(desired, live, set).into_iter().next();
@@ -77,7 +75,7 @@ pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocke
     Some(refusals::cannot_adopt(set, first))
 }
 
-/// Whether that StatefulSet was deleted during the adoption, before any member used the stack's
+/// Returns true if the StatefulSet was deleted during an adoption, before any member used the stack's
 /// certificates.
 pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
     let (Some(journal), Some(pods)) = (live.journal.found(), live.pods.found()) else { return false };
@@ -88,14 +86,14 @@ pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
     is_unused && deleted_during(desired, live).is_some()
 }
 
-/// The unfinished run that was adopting that StatefulSet, if the StatefulSet is gone.
+/// If the StatefulSet is gone, returns the unfinished run that was adopting it.
 pub fn deleted_during<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
     let key = desired.names.stateful_set();
     let run = live.journal.found()?.unfinished()?;
     (live.object(&key).is_none() && run.intended.adopt.iter().any(|one| one.object == key)).then_some(run)
 }
 
-/// The ID of the cluster that is to be adopted, until it is recorded.
+/// Returns the cluster ID that the members report, while their StatefulSet is waiting to be adopted.
 pub fn cluster(desired: &Desired, observed: &Observed, adopt: &BTreeSet<Adopted>) -> Option<Id> {
     theirs(desired, &observed.live, adopt)?;
     match &observed.members {
@@ -104,21 +102,22 @@ pub fn cluster(desired: &Desired, observed: &Observed, adopt: &BTreeSet<Adopted>
     }
 }
 
-/// Whether its adoption has yet to begin. Claims keep their marks from one that was given up.
+/// Returns true if the adoption has not started: neither the journal nor the StatefulSet has a cluster ID.
+/// PVC annotations are ignored, because they can be left over from an abandoned adoption.
 pub fn is_new(desired: &Desired, live: &Live) -> bool {
     let set = live.object(&desired.names.stateful_set());
     live.journal.found().is_none_or(|journal| journal.cluster_id.is_none())
         && set.is_none_or(|set| set.annotation(crate::desired::CLUSTER_ID).is_none())
 }
 
-/// Whether the plan saves and records the cluster before anything else.
+/// Returns true if the plan starts an adoption, and so first saves a snapshot and records the cluster.
 pub fn is_recorded_first(given: Given<'_>) -> bool {
     let Given { desired, observed: Observed { live, .. }, intended, .. } = given;
     theirs(desired, live, &intended.adopt).is_some() && is_new(desired, live)
 }
 
-/// Whether a member keeps its data in its pod, as some older charts have it: it would lose it
-/// with a restart, so it joins again with a volume.
+/// Returns true if an adopted member has no PVC, as in some older charts. A restart would lose its data, so
+/// it must rejoin with a volume.
 pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) -> bool {
     let inherited = !desired.names.inherited.is_nothing();
     let is_read = observed.live.claims.found().is_some();
@@ -126,7 +125,7 @@ pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) 
     inherited && is_read && runs && known.claim.is_none() && known.record.is_none()
 }
 
-/// Why the members cannot be stopped: some still wait for their volumes.
+/// Blocks stopping the members while one of them has yet to get its volume from the adoption.
 pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
     let is_adopted = !desired.names.inherited.is_nothing() && !desired.names.data_in_pods;
     let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_claim)?;
@@ -141,8 +140,8 @@ pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
     ))
 }
 
-/// What to do when members have no quorum and no volumes yet. Starting their pods again would not
-/// bring their data back.
+/// Explains how to recover a cluster that lost quorum before its members had volumes. Recreating their pods
+/// would not bring the data back.
 pub fn lost_with_pods(
     desired: &Desired,
     observed: &Observed,
@@ -174,7 +173,8 @@ pub fn lost_with_pods(
     ))
 }
 
-/// Another tool's StatefulSet was scaled down before it was replaced, and this tool cannot change it.
+/// Reports that the other tool's StatefulSet was scaled down. We cannot scale it up, because it is not
+/// adopted yet.
 pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
     let key = desired.names.stateful_set();
     Blocked::because(
@@ -187,7 +187,8 @@ pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
     )
 }
 
-/// Warns of what the pods lose. The plan does not show it, because the StatefulSet is a new one.
+/// Warns about the containers and access restrictions that the pods lose. The plan's diff does not show them,
+/// because the StatefulSet is recreated.
 pub fn dropped(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = given.observed.live.as_started(found);
@@ -201,7 +202,7 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
     (!all.is_empty()).then(|| format!("once they restart, the pods will no longer have {}", all.join(", ")))
 }
 
-/// Warns of the ports that the Service for clients loses.
+/// Warns about the ports that the client Service loses.
 pub fn dropped_ports(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
     theirs(desired, &observed.live, &intended.adopt)?;
     let service = observed.live.object(&desired.client_service.key)?;
@@ -209,7 +210,7 @@ pub fn dropped_ports(Given { desired, observed, intended, .. }: Given<'_>) -> Op
     (!ports.is_empty()).then(|| format!("`{}` loses {ports}: {}", service.key, service_ports::WITHOUT_A_PORT))
 }
 
-/// Warns if only the stack file says where the data is.
+/// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
 pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
@@ -222,7 +223,7 @@ pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
     })
 }
 
-/// The folder with the data on the volumes of this StatefulSet, if it shows that.
+/// Returns the data directory relative to the volume, or `None` if the StatefulSet does not show it.
 fn folder_of(set: &Object) -> Option<String> {
     data_folder(set.etcd()?, set.claim_template()?)
 }

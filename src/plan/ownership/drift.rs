@@ -1,9 +1,9 @@
-//! What others changed since the last apply, and who.
+//! Detects what other users and tools have changed since the last apply.
 //!
-//! A dry-run asks for what was last applied: if the answer differs from the live object,
-//! someone changed it. Fields that others added are found by their owners, and count as
-//! new if the owner has written since: the API server notes when a manager last changed
-//! an object, not when each field changed.
+//! We dry-run the last applied configuration. If the result differs from the live object, someone has changed
+//! it. Added fields are found through `managedFields`, and count as drift if their manager has written to the
+//! object since the apply. That is an approximation, because the API server keeps one timestamp per manager,
+//! not per field.
 
 use jiff::Timestamp;
 use serde::Serialize;
@@ -31,35 +31,35 @@ use crate::{
     world::observed::{Lookup, Members, Observed, Proposal, Unread, journal::RecordedMember},
 };
 
-/// What others changed.
+/// The differences between the cluster and the last applied configuration.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Drift {
     /// Fields that differ from what was applied.
     pub fields: Vec<Drifted>,
-    /// Objects that are gone.
+    /// Objects that have been deleted.
     pub gone: Vec<ObjectKey>,
-    /// Members that are not recorded.
+    /// Members that etcd lists but the journal does not record.
     pub added: Vec<Member>,
-    /// Members that are recorded but no longer listed, by name.
+    /// The names of recorded members that etcd no longer lists.
     pub removed: Vec<String>,
-    /// Roles and users of etcd that differ from what was applied, with what an apply would do.
+    /// The etcd roles and users that differ from what was applied, as the changes that an apply would make.
     pub access: Vec<AccessChange>,
-    /// What could not be determined, in words.
+    /// Descriptions of anything that could not be checked.
     pub unread: Vec<String>,
 }
 
 /// A field that differs from what was applied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Drifted {
-    /// The object it belongs to.
+    /// The object that contains the field.
     pub object: ObjectKey,
-    /// Where, with list items named by their key.
+    /// The field's path. List items are identified by their key.
     pub path: String,
     /// The value that was applied; `None` if there was none.
     pub applied: Option<Value>,
     /// The value now; `None` if the field is gone.
     pub now: Option<Value>,
-    /// Who set it; `None` if that is unknown, as for a removed field.
+    /// Who set the field, or `None` if that is unknown, as it is for a removed field.
     pub by: Option<SetBy>,
 }
 
@@ -70,37 +70,37 @@ pub struct SetBy {
     pub manager: String,
     /// `scale` for `kubectl scale`.
     pub subresource: Option<String>,
-    /// When it last changed something on the object, in the server's format.
+    /// When the manager last changed any field of the object, as formatted by the API server.
     pub time: Option<String>,
 }
 
 impl Drift {
-    /// How many things others certainly changed: all except fields without a known
-    /// manager, and roles and users.
+    /// Counts the differences that someone else definitely caused. This excludes roles, users, and fields
+    /// without a known manager.
     pub fn by_others(&self) -> usize {
         let unnamed = self.fields.iter().filter(|one| one.by.is_none()).count();
         self.count() - unnamed - self.access.len()
     }
 
-    /// How many objects others have certainly changed, or deleted.
+    /// Counts the objects that someone else has definitely changed or deleted.
     pub(crate) fn objects(&self) -> usize {
         let changed = self.fields.iter().filter(|one| one.by.is_some()).map(|one| &one.object);
         changed.chain(&self.gone).collect::<std::collections::BTreeSet<_>>().len()
     }
 
-    /// How many things differ from what was applied.
+    /// Counts all differences.
     pub fn count(&self) -> usize {
         self.fields.len() + self.gone.len() + self.added.len() + self.removed.len() + self.access.len()
     }
 
-    /// Whether everything could be read and is as it was applied.
+    /// Returns true if everything could be checked and nothing differs.
     pub fn is_none(&self) -> bool {
         self.count() == 0 && self.unread.is_empty()
     }
 }
 
-/// Compares what was applied with what is there. `applied` comes from the stack file of
-/// the last apply, which ended at `since`, and has been through [`settle`](crate::plan::settle()).
+/// Compares the cluster with the last apply, which finished at `since`. `applied` must be built from that
+/// apply's stack file and passed through [`settle`](crate::plan::settle()).
 pub fn drift(applied: &Desired, observed: &Observed, since: Timestamp) -> Drift {
     let mut drift = Drift::default();
     for object in applied.objects() {
@@ -126,11 +126,11 @@ impl Drift {
             Some(Lookup::Failed(reason)) => {
                 return self.unread.push(Unread::read(format!("`{key}`"), reason).to_string());
             }
-            // What no run has created cannot have gone missing.
+            // An object only counts as deleted if a run recorded creating it.
             Some(Lookup::Absent) | None if known(applied, &observed.live).uid(key).is_none() => return,
             Some(Lookup::Absent) | None => return self.gone.push(key.clone()),
         };
-        // A namespace either exists or does not.
+        // A namespace is only checked for existence.
         if key.kind == Kind::Namespace {
             return;
         }
@@ -139,7 +139,7 @@ impl Drift {
         };
         let mut wanted = stored.body.clone();
         if *key == applied.names.bootstrap() {
-            // The plan asks with the live window, not the applied one.
+            // The dry run sends the live values of these keys, so substitute the applied ones.
             for field in ["initial-cluster", "initial-cluster-state"] {
                 wanted["data"][field] = object.body["data"][field].clone();
             }
@@ -151,14 +151,15 @@ impl Drift {
         self.fields.extend(found.map(|one| drifted(live, one)));
     }
 
-    /// The plan asks with the live replicas, because they follow etcd.
+    /// Compares the replica count with the journal. The dry run cannot show a change, because it sends the
+    /// live count.
     fn replicas(&mut self, applied: &Desired, observed: &Observed) {
         let Some(live) = observed.live.object(&applied.names.stateful_set()) else {
             return;
         };
         let recorded = observed.live.journal.found().map_or(0, |journal| journal.members.len());
         let now = replicas(live);
-        // Members that hibernate have no pods.
+        // A hibernating cluster has no pods.
         let wanted = if applied.stack.hibernate { Some(0) } else { Some(recorded).filter(|all| *all > 0) };
         if let Some(wanted) = wanted.filter(|wanted| *wanted != now) {
             let part =
@@ -179,12 +180,13 @@ impl Drift {
         }));
     }
 
-    /// A dry-run sends a Secret's live values, so only the field managers show that someone has overwritten one.
+    /// Finds overwritten certificates through their field managers, because the dry run sends a Secret's live
+    /// values.
     fn certificates(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
         for live in applied.secrets.iter().filter_map(|secret| observed.live.object(&secret.object.key)) {
             let owners = field::owners(&live.body);
             for path in CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])) {
-                // Whoever changes a value takes the field from us.
+                // A manager that changes a value takes ownership of the field from us.
                 let mut writers = owners.iter().filter(|owner| owner.fields.contains(&path));
                 let is_listed =
                     self.fields.iter().any(|field| field.object == live.key && path.is_shown_as(&field.path));
@@ -250,7 +252,8 @@ impl Drift {
     }
 }
 
-/// Whether a field is missing because the last apply was by a release that did not set it.
+/// Returns true if a field differs only because the last apply used an older version of this tool that did
+/// not set it.
 fn was_never_applied(applied: &Desired, observed: &Observed, one: &Difference) -> bool {
     let objects = applied.objects().into_iter().filter(|object| object.key.kind != Kind::Namespace);
     let is_from_before_protection = objects
@@ -261,8 +264,8 @@ fn was_never_applied(applied: &Desired, observed: &Observed, one: &Difference) -
         || one.before.is_none() && one.path.contains(".initContainers[serve].env")
 }
 
-/// Whether the alerts differ only because another release wrote them. Their list is one field, so whoever
-/// changes any of it becomes its owner.
+/// Returns true if the alert rules differ only because another version of this tool wrote them. The rule list
+/// is owned as a single field, so we would no longer own it if someone had edited it.
 fn are_earlier_alerts(live: &Object, one: &Difference) -> bool {
     let Some(part) = one.before.as_ref().or(one.after.as_ref()) else { return false };
     let has_list = |owner: &Owner| {
@@ -283,7 +286,7 @@ fn drifted(live: &Object, one: Difference) -> Drifted {
     Drifted { object: live.key.clone(), path, applied: value(after), now: value(before), by }
 }
 
-/// Who else owns this part of an object, something in it, or something around it.
+/// Finds another manager that owns `part`, or one of its ancestors or descendants.
 fn set_by(live: &Object, part: &Part) -> Option<SetBy> {
     let owners = field::owners(&live.body);
     let sets = |owner: &&Owner| {

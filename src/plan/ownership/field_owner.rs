@@ -1,6 +1,4 @@
-//! Who else owns a field that a step changes.
-//!
-//! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management>
+//! Handles conflicts over fields that a plan changes and another field manager owns.
 
 use std::collections::BTreeSet;
 
@@ -18,13 +16,13 @@ use crate::{
     world::observed::{Conflict, Intended, Live},
 };
 
-/// Everyone but this tool who owns a field.
+/// Returns the owners of a field, excluding this tool.
 fn others(object: &Object, field: &Path) -> Vec<Owner> {
     let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
     owners.filter(|owner| owner.fields.contains(field)).collect()
 }
 
-/// The fields of an object to take from whoever owns them now.
+/// Returns the fields of an object that the user asked to take, and that the named manager still owns.
 pub fn taken(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict> {
     let found = live.object(key);
     let owners = found.map(|live| field::owners(&live.body)).unwrap_or_default();
@@ -37,7 +35,7 @@ pub fn taken(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict>
     take.map(|take| Conflict { field: take.field.clone(), manager: take.manager.clone() }).collect()
 }
 
-/// What a plan takes from others on an object, by force or by removing it.
+/// Returns the fields of an object that a plan takes from other managers, by force-applying or removing them.
 pub fn forces(plan: &Plan, key: &ObjectKey) -> BTreeSet<Conflict> {
     let actions = plan.steps.iter().flat_map(|step| &step.actions);
     let taken = actions.flat_map(|action| match action {
@@ -62,14 +60,15 @@ pub fn is_taken(take: &BTreeSet<Owned>, key: &ObjectKey, conflict: &Conflict) ->
 /// The field that others may have set with `kubectl scale`.
 pub const REPLICAS: &str = "spec.replicas";
 
-/// Parts of a certificate that others set and that a new one would replace. A dry-run
-/// cannot tell, because it sends the live values.
+/// Reports conflicts over the Secret keys that a new certificate would overwrite. A dry run cannot detect
+/// them, because it sends the live values.
 pub fn foreign_certificates(given: Given<'_>, object: &Object, live: &Object) -> Vec<Blocked> {
     contested(given, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
 }
 
-/// Which of these fields others own without the user having asked to take them. Whoever made an object
-/// gives up its fields when it is adopted.
+/// Reports a conflict for each of `fields` that another manager owns, unless the user asked to take it. If
+/// the object is being adopted, its previous managers give up their fields, so only subresource managers can
+/// conflict.
 pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Path]) -> Vec<Blocked> {
     let Intended { take, adopt, .. } = given.intended;
     let is_adopted = adopt::is_pending(adopt, given.desired, &given.observed.live, wanted, live);
@@ -82,8 +81,8 @@ pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Pat
     not_taken.map(|conflict| conflict_reason(wanted, Some(live), &conflict)).collect()
 }
 
-/// Describes a field that someone else owns: both values, who set it and when, what it
-/// means for the members, and the ways out.
+/// Describes a field conflict: both values, who set the field and when, its effect on the members, and how to
+/// resolve it.
 pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Conflict) -> Blocked {
     let (key, wanted, Conflict { field, manager }) = (&wanted.key, Some(wanted), conflict);
     let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
@@ -96,7 +95,8 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let take =
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
     let facts = [
-        // The replicas may be as wanted, and still have to change on the way.
+        // The replica count can conflict even if it already has the desired value, because an intermediate
+        // step changes it.
         ("you want", value(wanted).filter(|wanted| Some(wanted) != value(live).as_ref())),
         ("now", value(live)),
         ("set by", Some(set_by)),
@@ -140,7 +140,7 @@ fn ways_out(take: &Owned) -> String {
     format!("{how}; it cannot be left to them: {why}")
 }
 
-/// Environment variables of others may be secret.
+/// Returns true for environment variables, whose values may be secret.
 fn is_hidden(field: &str) -> bool {
     field.contains(".env[")
 }
@@ -153,7 +153,7 @@ fn describe(value: &Value, field: &str) -> String {
     }
 }
 
-/// What a field that someone else set means for the members.
+/// Explains how a field that someone else set affects the members.
 fn meaning(kind: Kind, field: &str) -> Option<&'static str> {
     match kind {
         Kind::StatefulSet if field == REPLICAS => {

@@ -1,15 +1,15 @@
-//! Fields that others set on the stack's objects and that the stack does not.
+//! Finds foreign fields: fields that another manager sets on the stack's objects, and that the stack does not
+//! set.
 //!
-//! An apply neither conflicts with them nor shows them: what `kubectl edit` adds stays,
-//! and a dry-run looks as if nothing had happened. So they are found by who owns what.
+//! Server-side apply leaves these fields alone. Anything that `kubectl edit` adds causes no conflict and no
+//! difference in a dry run, so we look for it in `managedFields`.
 //!
 //! ```text
 //! managedFields   kubectl-edit: f:containers k:{"name":"proxy"} ., f:image, f:name
 //! found           spec.template.spec.containers[name="proxy"]   one field
 //! ```
 //!
-//! Left out is what Kubernetes writes by itself: status, and the finalizer of a load
-//! balancer.
+//! Fields that Kubernetes itself writes are ignored, such as the status and the load balancer finalizer.
 //! <https://kubernetes.io/docs/tasks/access-application-cluster/create-external-load-balancer/#garbage-collecting-load-balancers>
 
 use std::{cell::LazyCell, collections::BTreeSet};
@@ -38,34 +38,35 @@ pub use removal::{check_removal, split};
 /// A field that another manager set and the stack does not.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Foreign {
-    /// The object.
+    /// The object that contains the field.
     pub key: ObjectKey,
     /// The object's UID.
     pub uid: String,
-    /// The field, as the server shows it in a conflict; a list item or table that they
-    /// added counts as one field.
+    /// The field's path, as the API server shows it in a conflict. An added list item or map counts as one
+    /// field.
     pub field: String,
-    /// The keys that lead to the same field, one by one.
+    /// The field's path as a list of keys.
     #[serde(default)]
     pub path: Vec<Value>,
-    /// Who set it.
+    /// The field manager that set the field.
     pub manager: String,
     /// `Apply` or `Update`.
     pub operation: String,
-    /// When they last changed something, in the server's format.
+    /// When the manager last changed any field of the object, as formatted by the API server.
     pub time: Option<String>,
-    /// Its value; `None` if it may be secret: in a Secret, an environment variable or
+    /// The field's value, or `None` if it may be secret. That applies to Secrets, environment variables and
     /// most annotations.
     pub value: Option<Value>,
-    /// SHA-256 of its value, even if that is secret. Not for display.
+    /// The SHA-256 of the value, even if the value is secret. Not for display.
     pub fingerprint: String,
-    /// Whether it can be removed. Values in a Secret are not read, so they cannot.
+    /// Whether `--take` can remove the field. It cannot remove `immutable`, or a Secret's values, which are
+    /// not read.
     pub removable: bool,
-    /// Whether the stack file leaves it to them.
+    /// Whether the field is listed under `[[ownership.tolerate]]`.
     pub tolerated: bool,
-    /// Whether it is lost because the object is recreated.
+    /// Whether the field will be lost because the plan recreates the object.
     pub lost: bool,
-    /// What it means for the members, if it is dangerous.
+    /// How the field endangers the members, or `None` if it is harmless.
     pub danger: Option<String>,
 }
 
@@ -75,13 +76,13 @@ impl Foreign {
         !self.tolerated && may_be_since(self.time.as_deref(), since)
     }
 
-    /// The field and its manager, as they are named in order to take it.
+    /// Identifies the field and its manager in the form that `--take` uses.
     pub fn owned(&self) -> Owned {
         let Foreign { key, field, manager, .. } = self;
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() }
     }
 
-    /// Whether it blocks the plan.
+    /// Returns true if the field blocks the plan, because it is dangerous and not tolerated.
     pub fn blocks(&self) -> bool {
         self.danger.is_some() && !self.tolerated
     }
@@ -113,11 +114,11 @@ fn foreign_fields_of(desired: &Desired, sent: &Object, live: &Object) -> Vec<For
     whole.map(|(path, owner)| described(desired, path, owner, live)).collect()
 }
 
-/// What we own of an object.
+/// The fields of an object that this tool owns.
 struct Ours {
-    /// Fields that are ours together with everything in them.
+    /// The fields that we own entirely, including their contents.
     leaves: BTreeSet<Path>,
-    /// The same fields, and everything that contains them.
+    /// The `leaves` and all their ancestors.
     all: BTreeSet<Path>,
 }
 
@@ -132,7 +133,8 @@ impl Ours {
         path.prefixes().any(|prefix| self.leaves.contains(&prefix))
     }
 
-    /// The list item or table that someone added as a whole, or else just the field.
+    /// Returns the outermost list item or map around `path` that `owner` added as a whole, or `path` if there
+    /// is none.
     fn rolled_up(&self, owner: &Owner, path: &Path) -> Path {
         let words = path.words();
         let whole = |(length, prefix): &(usize, Path)| {
@@ -144,10 +146,10 @@ impl Ours {
     }
 }
 
-/// Tables whose entries are owned one by one.
+/// Maps whose entries are always treated as separate fields.
 pub const MAPS: [&str; 5] = ["annotations", "labels", "data", "binaryData", "matchLabels"];
 
-/// Lists and tables that may be owned without anything in them.
+/// Lists and maps that a manager can own without owning any of their entries.
 const EMPTY: [&str; 4] = ["annotations", "labels", "finalizers", "ownerReferences"];
 
 /// Whether a field exists, is not sent by us, and is not written by Kubernetes itself.
@@ -160,7 +162,7 @@ fn is_foreign(path: &Path, sent: &Object, live: &Object) -> bool {
         ["metadata", "finalizers", "[service.kubernetes.io/load-balancer-cleanup]"] => true,
         ["metadata", "finalizers", "[orphan]" | "[foregroundDeletion]"] => true,
         [.., last] if EMPTY.contains(last) => true,
-        // Judged as a certificate, and taken when another one is issued.
+        // The certificate checks cover these keys, and they are taken when a new certificate is issued.
         ["data", key] if live.key.kind == Kind::Secret => CERTIFICATE_KEYS.contains(key),
         _ => false,
     };
@@ -192,8 +194,7 @@ fn described(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Fo
     found
 }
 
-/// The fields that block the plan: what they are, who set them, what they mean, and the
-/// ways out.
+/// Returns a reason to block the plan for each dangerous field that is not tolerated.
 pub fn dangerous(all: &[Foreign]) -> Vec<Blocked> {
     all.iter().filter(|one| one.blocks()).filter_map(blocking_reason).collect()
 }

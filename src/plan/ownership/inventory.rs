@@ -1,4 +1,4 @@
-//! What the journal should record about the stack's objects.
+//! Builds the journal's inventory, which lists the stack's objects and their UIDs.
 
 use crate::{
     desired::Desired,
@@ -7,8 +7,8 @@ use crate::{
     world::observed::{Inventory, Journal, Live, Lookup},
 };
 
-/// The stack's existing objects, with their UIDs; those to be created, without; and what
-/// earlier stack files named and still exists.
+/// Returns the inventory to record. It lists the stack's existing objects with their UIDs, objects that are
+/// yet to be created without a UID, and objects from earlier stack files that still exist.
 pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
     let known = known(desired, live);
     let wanted: Vec<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
@@ -24,13 +24,13 @@ pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
     wanted.iter().filter_map(|key| ours(key)).chain(left.map(|key| entry(&known, key))).collect()
 }
 
-/// What was recorded and still exists, as far as is known.
+/// Returns the entries of `known` whose objects still exist or could not be checked.
 pub fn still_existing(known: &Inventory, live: &Live) -> Inventory {
     known.keys().filter(|key| is_there(known, live, key)).map(|key| entry(known, key)).collect()
 }
 
-/// What earlier runs of this stack recorded. Anything else in a journal, because it was
-/// copied or edited by hand, is ignored.
+/// Returns the inventory that earlier runs recorded. Entries that this stack could never have created are
+/// ignored, since they come from a journal that was copied or edited by hand.
 pub fn known(desired: &Desired, live: &Live) -> Inventory {
     let Some(Journal { inventory, .. }) = live.journal.found() else { return Inventory::default() };
     inventory.keys().filter(|key| desired.names.may_make(key)).map(|key| entry(inventory, key)).collect()
@@ -45,7 +45,7 @@ fn strays<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item = &'a 
     keys.filter(|key| !desired.names.may_make(key))
 }
 
-/// The namespace that an object is in, or is.
+/// Returns an object's namespace, or its own name if it is a Namespace.
 fn place(key: &ObjectKey) -> Option<&str> {
     match (&key.namespace, key.kind) {
         (Some(namespace), _) => Some(namespace),
@@ -54,8 +54,8 @@ fn place(key: &ObjectKey) -> Option<&str> {
     }
 }
 
-/// A journal copied from another namespace describes another stack, whose objects still
-/// exist.
+/// Blocks the plan if the journal was copied from another namespace. Such a journal lists another stack's
+/// objects.
 pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
     let names = &desired.names;
     let elsewhere = |key: &&ObjectKey| place(key).is_some_and(|place| place != names.namespace);
@@ -75,7 +75,8 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
     ))
 }
 
-/// Entries that no run records, in words.
+/// Warns about inventory entries that no run would record. Entries from other namespaces are reported by
+/// `foreign`.
 pub fn ignored(desired: &Desired, live: &Live) -> Option<String> {
     let names = &desired.names;
     let here = |key: &&ObjectKey| place(key).is_none_or(|place| place == names.namespace);
@@ -89,8 +90,7 @@ pub fn ignored(desired: &Desired, live: &Live) -> Option<String> {
     })
 }
 
-/// Whether a recorded object still exists, as far as is known. If it is gone, its name
-/// may be free or belong to another object.
+/// Returns true unless a recorded object is known to be deleted, or recreated with another UID.
 fn is_there(known: &Inventory, live: &Live, key: &ObjectKey) -> bool {
     match live.objects.get(key) {
         Some(Lookup::Found(found)) => known.uid(key).is_none_or(|uid| found.uid() == Some(uid)),
@@ -99,7 +99,8 @@ fn is_there(known: &Inventory, live: &Live, key: &ObjectKey) -> bool {
     }
 }
 
-/// A namespace belongs to no single stack, and has no stack label.
+/// Returns true if the object has this stack's labels. A namespace always counts, because stacks can share it
+/// and it has no stack label.
 fn is_ours(found: &Object, stack: &str) -> bool {
     found.key.kind == Kind::Namespace || others(found, stack).is_none()
 }

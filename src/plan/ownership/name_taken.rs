@@ -1,7 +1,7 @@
-//! Another tool's cluster that has the names this stack would use.
+//! Detects another tool's cluster that already uses the names this stack needs.
 //!
-//! Advice about its objects one by one would do harm: its claims are in use, and its
-//! members mount its Secrets. So there is one reason, and nothing else is planned.
+//! Advice about each conflicting object would be harmful, because that cluster's members are using the PVCs
+//! and Secrets. We report the cluster as a whole and plan nothing else.
 
 use serde_json::Value;
 
@@ -22,8 +22,8 @@ use crate::{
     },
 };
 
-/// Why nothing can be planned next to it; nothing if there is no such cluster, or if it can be
-/// adopted.
+/// Returns the reasons why another tool's cluster blocks the plan. The result is empty if there is no such
+/// cluster, or if its adoption can proceed.
 pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
     let is_new = adopt_cluster::is_new(desired, &observed.live);
     let refused = if is_new { adopt_cluster::refused(desired, observed, intent) } else { None };
@@ -32,8 +32,8 @@ pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
-/// Why an adoption that has begun cannot go on: members would not find their data, someone has
-/// changed the mode of peer TLS, or the quorum is gone.
+/// Blocks an unfinished adoption if the members would not find their data, the peer TLS mode has been
+/// changed, or the cluster has lost quorum.
 fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent))?;
@@ -61,7 +61,7 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
 
 fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
-    // Releasing what is not this stack's changes nothing.
+    // A release is not blocked, because it leaves other tools' objects alone.
     let is_ours = live.is_restored() || !matches!(recorded_cluster(desired, live), Ok(None));
     if intent.end == Some(Ending::Release) || is_ours {
         return None;
@@ -87,7 +87,7 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
     Some(Blocked::because(Code::ForeignCluster, reason, help).with_facts(facts))
 }
 
-/// What a StatefulSet runs.
+/// Describes a StatefulSet in a phrase that follows its name, such as "runs 3 pods of an etcd cluster".
 fn runs(found: &Object) -> String {
     let containers = found.body.pointer("/spec/template/spec/containers").and_then(Value::as_array);
     let mut images = containers.into_iter().flatten().filter_map(|one| one["image"].as_str());
@@ -100,14 +100,14 @@ fn runs(found: &Object) -> String {
     }
 }
 
-/// A pod that has a member's name but none of the stack's labels.
+/// Finds a pod that has a member's name but lacks the stack's labels.
 fn pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> {
     let key = next_pod(desired, &observed.live)?.key;
     let is_absent = observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent);
     (is_absent && observed.proposals.get(&key) == Some(&Proposal::Exists)).then_some(key)
 }
 
-/// What else it has, and what must stay for it.
+/// Lists the other cluster's PVCs and the objects that it needs.
 fn uses(desired: &Desired, live: &Live) -> Vec<Fact> {
     let claims = live.claims.found().into_iter().flatten().map(|claim| claim.name.clone());
     let found = live.objects.values().filter_map(Lookup::found);

@@ -1,5 +1,5 @@
-//! Objects that earlier stack files named and this one does not: which of them may be
-//! deleted, and why others stay. One stays as soon as anyone else has set a field in it.
+//! Finds objects that are no longer in the stack file, and decides which of them can be deleted. An object is
+//! kept if anyone else has set a field in it.
 
 use std::collections::BTreeSet;
 
@@ -16,13 +16,13 @@ use crate::{
 
 /// An object that the stack file no longer names.
 pub struct LeftOver<'a> {
-    /// The object as it is.
+    /// The live object.
     pub object: &'a Object,
-    /// Its UID, or why it stays.
+    /// The object's UID if it can be deleted, or the reason to keep it.
     pub goes: Result<String, String>,
 }
 
-/// Every one that still exists.
+/// Returns the live objects that are no longer in the stack file.
 pub fn left_over<'a>(desired: &Desired, live: &'a Live) -> Vec<LeftOver<'a>> {
     let known = known(desired, live);
     let wanted: BTreeSet<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
@@ -42,7 +42,7 @@ fn in_use(object: &Object) -> Option<String> {
     (!others.is_empty()).then(|| format!("{} set fields in it", others.join(", ")))
 }
 
-/// The change that deletes an object, and why.
+/// Builds the change that deletes an object. `why` becomes its note, unless it is empty.
 pub fn delete(found: &Object, why: &str) -> Change {
     Change {
         confidence: Confidence::Verified,

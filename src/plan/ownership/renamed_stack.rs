@@ -1,5 +1,7 @@
-//! A new stack in a namespace that holds another one's data: it may have been renamed,
-//! and its name is part of everything that it has.
+//! Warns when a new stack is created in a namespace that holds another stack's data.
+//!
+//! The user may have tried to rename a stack. Object names are derived from the stack's name, so that creates
+//! a second, empty cluster.
 
 use crate::{
     desired::Desired,
@@ -7,8 +9,8 @@ use crate::{
     world::observed::{Live, Lookup},
 };
 
-/// What to tell someone who may have renamed a stack; `None` unless the stack is new and
-/// there is another one that no file describes.
+/// Warns that the stack may have been renamed. Returns `None` unless the stack is new and its namespace has
+/// another stack that no stack file describes.
 pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bool) -> Option<String> {
     let names = &desired.names;
     if !is_new(desired, live) {

@@ -1,5 +1,7 @@
-//! A stack that a backup tool such as Velero has created again: its objects have our labels but that tool's
-//! managers, and its claims have the data but other UIDs than the journal records.
+//! Recognizes a stack that a backup tool such as Velero has restored.
+//!
+//! The restored objects have our labels, but the backup tool's field managers. The restored PVCs have the
+//! data, but their UIDs differ from those in the journal.
 
 use std::{borrow::Cow, collections::BTreeSet};
 
@@ -12,18 +14,18 @@ use crate::{
     },
 };
 
-/// Whether the StatefulSet is such a copy.
+/// Returns true if a backup tool restored the StatefulSet.
 pub fn has_objects(desired: &Desired, live: &Live) -> bool {
     live.object(&desired.names.stateful_set()).is_some_and(|set| is_copy(desired, set))
 }
 
-/// Whether the claim of every recorded member is one.
+/// Returns true if the journal records members, and all of their PVCs were restored.
 pub fn has_claims(desired: &Desired, live: &Live) -> bool {
     let recorded = live.journal.found().map_or(0, |journal| journal.members.len());
     recorded > 0 && claims(desired, live).len() == recorded
 }
 
-/// The objects that are copies.
+/// Returns the desired objects whose live counterparts a backup tool restored.
 pub fn objects<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item = &'a Object> {
     desired
         .objects()
@@ -38,7 +40,7 @@ fn is_copy(desired: &Desired, found: &Object) -> bool {
         && owners.iter().all(|owner| owner.manager != field::OURS)
 }
 
-/// The claims that name this cluster, but are not the recorded ones.
+/// Returns the PVCs that are annotated with this cluster's ID, but whose UIDs differ from the recorded ones.
 pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
     let copy = |ordinal: usize| {
         let (object, journal) = (desired.names.claim(ordinal), live.journal.found()?);
@@ -50,8 +52,9 @@ pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
     (0..ORDINALS).filter_map(copy).collect()
 }
 
-/// What was observed, without the records of members whose claims are adopted, so that a plan records them
-/// again. Only a member that answers in a cluster with a quorum shows that its claim has the data.
+/// Returns `observed` without the journal entries of members whose PVCs are being adopted, so that the plan
+/// records them again. An entry is only dropped if the member responds and the cluster has a quorum, which
+/// shows that the PVC has the data.
 pub fn accepted<'a>(
     desired: &Desired,
     observed: &'a Observed,

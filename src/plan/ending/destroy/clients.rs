@@ -1,5 +1,4 @@
-//! Clients are disconnected before the members' data is saved for the last time, so that
-//! no acknowledged write is missing from the snapshot.
+//! Disconnects clients before the final snapshot, so that the snapshot contains every acknowledged write.
 
 use std::collections::BTreeSet;
 
@@ -15,14 +14,13 @@ use crate::{
 /// The metadata that an object's creator sets, not the server.
 const METADATA: [&str; 4] = ["name", "namespace", "labels", "annotations"];
 
-/// Whether clients can be disconnected while members run: the StatefulSet tells the
-/// members where to listen.
+/// Returns true if there is a StatefulSet whose listen address can be changed to shut clients out.
 pub fn can_be_disconnected(desired: &Desired, live: &Live) -> bool {
     stateful_set(desired, live).and_then(|set| without_clients(&as_unchanged_apply(set))).is_some()
 }
 
-/// Whether no client can reach a member. Without a StatefulSet, it is unknown where pods
-/// listen.
+/// Returns true if no client can reach a member. Pods without a StatefulSet count as reachable, because we
+/// cannot tell which address they listen on.
 pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
     let Some(pods) = live.pods.found() else { return false };
     let Some(set) = stateful_set(desired, live) else { return pods.is_empty() };
@@ -49,7 +47,7 @@ fn disconnects(stateful_set: &Object) -> bool {
     without_clients(&as_it_is).as_ref() == Some(&as_it_is)
 }
 
-/// How to disconnect clients; `None` if they already are.
+/// Plans the restart that disconnects clients. Returns `None` if they are already disconnected, or cannot be.
 pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Deletions) -> Option<Disconnect> {
     let live = &observed.live;
     if is_disconnected(desired, live) {
@@ -59,14 +57,15 @@ pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Deletions) -> O
     let stateful_set = without_clients(&as_unchanged_apply(set))?;
     let back =
         goes.pods.iter().copied().filter(|ordinal| survives_restart(desired, observed, *ordinal)).collect();
-    // One without a pod may get one in the meantime, from the old template.
+    // Include members without a pod, which may get one from the old template before the step runs.
     let all = (0..set.replicas().unwrap_or_default()).chain(goes.pods.iter().copied());
     let all: BTreeSet<usize> = all.collect();
     let uid = set.uid().unwrap_or_default().to_owned();
     Some(Disconnect { stateful_set, uid, all: all.into_iter().collect(), back })
 }
 
-/// Whether a member answers, and will again once its pod is recreated.
+/// Returns true if a member responds now and its pod can be scheduled again. Scheduling is not checked if the
+/// nodes could not be read.
 pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) -> bool {
     let Members::Read(reading) = &observed.members else { return false };
     let answers = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
@@ -78,14 +77,15 @@ fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
     live.object(&desired.names.stateful_set())
 }
 
-/// The object as an apply that changes nothing: without what others set and what the
-/// server writes.
+/// Returns a manifest that would change nothing when applied: the live object without other managers' fields,
+/// its status and server-generated metadata.
 fn as_unchanged_apply(live: &Object) -> Object {
     let mut object = live.clone();
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());
     let ours: Vec<&field::Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
-    // A list item that they added goes whole: without its name, the rest is not found.
+    // Remove a foreign list item as a whole. Once its name is removed, its other fields can no longer be
+    // located.
     let theirs = others.iter().flat_map(|owner| &owner.fields);
     theirs
         .filter(|path| !ours.iter().any(|our| our.is_within(path)))

@@ -1,9 +1,8 @@
-//! Claims that stay: nothing may be deleted that would take one with it, or that one
-//! needs to be used again.
+//! Protects the PVCs that `destroy` keeps. The plan must not delete their owners, or the CAs needed to use
+//! their data.
 //!
-//! A claim is deleted with its owner: with `whenDeleted: Delete` the StatefulSet's
-//! controller makes the StatefulSet the owner of its claims, and with
-//! `whenScaled: Delete` a pod.
+//! Kubernetes deletes a PVC together with its owner. With `whenDeleted: Delete` that owner is the
+//! StatefulSet, and with `whenScaled: Delete` it is a pod.
 //! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
 
 use super::{
@@ -13,10 +12,11 @@ use super::{
 use crate::plan::Code;
 use crate::value::object::Object;
 
-/// Where a StatefulSet says what happens to its claims.
+/// The StatefulSet field that controls whether its PVCs are deleted.
 const POLICY: &str = "persistentVolumeClaimRetentionPolicy";
 
-/// The ordinals whose claims stay. Whatever would delete them blocks the plan.
+/// Returns the ordinals whose PVCs are kept. Blocks the plan if those PVCs would be deleted anyway or become
+/// unusable.
 pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
     let kept: Vec<&Claim> = left_claims(live, goes).collect();
     let stops =
@@ -30,7 +30,7 @@ pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -
         .collect()
 }
 
-/// Whether claims are deleted with their StatefulSet, or with its pods.
+/// Returns true if deleting or scaling down the StatefulSet would delete its PVCs.
 pub fn takes_claims_along(set: &Object) -> bool {
     let policy = set.body.pointer(&format!("/spec/{POLICY}"));
     let retains = |when: &str| policy.and_then(|policy| policy.get(when)).is_none_or(|how| how == "Retain");
@@ -63,7 +63,7 @@ fn owned(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked
     })
 }
 
-/// A deleted claim exists only as long as its pod.
+/// Blocks the plan if a kept PVC is terminating, since it will disappear as soon as its pod stops.
 fn claim_being_deleted(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
     let held = |claim: &&&Claim| {
         claim.terminating && goes.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
@@ -82,12 +82,13 @@ fn claim_being_deleted(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> 
     })
 }
 
-/// Whether this run stops members, and so may delete what owns a claim.
+/// Returns true if the run stops members, and so may delete the owner of a PVC.
 fn stops(desired: &Desired, goes: &Deletions) -> bool {
     !goes.pods.is_empty() || goes.has(&desired.names.stateful_set())
 }
 
-/// Members with data start only with the authorities they know.
+/// Blocks the plan if it deletes a CA but keeps PVCs, because members with data need their original CAs to
+/// start.
 fn authority(
     plan: &Plan,
     desired: &Desired,

@@ -1,5 +1,5 @@
-//! The namespace is deleted only if it is named, was created for the stack, and nothing
-//! else would be deleted with it.
+//! Decides whether `destroy` deletes the namespace. It must be named with `--delete`, have been created for
+//! the stack, and contain nothing that the plan keeps.
 
 use super::{
     Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_authority, kept, known,
@@ -7,7 +7,8 @@ use super::{
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
 use crate::plan::Code;
 
-/// The namespace, if it is named. Whatever speaks against deleting it blocks the plan.
+/// Returns the namespace if it was named with `--delete` and this tool created it. Blocks the plan if it was
+/// named but is not safe to delete.
 pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -> Option<Target> {
     let key = &desired.namespace.key;
     let found = live.object(key)?;
@@ -52,7 +53,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletio
     Some(Target::of(found))
 }
 
-/// Objects with the stack's names that were not certainly created by a run.
+/// Lists the objects that are kept because this stack may not have created them.
 fn left_alone(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
     let found = live.objects.values().filter_map(Lookup::found).map(|object| &object.key);
     let stays =

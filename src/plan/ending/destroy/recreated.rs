@@ -1,4 +1,4 @@
-//! Secrets that no run can create again as they are.
+//! Finds Secrets whose contents `apply` could not recreate.
 
 use super::{Desired, Kind, Live};
 use crate::{
@@ -6,8 +6,8 @@ use crate::{
     value::object::Object,
 };
 
-/// What `apply` could not create again in an object; `None` if it could create
-/// everything. Outside Secrets, others set no value that exists nowhere else.
+/// Describes what would be lost permanently if the object were deleted, or returns `None` if `apply` can
+/// recreate all of it. Only Secrets are assumed to hold values that exist nowhere else.
 pub fn unrecoverable_part(desired: &Desired, live: &Live, object: &Object) -> Option<String> {
     let key = &object.key;
     if key.kind != Kind::Secret {

@@ -20,12 +20,12 @@ use crate::{
 /// Why no snapshot can be saved now.
 struct Hindrance {
     reason: String,
-    /// What to do first, if that is not to bring the members back.
+    /// What the user should do first. `None` selects the default advice, which is to bring the members back.
     first: Option<String>,
 }
 
-/// Whether a snapshot is saved. If data is deleted, this machine must have a snapshot of
-/// it, or the user must say that none is needed.
+/// Returns true if the run saves a snapshot. If it cannot, a plan that deletes data is blocked unless an
+/// earlier run's snapshot is available or the user passes `--skip-snapshot`.
 pub fn snapshot(
     plan: &mut Plan,
     desired: &Desired,
@@ -70,7 +70,7 @@ fn no_quorum(reading: &EtcdReading) -> Blocked {
     )
 }
 
-/// What keeps members with a quorum from disconnecting their clients, for which they restart.
+/// Checks that a cluster with a quorum can restart its members to disconnect the clients.
 fn to_disconnecting(
     desired: &Desired,
     observed: &Observed,
@@ -110,7 +110,7 @@ fn to_disconnecting(
     }
 }
 
-/// Warns of a pod whose deletion no kubelet would confirm.
+/// Warns about a pod on a NotReady node, because no kubelet would confirm its deletion.
 fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
     roster.members().find_map(|known| {
         let (pod, node) = (&known.name, known.silent_node()?);
@@ -121,8 +121,8 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
     })
 }
 
-/// Says why no snapshot can be saved now, and what that means. `saved` is the file from
-/// an earlier run, or what to do without one.
+/// Warns or blocks the plan when no snapshot can be saved. `saved` is the path of an earlier run's snapshot,
+/// or the advice to give if there is none.
 fn without(plan: &mut Plan, saved: Result<String, String>, deletes_data: bool, hindrance: Hindrance) {
     let Hindrance { reason, first } = hindrance;
     match (saved, deletes_data) {
@@ -143,7 +143,8 @@ fn without(plan: &mut Plan, saved: Result<String, String>, deletes_data: bool, h
     }
 }
 
-/// Whether no member has ever started. A founder serves before its cluster is recorded.
+/// Returns true if no member has ever started. A missing cluster ID is not enough, because the first member
+/// serves clients before the ID is recorded.
 fn is_empty(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
@@ -152,8 +153,8 @@ fn is_empty(desired: &Desired, observed: &Observed) -> bool {
     matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !answers
 }
 
-/// The snapshot that an earlier run saved before it stopped the members. As long as none
-/// has started since, it has all their data.
+/// Returns the snapshot that an earlier destroy saved, if the StatefulSet and its pods are gone. The snapshot
+/// has all the data as long as no member has started since.
 pub fn complete<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
     let (_, snapshot) = last(live)?;
     let stateful_set = live.objects.get(&desired.names.stateful_set())?;
@@ -166,8 +167,8 @@ fn last(live: &Live) -> Option<(&Run, &Snapshot)> {
     Some((run, run.snapshot.as_ref()?))
 }
 
-/// The file that an earlier run saved, if this machine still has it; otherwise what to do
-/// without it.
+/// Returns the path of an earlier run's snapshot if it is complete and still available, or else advice for
+/// the user.
 fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
     let back = match live.journal.found().and_then(Journal::unfinished) {
         _ if desired.stack.hibernate => {

@@ -1,6 +1,8 @@
-//! Members that etcd lists at another address than their pod's: `localhost`, a pod's IP, or a Service for
-//! each. The pod that answers with a member's ID is that member, so the first step corrects the list, and
-//! everything else is planned as if it had.
+//! Corrects peer URLs that do not use the pod's DNS name, such as `localhost`, a pod IP or a per-member
+//! Service.
+//!
+//! Such a member is matched to the pod that reports its member ID. The plan starts by updating the peer URLs,
+//! and the remaining steps are planned as if that had already happened.
 
 use std::borrow::Cow;
 
@@ -22,7 +24,7 @@ use crate::{
     },
 };
 
-/// Each such member, with its pod.
+/// Returns the members that etcd lists at another address, each paired with the roster entry of its pod.
 fn elsewhere<'a>(desired: &Desired, roster: &'a Roster<'a>) -> Vec<(&'a Known<'a>, &'a Member)> {
     let cluster = roster.reading.map(|reading| reading.membership.cluster_id);
     let in_pod = |member: &'a Member| {
@@ -41,13 +43,13 @@ fn has_tls(member: &Member) -> bool {
     member.peer_urls.iter().any(|url| url.starts_with("https:"))
 }
 
-/// The URL of a member at its pod's address, with the scheme that it has now.
+/// Returns the peer URL with the pod's DNS name and the member's current scheme.
 fn at_its_pod(desired: &Desired, ordinal: usize, member: &Member) -> String {
     let [plain, tls] = desired.names.both_peer_urls(ordinal);
     if has_tls(member) { tls } else { plain }
 }
 
-/// Why the others might not reach such a member at its pod's address.
+/// Refuses to correct the peer URLs if the other members might not be able to connect to the new ones.
 pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<Refusal> {
     if roster.voters() < 2 {
         return None;
@@ -58,7 +60,7 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
         format!("etcd lists {} at {}, which is not its pod's name", known.name, member.peer_urls.join(", "));
     let (service, namespace) = (names.peer_service(), &names.namespace);
     let spec = observed.live.object(&service).map(|found| &found.body["spec"]);
-    // Members that are not Ready without a quorum have to find each other too.
+    // Members may not be Ready without a quorum, and must still be able to resolve each other.
     let resolves = |spec: &&Value| {
         spec["publishNotReadyAddresses"] == true && selects(&spec["selector"], &names.selector())
     };
@@ -97,7 +99,7 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     })
 }
 
-/// What was observed, with such members at their pods' addresses if that is safe.
+/// Returns `observed` with the peer URLs corrected, or unchanged if correcting them is unnecessary or unsafe.
 pub fn corrected<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Observed> {
     if observed.live.former.found().is_none() || !is_new(desired, &observed.live) {
         return Cow::Borrowed(observed);
@@ -120,7 +122,7 @@ pub fn corrected<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Obser
     Cow::Owned(changed)
 }
 
-/// The steps that make it so.
+/// Returns the steps that give etcd the peer URLs chosen by `corrected`.
 pub fn steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
     let step = |known: &Known<'_>| {
         let before = live.former.found()?.listed_elsewhere.get(&known.name)?;

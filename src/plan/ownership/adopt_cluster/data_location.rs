@@ -1,8 +1,8 @@
-//! Is each member's data on the volume that it would restart with?
+//! Checks that each member's data is on the volume that it would restart with.
 //!
-//! A StatefulSet can have a volume that etcd never writes to. The member's container then has the only copy, and
-//! the first restart of an adoption deletes it. No key of the stack file can mend that, so the adoption is refused
-//! unless the running process is known to write to the volume.
+//! A StatefulSet can have a volume that etcd never writes to. The member's container then holds the only copy
+//! of the data, and the adoption's first restart deletes it. No stack file setting can fix that, so the
+//! adoption is refused unless the running process is known to write to the volume.
 
 use serde_json::Value;
 
@@ -16,7 +16,8 @@ use crate::{
     world::observed::Live,
 };
 
-/// Why a member may restart without its data. Members without a claim template join again instead.
+/// Refuses the adoption if a member might restart without its data. A StatefulSet without a claim template
+/// passes, because its members rejoin with new volumes.
 pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> {
     let (claim, asked) = (set.claim_template()?, live.as_each_started(set));
     let mut each = asked.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
@@ -50,7 +51,8 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
     })
 }
 
-/// Where members without a claim template keep their data, in words that follow "keep their data".
+/// Describes where members without a claim template store their data. The result completes "keep their data
+/// ...".
 pub fn without_a_claim(set: &Object) -> String {
     match set.etcd().and_then(|etcd| folder_of_node(set, etcd)) {
         Some(folder) => format!("in the folder `{folder}` of their nodes"),
@@ -58,7 +60,7 @@ pub fn without_a_claim(set: &Object) -> String {
     }
 }
 
-/// The `hostPath` that has the data, if one has.
+/// Returns the path of the `hostPath` volume that holds the data, if any.
 fn folder_of_node<'a>(set: &'a Object, etcd: &Value) -> Option<&'a str> {
     let name = holding_volume(etcd)?;
     let volume = items(&set.body["spec"]["template"]["spec"]["volumes"]).find(|one| one["name"] == name)?;

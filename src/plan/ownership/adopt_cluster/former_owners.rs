@@ -1,7 +1,9 @@
-//! Leaving a Helm release, Argo CD or Flux: what people have to do first, and afterwards.
+//! Detaches a cluster from Helm, Argo CD or Flux, and tells the user what to do before and after the
+//! adoption.
 //!
-//! Helm only acts when it is told to, so the plan itself makes it let go. Argo CD and Flux act all the
-//! time, on what is in Git. They let go first, once the objects are safe from being pruned.
+//! Helm only acts when it is run, so the plan can detach the cluster from its release. Argo CD and Flux
+//! continuously apply what is in Git. The user must therefore protect the objects from pruning, and then stop
+//! those controllers from applying them, before the adoption starts.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +24,7 @@ fn release(live: &Live) -> Option<&HelmRelease> {
     live.former.found()?.release.as_ref()
 }
 
-/// The step after which Helm can neither change nor delete the cluster.
+/// Returns the step that stops Helm from changing or deleting the cluster, if one is needed.
 pub fn helm_lets_go(live: &Live) -> Option<Step> {
     let HelmRelease { namespace, name: release, part, .. } = release(live)?.clone();
     let Some(part) = part else {
@@ -50,7 +52,7 @@ fn listed(objects: &BTreeSet<String>) -> String {
     Vec::from_iter(objects.iter().map(|object| inert(object))).join(", ")
 }
 
-/// What people must know about the former owner once the cluster is adopted.
+/// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     let live = &observed.live;
     let Some(set) = theirs(desired, live, &intended.adopt) else { return Vec::new() };
@@ -118,7 +120,7 @@ fn of_parent(desired: &Desired, observed: &Observed, release: &HelmRelease) -> V
     upgrade.into_iter().chain(shared).chain(hooks).collect()
 }
 
-/// Why Argo CD or Flux would undo the plan, with everything that makes it let go.
+/// Blocks the adoption if Argo CD or Flux would undo it, and lists the steps that detach the cluster.
 pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
     let live = &observed.live;
     let mark = Mark::of(set)?;
@@ -126,7 +128,8 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
     let answer = live.former.found().and_then(|former| former.git_ops.as_ref());
     let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
     let has_let_go = is_switched_off || answer == Some(&GitOps::HasLetGo);
-    // Its owner may be in another Kubernetes cluster, or has yet to prune: only people can have taken step 1.
+    // The controller may run in another Kubernetes cluster, or may not have pruned yet. So we also require
+    // the annotation that the user adds in step 1.
     if has_let_go && is_kept(set, mark.applier) {
         return None;
     }
@@ -165,7 +168,7 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
     Some(Blocked::because(Code::AdoptCluster, reason, help).with_facts(facts))
 }
 
-/// The annotation of Flux that keeps an object from being pruned.
+/// The Flux annotation that protects an object from pruning.
 const FLUX_PRUNE: &str = "kustomize.toolkit.fluxcd.io/prune";
 
 fn is_kept(set: &Object, applier: Applier) -> bool {
@@ -178,7 +181,7 @@ fn is_kept(set: &Object, applier: Applier) -> bool {
     }
 }
 
-/// What to do, each with its commands.
+/// Returns the instructions that detach the cluster from Argo CD or Flux, each with its commands.
 fn letting_go(
     desired: &Desired,
     observed: &Observed,
@@ -188,7 +191,7 @@ fn letting_go(
     let live = &observed.live;
     let marks = match mark.applier {
         Applier::Application => PROTECTION.map(|(name, value)| format!("{name}={value}")).join(" "),
-        // Flux removes what any other manager of kubectl has set.
+        // Flux removes fields that kubectl sets under its usual field managers.
         Applier::Kustomization => format!("{FLUX_PRUNE}=disabled --field-manager=flux-client-side-apply"),
         Applier::HelmRelease => format!("{}={}", KEPT_FROM_HELM.0, KEPT_FROM_HELM.1),
     };
@@ -220,7 +223,8 @@ fn letting_go(
     [vec![(first, vec![keep])], rest].concat()
 }
 
-/// Deleting a HelmRelease uninstalls it, whatever the live objects say, unless it is suspended.
+/// Returns the instructions for a Flux HelmRelease. Unless it is suspended, deleting it uninstalls the
+/// release, regardless of the annotations on the live objects.
 fn leaving_a_helm_release(desired: &Desired, observed: &Observed, mark: &Mark) -> Vec<(String, Vec<String>)> {
     let release = release(&observed.live);
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
@@ -247,7 +251,7 @@ fn leaving_a_helm_release(desired: &Desired, observed: &Observed, mark: &Mark) -
     }
 }
 
-/// The objects of the cluster, as kubectl names them.
+/// Returns the objects to protect from pruning, as shell-quoted `kind/name` arguments for kubectl.
 fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Vec<String> {
     let names = &desired.names;
     let keys = [names.stateful_set(), names.peer_service(), names.client_service(), names.budget()];
@@ -258,7 +262,7 @@ fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Ve
     all.extend(policies.into_iter().flatten().map(|name| format!("networkpolicy/{name}")));
     let namespace = live.object(&desired.namespace.key).filter(|namespace| Mark::of(namespace).is_some());
     all.extend(namespace.map(|_| format!("namespace/{}", names.namespace)));
-    // Argo CD may take them for its own while the StatefulSet is recreated.
+    // Argo CD may treat the pods and PVCs as its own while the StatefulSet is being recreated.
     if applier == Applier::Application {
         all.extend(live.pods.found().into_iter().flatten().map(|pod| format!("pod/{}", pod.name)));
         let claims = set.claim_template().and(live.claims.found()).into_iter().flatten();
@@ -267,7 +271,7 @@ fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Ve
     all.iter().map(|name| quoted(&name.to_lowercase())).collect()
 }
 
-/// The commands after which the StatefulSet has no mark.
+/// Returns the commands that remove Argo CD's or Flux's tracking metadata from the StatefulSet.
 fn unmarking(desired: &Desired, set: &Object, mark: &Mark) -> Vec<String> {
     let kubectl = |verb: &str, rest: &str| {
         format!("kubectl --namespace {} {verb} statefulset {} {rest}", desired.names.namespace, set.key.name)

@@ -76,7 +76,7 @@ struct ParentValues<'a> {
 }
 
 impl<'a> ParentValues<'a> {
-    /// Returns `None` unless the chart and its version are known, and so is the way in which clients connect.
+    /// Returns `None` unless we know the chart, its version, and how clients connect and authenticate.
     fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
         let (chart, version) =
             observed.live.former.found()?.charts.iter().find_map(|chart| known_chart(chart))?;

@@ -1,4 +1,4 @@
-//! Why a cluster cannot be adopted as it is, and what to change first.
+//! Checks whether a cluster can be adopted, and tells the user what to change if it cannot.
 
 use serde_json::Value;
 
@@ -28,7 +28,8 @@ use crate::{
 
 const AGAIN: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
 
-/// Why a cluster cannot be adopted now; `None` if no one asks for that.
+/// Returns the reasons that block the adoption, which may be empty. Returns `None` if no cluster is being
+/// adopted.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
     let adopt = adopt::requested(desired, &observed.live, intent);
     let found = theirs(desired, &observed.live, &adopt)?;
@@ -36,7 +37,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     let roster = Roster::of(&desired.names, observed);
     let blocked = |refusal| cannot_adopt(found, refusal);
     let unread = running_options::unread(desired, &observed.live, found);
-    // Any other reason would be a guess.
+    // The remaining checks are unreliable without the members' options.
     if !unread.is_empty() {
         return Some(unread.into_iter().map(blocked).collect());
     }
@@ -45,7 +46,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
         other_names(desired, found).into_iter().map(|(key, one)| blocked(one).about(key)).collect();
     all.extend(folders.map(|one| blocked(one).about("inherited.data_dir")));
     if let Some(one) = data_location::refusal(desired, &observed.live, found) {
-        // No folder in the stack file would help.
+        // No value of `inherited.data_dir` would help, so drop the advice to change it.
         all.retain(|reason| reason.key.as_deref() != Some("inherited.data_dir"));
         all.push(blocked(one));
     }
@@ -68,7 +69,7 @@ fn refusal(why: impl Into<String>, help: impl Into<String>) -> Refusal {
     Refusal { why: why.into(), help: help.into() }
 }
 
-/// What another tool has around the cluster that would harm it.
+/// Checks for a Helm release or a PodDisruptionBudget that would interfere with the adopted cluster.
 fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal> {
     let former = match former {
         Lookup::Found(former) => former,
@@ -102,8 +103,8 @@ fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal
     release.into_iter().chain(budgets).collect()
 }
 
-/// Names in the stack file that differ from those of the cluster: its members would not find
-/// each other, or their data.
+/// Checks the names in `[inherited]` against the StatefulSet, and returns each refusal with its stack file
+/// key. With a wrong name, the members would not find each other or their data.
 fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)> {
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
@@ -130,7 +131,8 @@ fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)
     all.into_iter().filter_map(differs).chain(hidden).collect()
 }
 
-/// A Service whose clients would be cut off, because the stack gives it etcd's own port.
+/// Refuses a client Service that does not expose etcd's client port. Moving it to that port would cut off its
+/// clients.
 fn other_port(desired: &Desired, live: &Live) -> Option<Refusal> {
     let (service, port) = (live.object(&desired.names.client_service())?, desired.names.ports.client);
     items(&service.body["spec"]["ports"]).all(|one| one["port"] != port).then(|| {
@@ -141,14 +143,15 @@ fn other_port(desired: &Desired, live: &Live) -> Option<Refusal> {
     })
 }
 
-/// The list of members must be what runs, and all of them must be healthy.
+/// Checks that etcd's member list matches the running pods, and that every member is healthy and can be
+/// restarted.
 fn against_members(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
     found: &Object,
 ) -> Vec<Refusal> {
-    // No member would be recognised.
+    // With the wrong peer port, no member would be matched to its pod.
     if let Some(port) = listed_port(roster).filter(|port| *port != desired.names.ports.peer) {
         let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
         return vec![refusal(why, format!("set `ports.peer` to {port}"))];
@@ -197,7 +200,7 @@ fn against_members(
     why
 }
 
-/// What is wrong with the members, in etcd's list or in their health.
+/// Describes alarms, learners, and members that are unlisted, unknown or unhealthy.
 fn ailments(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
     let complaint = |known: &Known<'_>| match (&known.name, known.listed) {
         (name, None) => Some(format!("etcd does not list {name}")),
@@ -223,7 +226,7 @@ fn against_stop_hook(pod: &Pod) -> Option<Refusal> {
     ))
 }
 
-/// Why no quorum of members could be asked.
+/// Explains why we could not read from a quorum of members.
 fn unanswered(observed: &Observed) -> Refusal {
     let mut pods = observed.live.pods.found().into_iter().flatten();
     if let Some((pod, trouble)) = pods.find_map(|pod| Some((&pod.name, pod.trouble.as_ref()?))) {
@@ -246,12 +249,12 @@ fn unanswered(observed: &Observed) -> Refusal {
     Refusal { why, help }
 }
 
-/// Why this tool cannot act as `root`.
+/// Refuses the adoption if this tool cannot authenticate as `root`.
 fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
     let (has_certificate, has_password) =
         (desired.names.existing.client.is_some(), desired.names.root_password().is_some());
     let (why, help) = match auth {
-        // With a certificate, they have accepted it as that of `root`.
+        // The read succeeded, so if we sent a certificate, the members accepted it for `root`.
         Lookup::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
         Lookup::Absent => return None,
         Lookup::Failed(reason) if has_certificate => (
@@ -276,8 +279,8 @@ fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
     Some(refusal(why, help))
 }
 
-/// A claim with the data that the pod template names, as one member alone may have. A claim
-/// template with the same name would take its place.
+/// Returns the data PVC if the pod template names it directly, as a single-member cluster might. A claim
+/// template with the same name as the volume takes precedence.
 fn named_claim(set: &Object) -> Option<&str> {
     let spec = &set.body["spec"]["template"]["spec"];
     let etcd = etcd_container(spec, "/containers")?;
@@ -293,7 +296,7 @@ fn listed_port(roster: &Roster<'_>) -> Option<u16> {
     port_of(roster.reading?.membership.members.first()?.peer_urls.first()?)
 }
 
-/// Why members that keep their data in their pods cannot join again, each with a new volume.
+/// Checks that members without PVCs can rejoin, each with a new volume.
 fn against_new_volumes(desired: &Desired, live: &Live, roster: &Roster<'_>, set: &Object) -> Option<Refusal> {
     let they = format!("its members keep their data {}", data_location::without_a_claim(set));
     if set.replicas().unwrap_or(1) < 3 {
@@ -317,7 +320,7 @@ fn against_new_volumes(desired: &Desired, live: &Live, roster: &Roster<'_>, set:
     ))
 }
 
-/// Why the first member that restarts could not reach the others.
+/// Checks that peer TLS would let the first restarted member reach the others.
 fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Refusal> {
     let names = &desired.names;
     let known =

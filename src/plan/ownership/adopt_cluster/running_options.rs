@@ -1,4 +1,5 @@
-//! Why the options that members run with, or not knowing them, rule out an adoption.
+//! Refuses an adoption if the members' running etcd options are unknown, or put data where the stack would
+//! not find it.
 
 use serde_json::Value;
 
@@ -12,20 +13,21 @@ use crate::{
     world::observed::{Live, Lookup},
 };
 
-/// Why the options of some members are unknown. One that does not run is refused as unhealthy.
+/// Refuses members whose options could not be read. A member that is not running is refused by the health
+/// check instead.
 pub fn unread(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
     match &live.former {
         Lookup::Found(former) if !former.starts.is_empty() => {
             unseen(&desired.names.namespace, &former.starts)
         }
-        // These have reasons of their own.
+        // Other checks report these two cases.
         Lookup::Failed(_) => Vec::new(),
         _ if live.pods.found().is_none_or(Vec::is_empty) => Vec::new(),
         _ => never_asked(set).into_iter().collect(),
     }
 }
 
-/// Older recordings only have the StatefulSet.
+/// Handles older recordings, which contain the StatefulSet but not the members' running options.
 fn never_asked(set: &Object) -> Option<Refusal> {
     let source = sources_elsewhere(set.etcd()?).into_iter().next()?;
     Some(Refusal {
@@ -34,7 +36,8 @@ fn never_asked(set: &Object) -> Option<Refusal> {
     })
 }
 
-/// Why a member would not find all of its data after a restart. Each may have options of its own.
+/// Refuses the adoption if a member would not find all of its data after a restart. Every member is checked,
+/// because their options can differ.
 pub fn misplaced_data(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
     let members = live.as_each_started(set);
     let mut all = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
@@ -53,7 +56,7 @@ pub fn misplaced_data(desired: &Desired, live: &Live, set: &Object) -> Vec<Refus
     log.into_iter().chain(folders).collect()
 }
 
-/// Why a member would not find its write-ahead log.
+/// Checks that `inherited.wal_dir` matches the location of a member's write-ahead log.
 fn misplaced_log(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option<Refusal> {
     let wanted = desired.names.inherited.wal_dir.as_ref();
     let Some(path) = separate_log(etcd) else {

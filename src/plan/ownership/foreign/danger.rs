@@ -1,4 +1,4 @@
-//! Which foreign fields are dangerous for etcd, and why, in a line each.
+//! Identifies the foreign fields that are dangerous for etcd, with a short explanation for each.
 
 use std::path::Path;
 
@@ -7,7 +7,7 @@ use crate::{
     value::object::{DATA_MOUNT, Kind, ObjectKey},
 };
 
-/// What a field means for the members; `None` if it does no harm.
+/// Explains how the field at the given path endangers the members. Returns `None` if it is harmless.
 pub(super) fn danger(desired: &Desired, key: &ObjectKey, words: &[String]) -> Option<&'static str> {
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match (key.kind, words.as_slice()) {
@@ -26,7 +26,7 @@ pub(super) fn danger(desired: &Desired, key: &ObjectKey, words: &[String]) -> Op
             "no member could ever join again, because the list of members that may start could not be \
                   changed",
         ),
-        // An immutable authority is reported once its renewal is due.
+        // An immutable CA Secret is only reported once its renewal is due.
         (Kind::Secret, ["immutable"]) if is_renewed(desired, key) => Some(
             "the certificate in it could not be renewed, and members lose contact with each other when \
                   it expires",
@@ -79,7 +79,7 @@ fn in_etcd(words: &[&str]) -> Option<&'static str> {
     }
 }
 
-/// Whether a mount is at, in or above the directories of data and certificates.
+/// Returns true if a mount path equals, contains or is inside a data or certificate directory.
 fn hides(path: &str) -> bool {
     // Compared by component: `/var//lib` is `/var/lib`.
     let path = Path::new(path);

@@ -1,4 +1,4 @@
-//! Which foreign fields a plan removes, because they were requested by name.
+//! Selects the foreign fields that a plan removes because the user named them with `--take`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use crate::{
     },
 };
 
-/// The fields to remove, and those that stay.
+/// Splits foreign fields into those to remove and those to keep.
 pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<Foreign>) {
     let of = |one: &Foreign| (one.key.clone(), one.field.clone());
     let goes = |one: &Foreign| one.removable && !one.tolerated && take.contains(&one.owned());
@@ -30,8 +30,8 @@ pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<
     (removals.into_values().collect(), stays)
 }
 
-/// Whether a foreign field may be removed as requested. A field that the stack sets
-/// itself is not covered here: an apply takes it.
+/// Checks that a foreign field can be removed as requested. A field that the stack also sets always passes,
+/// because an apply takes it instead of removing it.
 pub fn check_removal(
     found: &[Foreign],
     live: &Object,
@@ -73,7 +73,7 @@ pub fn check_removal(
     }
 }
 
-/// Everyone else who set a field, or a part of it.
+/// Returns the other managers that own a field or any part of it.
 fn others(live: &Object, field: &str) -> impl Iterator<Item = String> {
     let owners = field::owners(&live.body);
     let whole = owners.iter().flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(field)).cloned();
