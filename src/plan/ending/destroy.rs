@@ -50,53 +50,56 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
         observed
     };
     let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
-    plan.intended = intended(plan, desired, live, intent);
+    plan.intended = resolve_delete_requests(plan, desired, live, intent);
     if facts::namespace_goes(desired, live) {
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
         return;
     }
     if plan.recorded.is_some()
-        && let Some(reason) = hidden_claims(desired, observed)
+        && let Some(reason) = storage_mismatch(desired, observed)
     {
         return plan.blocked.push(reason);
     }
-    let mut goes = Deletions { claims: claims(plan, desired, live), ..objects(plan, desired, live) };
-    goes.namespace = namespace::namespace(plan, desired, live, &goes);
-    goes.pods = pods(desired, live, &goes);
-    if !goes.pods.is_empty()
+    let mut deletions =
+        Deletions { claims: pvcs_to_delete(plan, desired, live), ..objects_to_delete(plan, desired, live) };
+    deletions.namespace = namespace::namespace(plan, desired, live, &deletions);
+    deletions.pods = pods_to_stop(desired, live, &deletions);
+    if !deletions.pods.is_empty()
         && let Some(reason) = half_adopted(desired, live)
     {
         return plan.blocked.push(reason);
     }
-    goes.data_in_pods = desired.names.data_in_pods && plan.recorded.is_some() && !goes.pods.is_empty();
-    goes.stay = keeping::keep(plan, desired, live, &goes);
-    goes.snapshot = snapshot::snapshot(plan, desired, observed, roster, intent, &goes);
+    deletions.data_in_pods =
+        desired.names.data_in_pods && plan.recorded.is_some() && !deletions.pods.is_empty();
+    deletions.stay = keeping::keep(plan, desired, live, &deletions);
+    deletions.snapshot = snapshot::snapshot(plan, desired, observed, roster, intent, &deletions);
     plan.saved = snapshot::complete(desired, live).cloned();
-    deleted_with_owner(plan, live);
+    block_cascading_deletes(plan, live);
     // Disconnecting the clients restarts the members, which would delete data that is stored in their pods.
-    if goes.snapshot && goes.data_in_pods {
+    if deletions.snapshot && deletions.data_in_pods {
         plan.warnings.push(
             "clients can write until the members stop: what they write after the snapshot is lost".to_owned(),
         );
-    } else if goes.snapshot {
-        goes.disconnect = clients::disconnect(desired, observed, &goes);
+    } else if deletions.snapshot {
+        deletions.disconnect = clients::disconnect(desired, observed, &deletions);
     }
     // If there is no journal, the run creates one. It must be deleted too, or later plans would report the
     // deleted data as missing.
-    let records = live.has_records() || !goes.claims.is_empty() || plan.recorded.is_some();
-    goes.records = records && goes.namespace.is_none() && left_claims(live, &goes).next().is_none();
-    warn_of_what_stays(plan, desired, observed, roster, &goes);
+    let records = live.has_records() || !deletions.claims.is_empty() || plan.recorded.is_some();
+    deletions.records =
+        records && deletions.namespace.is_none() && kept_pvcs(live, &deletions).next().is_none();
+    warn_of_what_stays(plan, desired, observed, roster, &deletions);
     let found = |target: &Target| live.object(&target.key);
-    let gone = goes.applied().chain(&goes.namespace).filter_map(found);
+    let gone = deletions.applied().chain(&deletions.namespace).filter_map(found);
     plan.changes = gone.map(|object| delete(object, "")).collect();
-    plan.steps = order::end_of_stack::destroy(desired, &goes);
+    plan.steps = order::end_of_stack::destroy(desired, &deletions);
     crate::plan::trust::bindings::add_to_destroy(plan, desired, live);
     plan.voters.after = 0;
 }
 
 /// Blocks the plan if the stack file's storage settings do not match the StatefulSet, because the data would
 /// appear to be deleted already. This can happen if the journal is gone or an adoption is unfinished.
-fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
+fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let names = &desired.names;
     let set = observed.live.object(&names.stateful_set())?;
     let claim = set.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"].as_str();
@@ -114,7 +117,7 @@ fn hidden_claims(desired: &Desired, observed: &Observed) -> Option<Blocked> {
 
 /// Blocks the plan if garbage collection would delete objects outside the stack, because a stack object owns
 /// them.
-fn deleted_with_owner(plan: &mut Plan, live: &Live) {
+fn block_cascading_deletes(plan: &mut Plan, live: &Live) {
     let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
     if !owned.is_empty() {
         plan.blocked.push(Blocked::because(
@@ -130,9 +133,9 @@ fn deleted_with_owner(plan: &mut Plan, live: &Live) {
 }
 
 /// Returns the ordinals of the pods to stop. The result is empty if their StatefulSet is kept.
-fn pods(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
+fn pods_to_stop(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<usize> {
     let set = desired.names.stateful_set();
-    if live.objects.get(&set).is_some_and(|found| !found.is_absent()) && !goes.has(&set) {
+    if live.objects.get(&set).is_some_and(|found| !found.is_absent()) && !deletions.has(&set) {
         return Vec::new();
     }
     let pods = live.pods.found().into_iter().flatten();
@@ -141,14 +144,14 @@ fn pods(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
 
 /// Resolves the names given with `--delete` to their current UIDs, and adds them to those of an interrupted
 /// destroy.
-fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
+fn resolve_delete_requests(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
     let begun = intent.unfinished_run(live).filter(|run| run.intended.end == Some(Ending::Destroy));
     let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
     for named in &intent.delete {
-        match identity(desired, live, named) {
+        match find_key_and_uid(desired, live, named) {
             Some((key, uid)) => drop(delete.record(&key, &uid)),
             // Already gone, perhaps deleted by an earlier run.
-            None if may_be(desired, named) => {}
+            None if is_possible_name(desired, named) => {}
             None => plan.blocked.push(Blocked::because(
                 Code::NoSuchObject,
                 format!("there is no `{named}` to delete"),
@@ -161,45 +164,45 @@ fn intended(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) ->
 }
 
 /// Whether a stack could ever have an object with this name.
-fn may_be(desired: &Desired, named: &Named) -> bool {
+fn is_possible_name(desired: &Desired, named: &Named) -> bool {
     let claims = (0..ORDINALS).map(|ordinal| desired.names.claim(ordinal));
     let objects = desired.objects().into_iter().map(|object| object.key.clone());
     claims.chain(objects).any(|key| named.is(&key))
 }
 
-fn identity(desired: &Desired, live: &Live, named: &Named) -> Option<(ObjectKey, String)> {
+fn find_key_and_uid(desired: &Desired, live: &Live, named: &Named) -> Option<(ObjectKey, String)> {
     if named.kind == Kind::PersistentVolumeClaim {
         let claim = live.claim(&named.name)?;
-        return Some((claim_key(desired, claim), claim.uid.clone()));
+        return Some((pvc_key(desired, claim), claim.uid.clone()));
     }
     let (key, found) = live.objects.iter().find(|(key, _)| named.is(key))?;
     Some((key.clone(), found.found()?.uid()?.to_owned()))
 }
 
-pub fn claim_key(desired: &Desired, claim: &Claim) -> ObjectKey {
+pub fn pvc_key(desired: &Desired, claim: &Claim) -> ObjectKey {
     ObjectKey::new(Kind::PersistentVolumeClaim, &desired.stack.namespace, &claim.name)
 }
 
-fn is_authority(desired: &Desired, key: &ObjectKey) -> bool {
+fn is_ca_secret(desired: &Desired, key: &ObjectKey) -> bool {
     let secret = desired.secrets.iter().find(|secret| secret.object.key == *key);
     secret.is_some_and(|secret| secret.request.usage == Usage::Authority)
 }
 
 /// Selects the objects to delete, apart from PVCs and the namespace. An object is kept unless we are sure
 /// that this stack created it.
-fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
-    let mut goes = Deletions::default();
+fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
+    let mut deletions = Deletions::default();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
         let key = &object.key;
-        let named = plan.intended.delete.uid(key) == object.uid();
-        if is_authority(desired, key) && !named {
+        let is_named = plan.intended.delete.uid(key) == object.uid();
+        if is_ca_secret(desired, key) && !is_named {
             continue;
         }
         match why_not_ours(object, &known(desired, live), desired.has(key), &desired.stack.name) {
             None => match recreated::unrecoverable_part(desired, live, object) {
-                Some(why) => goes.unique.push((Target::of(object), why)),
-                None => goes.objects.push(Target::of(object)),
+                Some(why) => deletions.unique.push((Target::of(object), why)),
+                None => deletions.objects.push(Target::of(object)),
             },
             Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::because(
                 Code::ForeignObject,
@@ -209,50 +212,52 @@ fn objects(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletions {
             Some(why) => plan.warnings.push(format!("`{key}` is left alone, because {why}")),
         }
     }
-    goes
+    deletions
 }
 
 /// Selects the PVCs to delete, each with the reason: those named with `--delete`, and those with this
 /// cluster's data if `storage.on_destroy` is `delete`.
-fn claims(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
-    let by_file = desired.destroys_claims();
+fn pvcs_to_delete(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
+    let deletes_by_default = desired.destroys_claims();
     let claims = live.claims.found().into_iter().flatten();
-    let goes = claims.filter_map(|claim| {
-        let key = claim_key(desired, claim);
+    let targets = claims.filter_map(|claim| {
+        let key = pvc_key(desired, claim);
         let why = if plan.intended.delete.uid(&key) == Some(&claim.uid) {
             "requested with `--delete`"
-        } else if by_file && holds_data_of(plan, live, claim) {
+        } else if deletes_by_default && holds_cluster_data(plan, live, claim) {
             "`storage.on_destroy` is `delete`"
         } else {
             return None;
         };
         Some((Target { key, uid: claim.uid.clone() }, why))
     });
-    goes.collect()
+    targets.collect()
 }
 
 /// Returns true if the journal or the PVC's annotation shows that the PVC belongs to this cluster.
-fn holds_data_of(plan: &Plan, live: &Live, claim: &Claim) -> bool {
+fn holds_cluster_data(plan: &Plan, live: &Live, claim: &Claim) -> bool {
     let journal = live.journal.found();
-    let member =
-        journal.is_some_and(|journal| journal.members.values().any(|one| one.claim_uid == claim.uid));
-    let founder = journal.and_then(|journal| journal.founding.as_ref()?.claim_uid.as_ref());
-    member || founder == Some(&claim.uid) || (plan.recorded.is_some() && claim.cluster_id == plan.recorded)
+    let is_member_pvc =
+        journal.is_some_and(|journal| journal.members.values().any(|record| record.claim_uid == claim.uid));
+    let bootstrap_pvc_uid = journal.and_then(|journal| journal.founding.as_ref()?.claim_uid.as_ref());
+    is_member_pvc
+        || bootstrap_pvc_uid == Some(&claim.uid)
+        || (plan.recorded.is_some() && claim.cluster_id == plan.recorded)
 }
 
-fn left_claims<'a>(live: &'a Live, goes: &'a Deletions) -> impl Iterator<Item = &'a Claim> {
+fn kept_pvcs<'a>(live: &'a Live, deletions: &'a Deletions) -> impl Iterator<Item = &'a Claim> {
     let all = live.claims.found().into_iter().flatten();
-    all.filter(|claim| !goes.claims.iter().any(|(target, _)| target.uid == claim.uid))
+    all.filter(|claim| !deletions.claims.iter().any(|(target, _)| target.uid == claim.uid))
 }
 
 /// Lists the PVCs and CA Secrets that are kept, in the form that `--delete` accepts.
-fn kept(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
-    let claims = left_claims(live, goes).map(|claim| Named::from(&claim_key(desired, claim)).to_string());
-    let authorities = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
-        let there = live.object(key).is_some();
-        there && is_authority(desired, key) && !goes.has(key)
+fn kept_names(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
+    let claims = kept_pvcs(live, deletions).map(|claim| Named::from(&pvc_key(desired, claim)).to_string());
+    let ca_secrets = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
+        let exists = live.object(key).is_some();
+        exists && is_ca_secret(desired, key) && !deletions.has(key)
     });
-    claims.chain(authorities.map(|key| Named::from(key).to_string())).collect()
+    claims.chain(ca_secrets.map(|key| Named::from(key).to_string())).collect()
 }
 
 fn warn_of_what_stays(
@@ -260,17 +265,17 @@ fn warn_of_what_stays(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
-    goes: &Deletions,
+    deletions: &Deletions,
 ) {
     let live = &observed.live;
-    let is_copy = Unfinished::of(desired, observed).is_some_and(|moving| moving.stage != Stage::Serves);
-    let kept = kept(desired, live, goes);
+    let is_moving_in = Unfinished::of(desired, observed).is_some_and(|moving| moving.stage != Stage::Serves);
+    let kept = kept_names(desired, live, deletions);
     if !kept.is_empty() {
-        let apply = if left_claims(live, goes).next().is_none() {
+        let apply = if kept_pvcs(live, deletions).next().is_none() {
             "`apply` would use them for a new, empty cluster"
-        } else if goes.claims.is_empty() && (is_copy || served::gap(desired, observed).is_some()) {
+        } else if deletions.claims.is_empty() && (is_moving_in || served::gap(desired, observed).is_some()) {
             "The PVCs keep all their data"
-        } else if goes.claims.is_empty() {
+        } else if deletions.claims.is_empty() {
             "`apply` with the same stack file brings the cluster back with them"
         } else {
             "Without the deleted PVCs, `apply` cannot bring the cluster back"
@@ -290,17 +295,19 @@ fn warn_of_what_stays(
         plan.warnings
             .push(format!("there may be more in `{}`: {unread} cannot be listed", desired.namespace.key));
     }
-    let unknown = roster.members().filter(|known| known.has_started() && known.record.is_none());
-    let unknown: Vec<&str> = unknown.map(|known| known.name.as_str()).collect();
+    let unrecorded = roster.members().filter(|known| known.has_started() && known.record.is_none());
+    let unrecorded: Vec<&str> = unrecorded.map(|known| known.name.as_str()).collect();
     // The run records healthy voters before they stop.
     let is_healthy = |name: &&str| {
-        plan.etcd.as_ref().is_some_and(|etcd| etcd.has_quorum && etcd.healthy.iter().any(|one| one == name))
+        plan.etcd
+            .as_ref()
+            .is_some_and(|etcd| etcd.has_quorum && etcd.healthy.iter().any(|member| member == name))
     };
-    if !unknown.iter().all(is_healthy) && !kept.is_empty() && !is_copy {
+    if !unrecorded.iter().all(is_healthy) && !kept.is_empty() && !is_moving_in {
         plan.warnings.push(format!(
             "the journal has no record of {}: run `apply` first, because only the volumes of recorded \
              members can be used again",
-            unknown.join(", ")
+            unrecorded.join(", ")
         ));
     }
 }

@@ -33,10 +33,10 @@ pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent, now: Time
     if begun.is_none() && intent.end.is_none() {
         return None;
     }
-    let mut plan = idle(desired, observed, now);
+    let mut plan = plan_without_steps(desired, observed, now);
     match (begun, intent.end) {
         (Some((run, begun)), asked) if asked != Some(begun) => {
-            plan.blocked.push(unfinished(&plan, run, begun));
+            plan.blocked.push(unfinished_run_reason(&plan, run, begun));
             plan.intended = run.intended.clone();
         }
         (_, Some(Ending::Destroy)) => destroy::destroy(&mut plan, desired, observed, intent),
@@ -51,17 +51,17 @@ pub fn blocked(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
-    stops: Vec<Blocked>,
+    reasons: Vec<Blocked>,
     now: Timestamp,
 ) -> Plan {
-    let mut plan = idle(desired, observed, now);
+    let mut plan = plan_without_steps(desired, observed, now);
     plan.intended.end = intent.end;
-    plan.blocked.extend(stops);
+    plan.blocked.extend(reasons);
     plan.sealed(desired, observed)
 }
 
 /// Returns a plan with no steps, after checking the permissions and the journal's inventory.
-fn idle(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
+fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
     let live = &observed.live;
     let (check, missing) = check::permissions(&live.rights);
     let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
@@ -79,7 +79,7 @@ fn idle(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
 }
 
 /// Reports an interrupted destroy or release, and how to resume or abandon it.
-fn unfinished(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
+fn unfinished_run_reason(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
     let command = Command::apply(Intent { end: Some(begun), ..Intent::default() });
     let (code, what) = match begun {
         Ending::Destroy => (Code::UnfinishedDestroy, "is being destroyed"),

@@ -4,7 +4,7 @@
 //! keeps the labels that the Services and the StatefulSet use to select pods. The guard and the journal are
 //! deleted.
 
-use super::{destroy::claim_key, unfinished_adoption};
+use super::{destroy::pvc_key, unfinished_adoption};
 use crate::{
     desired::{Desired, Window},
     plan::{
@@ -32,8 +32,8 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
             Some(why) => plan.warnings.push(format!("`{}` is left alone, because {why}", object.key)),
         }
     }
-    let records = live.has_records();
-    if targets.is_empty() && !records {
+    let has_records = live.has_records();
+    if targets.is_empty() && !has_records {
         return;
     }
     let is_on_volume = live.claims.found().into_iter().flatten().any(|claim| claim.record.is_some());
@@ -46,15 +46,15 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     if unfinished_adoption::has_foreign_pods(live) {
         unfinished_adoption::undo(plan, desired, observed);
     }
-    plan.warnings.extend(half_joined(desired, live));
-    plan.warnings.extend(downgrade(observed));
+    plan.warnings.extend(interrupted_join_warning(desired, live));
+    plan.warnings.extend(downgrade_warning(observed));
     let claims = live.claims.found().into_iter().flatten().filter(|claim| claim.cluster_id.is_some());
-    targets.extend(claims.map(|claim| Target { key: claim_key(desired, claim), uid: claim.uid.clone() }));
+    targets.extend(claims.map(|claim| Target { key: pvc_key(desired, claim), uid: claim.uid.clone() }));
     // The guard is deleted, because it cannot work without the journal.
-    let is_of_guard = |Target { key, .. }: &Target| {
+    let belongs_to_guard = |Target { key, .. }: &Target| {
         key.kind != Kind::Secret && key.kind != Kind::Service && *key == desired.names.guard(key.kind)
     };
-    let (guard, released): (Vec<Target>, Vec<Target>) = targets.into_iter().partition(is_of_guard);
+    let (guard, released): (Vec<Target>, Vec<Target>) = targets.into_iter().partition(belongs_to_guard);
     let deleted = guard.iter().filter_map(|target| live.object(&target.key)).map(|object| delete(object, ""));
     plan.changes =
         deleted.chain(released.iter().map(|target| Change::new(&target.key, Verb::Release))).collect();
@@ -64,15 +64,15 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
 
 /// Warns if a run was interrupted while a member was joining. That can leave the bootstrap ConfigMap unsealed
 /// or the PVCs without a cluster ID, and the stack could then not be adopted again.
-fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
+fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.bootstrap();
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
-    let is_marked = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
+    let is_annotated = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
     let has_restored_data = live.is_restored() && folders::has_unrecorded_cluster(desired, live);
     // An adoption annotates the PVCs only after it has restarted the members.
-    let should_be_marked =
+    let should_be_annotated =
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
-    (is_open || should_be_marked && !is_marked).then(|| {
+    (is_open || should_be_annotated && !is_annotated).then(|| {
         format!(
             "a run was interrupted while a member joined, so `--adopt` could not take `{key}` back. To avoid that, \
              finish it first with {}",
@@ -82,7 +82,7 @@ fn half_joined(desired: &Desired, live: &Live) -> Option<String> {
 }
 
 /// Warns if etcd has a downgrade enabled. An interrupted run can leave it that way, even during an upgrade.
-fn downgrade(observed: &Observed) -> Option<String> {
+fn downgrade_warning(observed: &Observed) -> Option<String> {
     let Members::Read(reading) = &observed.members else { return None };
     let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
     Some(format!(

@@ -64,22 +64,25 @@ pub fn resolve(
             ));
             continue;
         };
-        match adoptable(desired, live, object) {
+        match adoptable_uid(desired, live, object) {
             Ok(uid) => {
-                adopt.retain(|one| one.object != object.key);
+                adopt.retain(|adopted| adopted.object != object.key);
                 adopt.insert(Adopted { object: object.key.clone(), uid });
             }
-            Err(_) if adopt.iter().any(|one| one.object == object.key) => {}
-            Err(stop) => blocked.extend(stop),
+            Err(_) if adopt.iter().any(|adopted| adopted.object == object.key) => {}
+            Err(reason) => blocked.extend(reason),
         }
     }
     adopt.extend(adopted_with_members(desired, live, adopt));
     if intent.adopt_restored {
-        let copy = |object: &Object| {
-            Some(Adopted { uid: adoptable(desired, live, object).ok()?, object: object.key.clone() })
+        let adopt_restored = |object: &Object| {
+            Some(Adopted { uid: adoptable_uid(desired, live, object).ok()?, object: object.key.clone() })
         };
-        adopt
-            .extend(restored::objects(desired, live).filter_map(copy).chain(restored::claims(desired, live)));
+        adopt.extend(
+            restored::objects(desired, live)
+                .filter_map(adopt_restored)
+                .chain(restored::claims(desired, live)),
+        );
     }
     blocked
 }
@@ -87,13 +90,13 @@ pub fn resolve(
 /// Returns the Services and the PodDisruptionBudget that are adopted along with another tool's StatefulSet.
 fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
     let members = desired.names.stateful_set();
-    if desired.names.inherited.is_nothing() || !adopt.iter().any(|one| one.object == members) {
+    if desired.names.inherited.is_nothing() || !adopt.iter().any(|adopted| adopted.object == members) {
         return Vec::new();
     }
     let others = [&desired.peer_service, &desired.client_service].into_iter().chain(&desired.budget);
     let adopted = others.filter_map(|object| {
         live.object(&object.key).filter(|found| is_foreign(desired, found))?;
-        let uid = adoptable(desired, live, object).ok()?;
+        let uid = adoptable_uid(desired, live, object).ok()?;
         Some(Adopted { object: object.key.clone(), uid })
     });
     adopted.collect()
@@ -101,25 +104,25 @@ fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted
 
 /// Returns the object's UID if it can be adopted. An error without a reason means that the problem is
 /// reported later, when the object is compared.
-fn adoptable(desired: &Desired, live: &Live, object: &Object) -> Result<String, Option<Blocked>> {
+fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<String, Option<Blocked>> {
     let key = &object.key;
-    let nothing = |why: &str| {
+    let nothing_to_adopt = |why: &str| {
         let help = "leave `--adopt` out";
         Err(Some(Blocked::because(Code::NothingToAdopt, format!("`{key}` {why}"), help)))
     };
     if key.kind == Kind::Namespace {
-        return nothing("is used as is, no matter who created it");
+        return nothing_to_adopt("is used as is, no matter who created it");
     }
     match live.objects.get(key) {
         Some(Lookup::Found(found)) if is_foreign(desired, found) || !is_applied(found) => {
             match refusal(desired, live, object, found) {
                 None => found.uid().map(str::to_owned).ok_or(None),
                 Some(_) if is_foreign(desired, found) => Err(None),
-                Some(why) => nothing(&format!("cannot be adopted: {why}")),
+                Some(why) => nothing_to_adopt(&format!("cannot be adopted: {why}")),
             }
         }
-        Some(Lookup::Found(_)) => nothing("already belongs to this stack"),
-        Some(Lookup::Absent) | None => nothing("does not exist"),
+        Some(Lookup::Found(_)) => nothing_to_adopt("already belongs to this stack"),
+        Some(Lookup::Absent) | None => nothing_to_adopt("does not exist"),
         Some(Lookup::Failed(_)) => Err(None),
     }
 }
@@ -136,7 +139,7 @@ fn is_applied(found: &Object) -> bool {
 
 /// Returns true if `adopt` contains the object, with its current UID.
 pub fn is_named(adopt: &BTreeSet<Adopted>, found: &Object) -> bool {
-    adopt.iter().any(|one| one.object == found.key && found.uid() == Some(&one.uid))
+    adopt.iter().any(|adopted| adopted.object == found.key && found.uid() == Some(&adopted.uid))
 }
 
 /// Returns true if the object was requested, has not been adopted yet, and can be adopted.
@@ -165,7 +168,7 @@ pub fn predecessors(desired: &Desired, live: &Live, wanted: &Object, found: &Obj
 
 /// Formats the names of an object's previous field managers for a message, without duplicates.
 pub fn makers(predecessors: &[Predecessor]) -> String {
-    let names: BTreeSet<&str> = predecessors.iter().map(|one| one.manager.as_str()).collect();
+    let names: BTreeSet<&str> = predecessors.iter().map(|predecessor| predecessor.manager.as_str()).collect();
     match names.into_iter().collect::<Vec<_>>().as_slice() {
         // An earlier run either released the object, or was interrupted after taking its fields.
         [] => "an earlier run of this tool".to_owned(),
@@ -177,7 +180,7 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 /// Reports that an object belongs to someone else, with its origin and what the user can do.
 pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
     let (Given { desired, observed, .. }, key) = (given, &wanted.key);
-    let (adopt_it, way) = match refusal(desired, &observed.live, wanted, found) {
+    let (adopt_it, adoption_fact) = match refusal(desired, &observed.live, wanted, found) {
         None => ("adopt it, or ", Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
         Some(why) => ("", Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
@@ -185,11 +188,12 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
         let reason =
             format!("`{key}` is left over from the adoption of this cluster, which kept it for the members");
         let help = "adopt it to replace its rules with those of `[network]`, or remove `network.policy` to keep it as it is";
-        return Blocked::because(Code::ForeignObject, reason, help).with_facts([way]);
+        return Blocked::because(Code::ForeignObject, reason, help).with_facts([adoption_fact]);
     }
     let reason = format!("`{key}` exists and does not belong to this stack: {whose}");
     let help = format!("{adopt_it}choose another stack name or namespace");
-    Blocked::because(Code::ForeignObject, reason, help).with_facts(origin(found).into_iter().chain([way]))
+    Blocked::because(Code::ForeignObject, reason, help)
+        .with_facts(origin(found).into_iter().chain([adoption_fact]))
 }
 
 /// Returns true for a NetworkPolicy that already selected the members when the adoption recreated their StatefulSet.
@@ -205,21 +209,21 @@ fn is_policy_of_adopted_cluster(desired: &Desired, live: &Live, found: &Object) 
 
 /// Describes who created an object, and which tool may apply it again.
 pub fn origin(found: &Object) -> Vec<Fact> {
-    creator_fact(found).into_iter().chain(release(found)).collect()
+    creator_fact(found).into_iter().chain(applier_fact(found)).collect()
 }
 
 fn creator_fact(found: &Object) -> Option<Fact> {
     let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
-    let words = |owner: Owner| {
+    let describe = |owner: Owner| {
         let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
         format!("{} ({}{time})", inert(&owner.manager), owner.operation)
     };
-    let all: Vec<String> = owners.map(words).collect();
-    (!all.is_empty()).then(|| Fact::new("made by", all.join("; ")))
+    let managers: Vec<String> = owners.map(describe).collect();
+    (!managers.is_empty()).then(|| Fact::new("made by", managers.join("; ")))
 }
 
 /// Names the Helm release, or the Flux or Argo CD resource, that may apply the object again.
-fn release(found: &Object) -> Option<Fact> {
+fn applier_fact(found: &Object) -> Option<Fact> {
     let helm = || {
         let name = found.annotation("meta.helm.sh/release-name")?;
         let namespace = found.annotation("meta.helm.sh/release-namespace");
@@ -242,15 +246,15 @@ fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> O
         return Some("it is being deleted".to_owned());
     }
     match found.key.kind {
-        Kind::Secret => against_secret(live, wanted, found),
-        Kind::Service => against_service(wanted, found),
-        Kind::ConfigMap => against_bootstrap_list(desired, live, found),
-        Kind::StatefulSet => against_members(desired, live, wanted, found),
+        Kind::Secret => secret_refusal(live, wanted, found),
+        Kind::Service => service_refusal(wanted, found),
+        Kind::ConfigMap => bootstrap_list_refusal(desired, live, found),
+        Kind::StatefulSet => stateful_set_refusal(desired, live, wanted, found),
         _ => None,
     }
 }
 
-fn against_secret(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if let Some(others) = certificates::other_keys(&found.key, live) {
         return Some(format!(
             "it also holds {others}, which would be deleted when the next certificate is \
@@ -258,15 +262,15 @@ fn against_secret(live: &Live, wanted: &Object, found: &Object) -> Option<String
         ));
     }
     let kind = |object: &Object| object.body["type"].as_str().unwrap_or("Opaque").to_owned();
-    let (wanted, made) = (kind(wanted), kind(found));
-    if wanted != made {
-        return Some(format!("its `type` is `{made}`, not `{wanted}`, and can never change"));
+    let (wanted, actual) = (kind(wanted), kind(found));
+    if wanted != actual {
+        return Some(format!("its `type` is `{actual}`, not `{wanted}`, and can never change"));
     }
-    let fixed = found.body["immutable"] == true;
-    fixed.then(|| "it is `immutable`, so its certificate could not be renewed".to_owned())
+    let is_immutable = found.body["immutable"] == true;
+    is_immutable.then(|| "it is `immutable`, so its certificate could not be renewed".to_owned())
 }
 
-fn against_service(wanted: &Object, found: &Object) -> Option<String> {
+fn service_refusal(wanted: &Object, found: &Object) -> Option<String> {
     let headless = |object: &Object| object.body.pointer("/spec/clusterIP").is_some_and(|ip| ip == "None");
     match (headless(wanted), headless(found)) {
         (true, false) => Some("it has an address (`spec.clusterIP`), which cannot be removed".to_owned()),
@@ -279,7 +283,7 @@ fn against_service(wanted: &Object, found: &Object) -> Option<String> {
 
 /// Refuses a bootstrap ConfigMap that is not sealed or not this stack's, since it could let a member start
 /// without data.
-fn against_bootstrap_list(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
+fn bootstrap_list_refusal(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
     if !matches!(recorded_cluster(desired, live), Ok(Some(_))) && !live.is_restored() {
         return Some("no cluster is recorded here, so it cannot be this stack's bootstrap list".to_owned());
     }
@@ -290,11 +294,11 @@ fn against_bootstrap_list(desired: &Desired, live: &Live, found: &Object) -> Opt
 
 /// Refuses a StatefulSet unless it runs the recorded cluster and its immutable fields match. If the stack
 /// file has `[inherited]`, `adopt_cluster` does the checking instead.
-fn against_members(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+fn stateful_set_refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if !desired.names.inherited.is_nothing() {
         return None;
     }
-    if let Some(why) = of_another_cluster(live, found) {
+    if let Some(why) = cluster_id_mismatch(live, found) {
         return Some(why);
     }
     let path = immutable::unchangeable(wanted, found).into_iter().next()?.path;
@@ -302,17 +306,17 @@ fn against_members(desired: &Desired, live: &Live, wanted: &Object, found: &Obje
 }
 
 /// Explains why the StatefulSet may not belong to the cluster whose data is on the volumes.
-fn of_another_cluster(live: &Live, found: &Object) -> Option<String> {
-    let (journal, named) = (live.journal.found(), found.annotation(CLUSTER_ID).map(str::parse));
+fn cluster_id_mismatch(live: &Live, found: &Object) -> Option<String> {
+    let (journal, annotated_id) = (live.journal.found(), found.annotation(CLUSTER_ID).map(str::parse));
     // Until a restore records its new cluster, the StatefulSet has the previous cluster's ID, or none.
-    let is_behind = match &named {
+    let is_behind = match &annotated_id {
         Some(Ok(id)) => journal.is_some_and(|journal| journal.is_dormant(*id)),
         Some(Err(_)) => false,
         None => live.is_restored() || journal.is_some_and(|journal| journal.previous().is_some()),
     };
     // Fall back to the PVC annotations, because `release` deletes the journal.
-    let of_claims = || live.claims.found()?.iter().find_map(|claim| claim.cluster_id);
-    match (journal.and_then(|journal| journal.cluster_id).or_else(of_claims), named) {
+    let id_on_pvcs = || live.claims.found()?.iter().find_map(|claim| claim.cluster_id);
+    match (journal.and_then(|journal| journal.cluster_id).or_else(id_on_pvcs), annotated_id) {
         _ if is_behind => None,
         (None, _) => Some("no cluster is recorded here, and the stack file has no `[inherited]`".to_owned()),
         (Some(recorded), Some(Ok(id))) if recorded == id => None,

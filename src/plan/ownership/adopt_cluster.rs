@@ -90,7 +90,8 @@ pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
 pub fn deleted_during<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
     let key = desired.names.stateful_set();
     let run = live.journal.found()?.unfinished()?;
-    (live.object(&key).is_none() && run.intended.adopt.iter().any(|one| one.object == key)).then_some(run)
+    (live.object(&key).is_none() && run.intended.adopt.iter().any(|adopted| adopted.object == key))
+        .then_some(run)
 }
 
 /// Returns the cluster ID that the members report, while their StatefulSet is waiting to be adopted.
@@ -120,9 +121,9 @@ pub fn is_recorded_first(given: Given<'_>) -> bool {
 /// it must rejoin with a volume.
 pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) -> bool {
     let inherited = !desired.names.inherited.is_nothing();
-    let is_read = observed.live.claims.found().is_some();
-    let runs = known.listed.is_some() && known.pod.is_some();
-    inherited && is_read && runs && known.claim.is_none() && known.record.is_none()
+    let were_pvcs_read = observed.live.claims.found().is_some();
+    let is_running = known.listed.is_some() && known.pod.is_some();
+    inherited && were_pvcs_read && is_running && known.claim.is_none() && known.record.is_none()
 }
 
 /// Blocks stopping the members while one of them has yet to get its volume from the adoption.
@@ -193,13 +194,14 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = given.observed.live.as_started(found);
     let [old, new] = [&*found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
-    let has = |spec: &Value, name: &str| {
+    let has_option = |spec: &Value, name: &str| {
         etcd_container(spec, "/containers").is_some_and(|etcd| option(etcd, name).is_some())
     };
-    let limits = LIMITS_ON_ACCESS.into_iter().filter(|name| has(old, name) && !has(new, name));
+    let limits = LIMITS_ON_ACCESS.into_iter().filter(|name| has_option(old, name) && !has_option(new, name));
     let containers = other_containers(old).map(|name| format!("container `{name}`"));
-    let all: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
-    (!all.is_empty()).then(|| format!("once they restart, the pods will no longer have {}", all.join(", ")))
+    let losses: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
+    (!losses.is_empty())
+        .then(|| format!("once they restart, the pods will no longer have {}", losses.join(", ")))
 }
 
 /// Warns about the ports that the client Service loses.
@@ -214,7 +216,7 @@ pub fn dropped_ports(Given { desired, observed, intended, .. }: Given<'_>) -> Op
 pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
-    (found.claim_template().is_some() && folder_of(found).is_none()).then(|| {
+    (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {
         format!(
             "the StatefulSet does not show where its members keep their data. Check that the folder `{}` \
              on each volume contains `member`: `inherited.data_dir` cannot be corrected afterwards",
@@ -224,6 +226,6 @@ pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
 }
 
 /// Returns the data directory relative to the volume, or `None` if the StatefulSet does not show it.
-fn folder_of(set: &Object) -> Option<String> {
+fn data_dir_of(set: &Object) -> Option<String> {
     data_folder(set.etcd()?, set.claim_template()?)
 }

@@ -78,13 +78,13 @@ impl Drift {
     /// Counts the differences that someone else definitely caused. This excludes roles, users, and fields
     /// without a known manager.
     pub fn by_others(&self) -> usize {
-        let unnamed = self.fields.iter().filter(|one| one.by.is_none()).count();
-        self.count() - unnamed - self.access.len()
+        let unattributed = self.fields.iter().filter(|field| field.by.is_none()).count();
+        self.count() - unattributed - self.access.len()
     }
 
     /// Counts the objects that someone else has definitely changed or deleted.
     pub(crate) fn objects(&self) -> usize {
-        let changed = self.fields.iter().filter(|one| one.by.is_some()).map(|one| &one.object);
+        let changed = self.fields.iter().filter(|field| field.by.is_some()).map(|field| &field.object);
         changed.chain(&self.gone).collect::<std::collections::BTreeSet<_>>().len()
     }
 
@@ -104,22 +104,22 @@ impl Drift {
 pub fn drift(applied: &Desired, observed: &Observed, since: Timestamp) -> Drift {
     let mut drift = Drift::default();
     for object in applied.objects() {
-        drift.object(applied, observed, object);
+        drift.check_object(applied, observed, object);
     }
-    drift.replicas(applied, observed);
+    drift.check_replicas(applied, observed);
     if !applied.stack.hibernate {
-        drift.members(observed);
+        drift.check_members(observed);
     }
-    drift.access(applied, observed);
-    drift.bindings(applied, observed);
-    drift.added_fields(applied, observed, since);
-    drift.certificates(applied, observed, since);
+    drift.check_access(applied, observed);
+    drift.check_bindings(applied, observed);
+    drift.check_added_fields(applied, observed, since);
+    drift.check_certificates(applied, observed, since);
     drift.fields.sort_by(|a, b| (&a.object, &a.path).cmp(&(&b.object, &b.path)));
     drift
 }
 
 impl Drift {
-    fn object(&mut self, applied: &Desired, observed: &Observed, object: &Object) {
+    fn check_object(&mut self, applied: &Desired, observed: &Observed, object: &Object) {
         let key = &object.key;
         let live = match observed.live.objects.get(key) {
             Some(Lookup::Found(live)) => live,
@@ -144,23 +144,25 @@ impl Drift {
                 wanted["data"][field] = object.body["data"][field].clone();
             }
         }
-        let found = change::differences(&live.body, &wanted);
-        let found = found
-            .into_iter()
-            .filter(|one| !was_never_applied(applied, observed, one) && !are_earlier_alerts(live, one));
-        self.fields.extend(found.map(|one| drifted(live, one)));
+        let differences = change::differences(&live.body, &wanted);
+        let differences = differences.into_iter().filter(|difference| {
+            !was_never_applied(applied, observed, difference)
+                && !is_alert_from_other_version(live, difference)
+        });
+        self.fields.extend(differences.map(|difference| drifted(live, difference)));
     }
 
     /// Compares the replica count with the journal. The dry run cannot show a change, because it sends the
     /// live count.
-    fn replicas(&mut self, applied: &Desired, observed: &Observed) {
+    fn check_replicas(&mut self, applied: &Desired, observed: &Observed) {
         let Some(live) = observed.live.object(&applied.names.stateful_set()) else {
             return;
         };
         let recorded = observed.live.journal.found().map_or(0, |journal| journal.members.len());
         let now = replicas(live);
         // A hibernating cluster has no pods.
-        let wanted = if applied.stack.hibernate { Some(0) } else { Some(recorded).filter(|all| *all > 0) };
+        let wanted =
+            if applied.stack.hibernate { Some(0) } else { Some(recorded).filter(|count| *count > 0) };
         if let Some(wanted) = wanted.filter(|wanted| *wanted != now) {
             let part =
                 |value: usize| Some(Part { pointer: "/spec/replicas".to_owned(), value: json!(value) });
@@ -169,11 +171,11 @@ impl Drift {
         }
     }
 
-    fn added_fields(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
+    fn check_added_fields(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
         let added =
             foreign::foreign(applied, &observed.live).into_iter().filter(|field| field.is_drift(since));
-        self.fields.extend(added.map(|one| {
-            let Foreign { key, field, manager, time, value, .. } = one;
+        self.fields.extend(added.map(|foreign_field| {
+            let Foreign { key, field, manager, time, value, .. } = foreign_field;
             let by = Some(SetBy { manager, subresource: None, time });
             let now = Some(value.unwrap_or_else(|| json!(NOT_SHOWN)));
             Drifted { object: key, path: field, applied: None, now, by }
@@ -182,7 +184,7 @@ impl Drift {
 
     /// Finds overwritten certificates through their field managers, because the dry run sends a Secret's live
     /// values.
-    fn certificates(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
+    fn check_certificates(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
         for live in applied.secrets.iter().filter_map(|secret| observed.live.object(&secret.object.key)) {
             let owners = field::owners(&live.body);
             for path in CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])) {
@@ -209,7 +211,7 @@ impl Drift {
         }
     }
 
-    fn bindings(&mut self, applied: &Desired, observed: &Observed) {
+    fn check_bindings(&mut self, applied: &Desired, observed: &Observed) {
         for (key, _) in bindings::states(applied, &observed.live) {
             match &observed.live.bound[&key] {
                 Err(reason) => self.unread.push(Unread::read(format!("`{key}`"), reason).to_string()),
@@ -229,13 +231,13 @@ impl Drift {
         }
     }
 
-    fn access(&mut self, applied: &Desired, observed: &Observed) {
+    fn check_access(&mut self, applied: &Desired, observed: &Observed) {
         let found = access::changes(applied, observed, &Intent::default(), true);
-        self.access.extend(found.shown.into_iter().filter(|one| one.verb.is_some()));
+        self.access.extend(found.shown.into_iter().filter(|change| change.verb.is_some()));
         self.unread.extend(found.unread.iter().map(ToString::to_string));
     }
 
-    fn members(&mut self, observed: &Observed) {
+    fn check_members(&mut self, observed: &Observed) {
         let Some(journal) = observed.live.journal.found() else { return };
         let listed = match &observed.members {
             Members::Read(reading) => &reading.membership.members,
@@ -247,40 +249,42 @@ impl Drift {
         let recorded: Vec<Id> = journal.members.values().map(|RecordedMember { id, .. }| *id).collect();
         let is_recorded = |member: &&Member| recorded.contains(&member.id);
         self.added.extend(listed.iter().filter(|member| !is_recorded(member)).cloned());
-        let gone = journal.members.iter().filter(|(_, one)| listed.iter().all(|member| member.id != one.id));
+        let gone =
+            journal.members.iter().filter(|(_, record)| listed.iter().all(|member| member.id != record.id));
         self.removed.extend(gone.map(|(name, _)| name.clone()));
     }
 }
 
 /// Returns true if a field differs only because the last apply used an older version of this tool that did
 /// not set it.
-fn was_never_applied(applied: &Desired, observed: &Observed, one: &Difference) -> bool {
+fn was_never_applied(applied: &Desired, observed: &Observed, difference: &Difference) -> bool {
     let objects = applied.objects().into_iter().filter(|object| object.key.kind != Kind::Namespace);
     let is_from_before_protection = objects
         .filter_map(|object| observed.live.object(&object.key))
         .all(|live| !missing_protection(&live.body).is_empty());
-    is_from_before_protection && is_protection(&one.path, one.after.as_ref().map(|part| &part.value))
-        || one.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataFolder)
-        || one.before.is_none() && one.path.contains(".initContainers[serve].env")
+    is_from_before_protection
+        && is_protection(&difference.path, difference.after.as_ref().map(|part| &part.value))
+        || difference.path == "data.data-folder" && applied.waiting.contains(&NewDefault::DataFolder)
+        || difference.before.is_none() && difference.path.contains(".initContainers[serve].env")
 }
 
 /// Returns true if the alert rules differ only because another version of this tool wrote them. The rule list
 /// is owned as a single field, so we would no longer own it if someone had edited it.
-fn are_earlier_alerts(live: &Object, one: &Difference) -> bool {
-    let Some(part) = one.before.as_ref().or(one.after.as_ref()) else { return false };
-    let has_list = |owner: &Owner| {
-        let mut places = owner.leaves().filter_map(|path| path.pointer(&live.body));
-        places.any(|place| {
-            (place.ends_with("/groups") || place.ends_with("/rules"))
-                && change::is_around(&place, &part.pointer)
+fn is_alert_from_other_version(live: &Object, difference: &Difference) -> bool {
+    let Some(part) = difference.before.as_ref().or(difference.after.as_ref()) else { return false };
+    let owns_list = |owner: &Owner| {
+        let mut pointers = owner.leaves().filter_map(|path| path.pointer(&live.body));
+        pointers.any(|pointer| {
+            (pointer.ends_with("/groups") || pointer.ends_with("/rules"))
+                && change::is_around(&pointer, &part.pointer)
         })
     };
     live.key.kind == Kind::PrometheusRule
-        && field::owners(&live.body).iter().any(|owner| owner.is_us() && has_list(owner))
+        && field::owners(&live.body).iter().any(|owner| owner.is_us() && owns_list(owner))
 }
 
-fn drifted(live: &Object, one: Difference) -> Drifted {
-    let Difference { path, before, after } = one;
+fn drifted(live: &Object, difference: Difference) -> Drifted {
+    let Difference { path, before, after } = difference;
     let by = before.as_ref().and_then(|part| set_by(live, part));
     let value = |part: Option<Part>| part.map(|part| part.value);
     Drifted { object: live.key.clone(), path, applied: value(after), now: value(before), by }
@@ -289,11 +293,11 @@ fn drifted(live: &Object, one: Difference) -> Drifted {
 /// Finds another manager that owns `part`, or one of its ancestors or descendants.
 fn set_by(live: &Object, part: &Part) -> Option<SetBy> {
     let owners = field::owners(&live.body);
-    let sets = |owner: &&Owner| {
-        let mut places = owner.leaves().filter_map(|path| path.pointer(&live.body));
-        places.any(|place| change::is_around(&place, &part.pointer))
+    let owns_part = |owner: &&Owner| {
+        let mut pointers = owner.leaves().filter_map(|path| path.pointer(&live.body));
+        pointers.any(|pointer| change::is_around(&pointer, &part.pointer))
     };
-    let owner = owners.iter().filter(|owner| !owner.is_us()).find(sets)?;
+    let owner = owners.iter().filter(|owner| !owner.is_us()).find(owns_part)?;
     let Owner { manager, subresource, time, .. } = owner.clone();
     Some(SetBy { manager, subresource, time })
 }

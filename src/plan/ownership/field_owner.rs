@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// Returns the owners of a field, excluding this tool.
-fn others(object: &Object, field: &Path) -> Vec<Owner> {
+fn other_owners(object: &Object, field: &Path) -> Vec<Owner> {
     let owners = field::owners_where(&object.body, |owner| !owner.is_us()).into_iter();
     owners.filter(|owner| owner.fields.contains(field)).collect()
 }
@@ -26,12 +26,12 @@ fn others(object: &Object, field: &Path) -> Vec<Owner> {
 pub fn taken(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict> {
     let found = live.object(key);
     let owners = found.map(|live| field::owners(&live.body)).unwrap_or_default();
-    let owned = |take: &&Owned| {
+    let is_still_owned = |take: &&Owned| {
         let owner = |owner: &&Owner| owner.manager == take.manager;
-        let sets = |owner: &Owner| owner.fields.iter().any(|path| path.is_shown_as(&take.field));
-        owners.iter().filter(owner).any(sets)
+        let owns_field = |owner: &Owner| owner.fields.iter().any(|path| path.is_shown_as(&take.field));
+        owners.iter().filter(owner).any(owns_field)
     };
-    let take = intended.take.iter().filter(|take| take.is_of(key)).filter(owned);
+    let take = intended.take.iter().filter(|take| take.is_of(key)).filter(is_still_owned);
     take.map(|take| Conflict { field: take.field.clone(), manager: take.manager.clone() }).collect()
 }
 
@@ -42,9 +42,10 @@ pub fn forces(plan: &Plan, key: &ObjectKey) -> BTreeSet<Conflict> {
         Action::Apply { object, take, .. } | Action::Issue { object, take, .. } if object.key == *key => {
             take.clone()
         }
-        Action::RemoveField { key: of, field, managers, .. } if of == key => {
-            let one = |manager: &String| Conflict { field: field.clone(), manager: manager.clone() };
-            managers.iter().map(one).collect()
+        Action::RemoveField { key: target, field, managers, .. } if target == key => {
+            let conflict_with =
+                |manager: &String| Conflict { field: field.clone(), manager: manager.clone() };
+            managers.iter().map(conflict_with).collect()
         }
         _ => Vec::new(),
     });
@@ -54,7 +55,7 @@ pub fn forces(plan: &Plan, key: &ObjectKey) -> BTreeSet<Conflict> {
 /// Whether the user asked to take a field from its manager.
 pub fn is_taken(take: &BTreeSet<Owned>, key: &ObjectKey, conflict: &Conflict) -> bool {
     let Conflict { field, manager } = conflict;
-    take.iter().any(|one| one.is_of(key) && one.field == *field && one.manager == *manager)
+    take.iter().any(|request| request.is_of(key) && request.field == *field && request.manager == *manager)
 }
 
 /// The field that others may have set with `kubectl scale`.
@@ -74,7 +75,7 @@ pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Pat
     let is_adopted = adopt::is_pending(adopt, given.desired, &given.observed.live, wanted, live);
     let conflicts = fields.iter().flat_map(|field| {
         let owners =
-            others(live, field).into_iter().filter(|owner| !is_adopted || owner.subresource.is_some());
+            other_owners(live, field).into_iter().filter(|owner| !is_adopted || owner.subresource.is_some());
         owners.map(move |owner| Conflict { field: field.to_string(), manager: owner.manager })
     });
     let not_taken = conflicts.filter(|conflict| !is_taken(take, &wanted.key, conflict));
@@ -90,7 +91,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let found = owners.iter().filter(|owner| owner.manager == *manager);
     let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
     let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
-    let value = |object: Option<&Object>| Some(describe(&part(object)?, field));
+    let value = |object: Option<&Object>| Some(describe_value(&part(object)?, field));
     let set_by = found.map_or_else(|| inert(manager), |(owner, _)| owner.describe());
     let take =
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
@@ -121,11 +122,11 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         backquoted(field),
         inert(manager)
     );
-    let blocked = Blocked::because(Code::Conflict, reason, ways_out(&take)).with_facts(facts);
+    let blocked = Blocked::because(Code::Conflict, reason, conflict_help(&take)).with_facts(facts);
     Blocked { contested: Some(Box::new(contested)), ..blocked }
 }
 
-fn ways_out(take: &Owned) -> String {
+fn conflict_help(take: &Owned) -> String {
     let Some(why) = take.needed() else {
         return "put their value into the stack file, take the field back, or leave it to them under \
                 `[[ownership.tolerate]]`"
@@ -145,7 +146,7 @@ fn is_hidden(field: &str) -> bool {
     field.contains(".env[")
 }
 
-fn describe(value: &Value, field: &str) -> String {
+fn describe_value(value: &Value, field: &str) -> String {
     if is_hidden(field) {
         NOT_SHOWN.to_owned()
     } else {

@@ -101,41 +101,44 @@ pub fn foreign(desired: &Desired, live: &Live) -> Vec<Foreign> {
 fn foreign_fields_of(desired: &Desired, sent: &Object, live: &Object) -> Vec<Foreign> {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<&Owner>, Vec<&Owner>) = owners.iter().partition(|owner| owner.manager == OURS);
-    let ours = LazyCell::new(|| Ours::of(&ours));
+    let ours = LazyCell::new(|| OwnFields::of(&ours));
     let others = others.into_iter().filter(|owner| owner.subresource.as_deref() != Some("status"));
     let added = |owner: &'_ Owner| {
-        let whole = owner.leaves().filter(|path| !ours.have(path)).map(|path| ours.rolled_up(owner, path));
+        let whole = owner
+            .leaves()
+            .filter(|path| !ours.contains(path))
+            .map(|path| ours.outermost_addition(owner, path));
         whole.filter(|path| is_foreign(path, sent, live)).collect::<BTreeSet<Path>>()
     };
     let all: Vec<(Path, &Owner)> =
         others.flat_map(|owner| added(owner).into_iter().map(move |path| (path, owner))).collect();
     let is_part = |path: &Path| all.iter().any(|(other, _)| other != path && path.is_within(other));
     let whole = all.iter().filter(|(path, _)| !is_part(path));
-    whole.map(|(path, owner)| described(desired, path, owner, live)).collect()
+    whole.map(|(path, owner)| describe_field(desired, path, owner, live)).collect()
 }
 
 /// The fields of an object that this tool owns.
-struct Ours {
+struct OwnFields {
     /// The fields that we own entirely, including their contents.
     leaves: BTreeSet<Path>,
     /// The `leaves` and all their ancestors.
     all: BTreeSet<Path>,
 }
 
-impl Ours {
-    fn of(owners: &[&Owner]) -> Ours {
+impl OwnFields {
+    fn of(owners: &[&Owner]) -> OwnFields {
         let leaves: BTreeSet<Path> = owners.iter().flat_map(|owner| owner.leaves()).cloned().collect();
         let all = leaves.iter().flat_map(Path::prefixes).collect();
-        Ours { leaves, all }
+        OwnFields { leaves, all }
     }
 
-    fn have(&self, path: &Path) -> bool {
+    fn contains(&self, path: &Path) -> bool {
         path.prefixes().any(|prefix| self.leaves.contains(&prefix))
     }
 
     /// Returns the outermost list item or map around `path` that `owner` added as a whole, or `path` if there
     /// is none.
-    fn rolled_up(&self, owner: &Owner, path: &Path) -> Path {
+    fn outermost_addition(&self, owner: &Owner, path: &Path) -> Path {
         let words = path.words();
         let whole = |(length, prefix): &(usize, Path)| {
             let is_list = words.get(*length).is_some_and(|word| word.starts_with('['));
@@ -150,30 +153,30 @@ impl Ours {
 pub const MAPS: [&str; 5] = ["annotations", "labels", "data", "binaryData", "matchLabels"];
 
 /// Lists and maps that a manager can own without owning any of their entries.
-const EMPTY: [&str; 4] = ["annotations", "labels", "finalizers", "ownerReferences"];
+const COLLECTIONS: [&str; 4] = ["annotations", "labels", "finalizers", "ownerReferences"];
 
 /// Whether a field exists, is not sent by us, and is not written by Kubernetes itself.
 fn is_foreign(path: &Path, sent: &Object, live: &Object) -> bool {
     let words = path.words();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    let written = match words.as_slice() {
+    let is_exempt = match words.as_slice() {
         ["status", ..] => true,
         // Kubernetes itself adds these for deletion.
         ["metadata", "finalizers", "[service.kubernetes.io/load-balancer-cleanup]"] => true,
         ["metadata", "finalizers", "[orphan]" | "[foregroundDeletion]"] => true,
-        [.., last] if EMPTY.contains(last) => true,
+        [.., last] if COLLECTIONS.contains(last) => true,
         // The certificate checks cover these keys, and they are taken when a new certificate is issued.
         ["data", key] if live.key.kind == Kind::Secret => CERTIFICATE_KEYS.contains(key),
         _ => false,
     };
-    let hidden = live.key.kind == Kind::Secret && matches!(words.as_slice(), ["data", _]);
-    !written && path.get(&sent.body).is_none() && (hidden || path.get(&live.body).is_some())
+    let is_hidden = live.key.kind == Kind::Secret && matches!(words.as_slice(), ["data", _]);
+    !is_exempt && path.get(&sent.body).is_none() && (is_hidden || path.get(&live.body).is_some())
 }
 
-fn described(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Foreign {
+fn describe_field(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Foreign {
     let value = path.get(&live.body);
     let words = path.words();
-    let secret = live.key.kind == Kind::Secret || words.iter().any(|word| word == "env");
+    let is_secret = live.key.kind == Kind::Secret || words.iter().any(|word| word == "env");
     let mut found = Foreign {
         key: live.key.clone(),
         uid: live.uid().unwrap_or_default().to_owned(),
@@ -185,7 +188,7 @@ fn described(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Fo
         fingerprint: sha256(&json!(value)),
         // Kubernetes never unsets `immutable`.
         removable: value.is_some() && words.last().is_none_or(|word| word != "immutable"),
-        value: value.filter(|value| !secret && **value != NOT_SHOWN).cloned(),
+        value: value.filter(|value| !is_secret && **value != NOT_SHOWN).cloned(),
         tolerated: false,
         lost: false,
         danger: danger::danger(desired, &live.key, &words).map(str::to_owned),
@@ -196,7 +199,7 @@ fn described(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Fo
 
 /// Returns a reason to block the plan for each dangerous field that is not tolerated.
 pub fn dangerous(all: &[Foreign]) -> Vec<Blocked> {
-    all.iter().filter(|one| one.blocks()).filter_map(blocking_reason).collect()
+    all.iter().filter(|foreign_field| foreign_field.blocks()).filter_map(blocking_reason).collect()
 }
 
 /// Whether a field manager's time is unknown, or not before `since`. The server writes times in whole seconds.
@@ -205,9 +208,9 @@ pub(super) fn may_be_since(time: Option<&str>, since: Timestamp) -> bool {
         .is_none_or(|time| time.as_second() >= since.as_second())
 }
 
-fn blocking_reason(one: &Foreign) -> Option<Blocked> {
-    let Foreign { key, field, manager, time, value, removable, danger, .. } = one;
-    let owned = one.owned();
+fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
+    let Foreign { key, field, manager, time, value, removable, danger, .. } = foreign_field;
+    let owned = foreign_field.owned();
     let now = value.as_ref().map_or_else(|| NOT_SHOWN.to_owned(), object::words);
     let facts = [
         ("now", Some(inert(&now))),

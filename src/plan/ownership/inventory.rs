@@ -12,7 +12,7 @@ use crate::{
 pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
     let known = known(desired, live);
     let wanted: Vec<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
-    let ours = |key: &ObjectKey| match live.objects.get(key) {
+    let own_entry = |key: &ObjectKey| match live.objects.get(key) {
         Some(Lookup::Found(found)) if is_ours(found, &desired.stack.name) => {
             Some((key.clone(), found.uid().map(str::to_owned)))
         }
@@ -20,13 +20,13 @@ pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
         Some(Lookup::Failed(_)) => Some(entry(&known, key)),
         Some(Lookup::Absent) | None => Some((key.clone(), None)),
     };
-    let left = known.keys().filter(|key| !wanted.contains(key) && is_there(&known, live, key));
-    wanted.iter().filter_map(|key| ours(key)).chain(left.map(|key| entry(&known, key))).collect()
+    let left_over = known.keys().filter(|key| !wanted.contains(key) && may_still_exist(&known, live, key));
+    wanted.iter().filter_map(|key| own_entry(key)).chain(left_over.map(|key| entry(&known, key))).collect()
 }
 
 /// Returns the entries of `known` whose objects still exist or could not be checked.
 pub fn still_existing(known: &Inventory, live: &Live) -> Inventory {
-    known.keys().filter(|key| is_there(known, live, key)).map(|key| entry(known, key)).collect()
+    known.keys().filter(|key| may_still_exist(known, live, key)).map(|key| entry(known, key)).collect()
 }
 
 /// Returns the inventory that earlier runs recorded. Entries that this stack could never have created are
@@ -40,13 +40,13 @@ fn entry(inventory: &Inventory, key: &ObjectKey) -> (ObjectKey, Option<String>) 
     (key.clone(), inventory.uid(key).map(str::to_owned))
 }
 
-fn strays<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item = &'a ObjectKey> {
+fn invalid_entries<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item = &'a ObjectKey> {
     let keys = live.journal.found().into_iter().flat_map(|journal| journal.inventory.keys());
     keys.filter(|key| !desired.names.may_make(key))
 }
 
 /// Returns an object's namespace, or its own name if it is a Namespace.
-fn place(key: &ObjectKey) -> Option<&str> {
+fn namespace_of(key: &ObjectKey) -> Option<&str> {
     match (&key.namespace, key.kind) {
         (Some(namespace), _) => Some(namespace),
         (None, Kind::Namespace) => Some(&key.name),
@@ -58,10 +58,11 @@ fn place(key: &ObjectKey) -> Option<&str> {
 /// objects.
 pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
     let names = &desired.names;
-    let elsewhere = |key: &&ObjectKey| place(key).is_some_and(|place| place != names.namespace);
-    let mut keys = strays(desired, live).filter(elsewhere);
+    let is_elsewhere =
+        |key: &&ObjectKey| namespace_of(key).is_some_and(|namespace| namespace != names.namespace);
+    let mut keys = invalid_entries(desired, live).filter(is_elsewhere);
     let first = keys.next()?;
-    let (more, from) = (keys.count(), place(first).unwrap_or_default());
+    let (more, from) = (keys.count(), namespace_of(first).unwrap_or_default());
     let more = if more == 0 { String::new() } else { format!(" and {more} more from there") };
     Some(Blocked::because(
         Code::ForeignJournal,
@@ -79,8 +80,9 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
 /// `foreign`.
 pub fn ignored(desired: &Desired, live: &Live) -> Option<String> {
     let names = &desired.names;
-    let here = |key: &&ObjectKey| place(key).is_none_or(|place| place == names.namespace);
-    let keys: Vec<String> = strays(desired, live).filter(here).map(|key| format!("`{key}`")).collect();
+    let is_local = |key: &&ObjectKey| namespace_of(key).is_none_or(|namespace| namespace == names.namespace);
+    let keys: Vec<String> =
+        invalid_entries(desired, live).filter(is_local).map(|key| format!("`{key}`")).collect();
     (!keys.is_empty()).then(|| {
         format!(
             "`{}` lists objects that `apply` would never record; they are ignored: {}",
@@ -91,7 +93,7 @@ pub fn ignored(desired: &Desired, live: &Live) -> Option<String> {
 }
 
 /// Returns true unless a recorded object is known to be deleted, or recreated with another UID.
-fn is_there(known: &Inventory, live: &Live, key: &ObjectKey) -> bool {
+fn may_still_exist(known: &Inventory, live: &Live, key: &ObjectKey) -> bool {
     match live.objects.get(key) {
         Some(Lookup::Found(found)) => known.uid(key).is_none_or(|uid| found.uid() == Some(uid)),
         Some(Lookup::Absent) => false,

@@ -69,10 +69,10 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
     let stateful_set = live.object(&desired.names.stateful_set());
     let theirs = stateful_set.filter(|found| others(found, &desired.stack.name).is_some());
     let (what, mut facts) = match theirs {
-        Some(found) => (format!("`{}` {}", found.key, runs(found)), adopt::origin(found)),
-        None => (format!("`{}` is a pod", pod(desired, observed)?), Vec::new()),
+        Some(found) => (format!("`{}` {}", found.key, describe_stateful_set(found)), adopt::origin(found)),
+        None => (format!("`{}` is a pod", conflicting_pod(desired, observed)?), Vec::new()),
     };
-    facts.extend(uses(desired, live));
+    facts.extend(dependency_facts(desired, live));
     let help = match theirs {
         Some(found) if !desired.names.inherited.is_nothing() => {
             format!("`--adopt {}/{}` adopts it", found.key.kind, found.key.name)
@@ -88,9 +88,9 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
 }
 
 /// Describes a StatefulSet in a phrase that follows its name, such as "runs 3 pods of an etcd cluster".
-fn runs(found: &Object) -> String {
+fn describe_stateful_set(found: &Object) -> String {
     let containers = found.body.pointer("/spec/template/spec/containers").and_then(Value::as_array);
-    let mut images = containers.into_iter().flatten().filter_map(|one| one["image"].as_str());
+    let mut images = containers.into_iter().flatten().filter_map(|container| container["image"].as_str());
     let is_etcd = images.any(|image| image.contains("etcd"));
     let what = if is_etcd { " of an etcd cluster" } else { "" };
     match found.replicas().unwrap_or(1) {
@@ -101,21 +101,22 @@ fn runs(found: &Object) -> String {
 }
 
 /// Finds a pod that has a member's name but lacks the stack's labels.
-fn pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> {
+fn conflicting_pod(desired: &Desired, observed: &Observed) -> Option<ObjectKey> {
     let key = next_pod(desired, &observed.live)?.key;
     let is_absent = observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent);
     (is_absent && observed.proposals.get(&key) == Some(&Proposal::Exists)).then_some(key)
 }
 
 /// Lists the other cluster's PVCs and the objects that it needs.
-fn uses(desired: &Desired, live: &Live) -> Vec<Fact> {
+fn dependency_facts(desired: &Desired, live: &Live) -> Vec<Fact> {
     let claims = live.claims.found().into_iter().flatten().map(|claim| claim.name.clone());
     let found = live.objects.values().filter_map(Lookup::found);
     let theirs = found.filter(|found| {
-        let may_be = found.key.namespace.is_some() && found.key != desired.names.stateful_set();
-        may_be && others(found, &desired.stack.name).is_some()
+        let is_candidate = found.key.namespace.is_some() && found.key != desired.names.stateful_set();
+        is_candidate && others(found, &desired.stack.name).is_some()
     });
     let objects = theirs.map(|found| format!("{}/{}", found.key.kind, found.key.name));
-    let fact = |label: &str, all: Vec<String>| (!all.is_empty()).then(|| Fact::new(label, all.join(", ")));
+    let fact =
+        |label: &str, names: Vec<String>| (!names.is_empty()).then(|| Fact::new(label, names.join(", ")));
     fact("its data", claims.collect()).into_iter().chain(fact("it uses", objects.collect())).collect()
 }

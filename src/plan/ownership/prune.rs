@@ -30,14 +30,15 @@ pub fn left_over<'a>(desired: &Desired, live: &'a Live) -> Vec<LeftOver<'a>> {
     let found = found.filter_map(|(_, found)| found.found());
     found
         .map(|object| {
-            let why = why_not_ours(object, &known, false, &desired.stack.name).or_else(|| in_use(object));
+            let why = why_not_ours(object, &known, false, &desired.stack.name)
+                .or_else(|| describe_other_managers(object));
             let uid = object.uid().unwrap_or_default().to_owned();
             LeftOver { object, goes: why.map_or(Ok(uid), Err) }
         })
         .collect()
 }
 
-fn in_use(object: &Object) -> Option<String> {
+fn describe_other_managers(object: &Object) -> Option<String> {
     let others = set_by_others(object);
     (!others.is_empty()).then(|| format!("{} set fields in it", others.join(", ")))
 }

@@ -16,7 +16,7 @@ use crate::{
 
 /// Returns true if a backup tool restored the StatefulSet.
 pub fn has_objects(desired: &Desired, live: &Live) -> bool {
-    live.object(&desired.names.stateful_set()).is_some_and(|set| is_copy(desired, set))
+    live.object(&desired.names.stateful_set()).is_some_and(|set| is_restored_object(desired, set))
 }
 
 /// Returns true if the journal records members, and all of their PVCs were restored.
@@ -30,10 +30,10 @@ pub fn objects<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item =
     desired
         .objects()
         .into_iter()
-        .filter(|one| live.object(&one.key).is_some_and(|found| is_copy(desired, found)))
+        .filter(|object| live.object(&object.key).is_some_and(|found| is_restored_object(desired, found)))
 }
 
-fn is_copy(desired: &Desired, found: &Object) -> bool {
+fn is_restored_object(desired: &Desired, found: &Object) -> bool {
     let owners = field::managers(&found.body);
     found.label(STACK_LABEL) == Some(&desired.stack.name)
         && !owners.is_empty()
@@ -42,14 +42,14 @@ fn is_copy(desired: &Desired, found: &Object) -> bool {
 
 /// Returns the PVCs that are annotated with this cluster's ID, but whose UIDs differ from the recorded ones.
 pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
-    let copy = |ordinal: usize| {
+    let restored_pvc = |ordinal: usize| {
         let (object, journal) = (desired.names.claim(ordinal), live.journal.found()?);
         let (claim, record) =
             (live.claim(&object.name)?, journal.members.get(&desired.names.member(ordinal)));
-        let is_copy = doubt(Some(claim), record, journal.cluster_id) == Some(Doubt::Recreated);
-        is_copy.then(|| Adopted { object, uid: claim.uid.clone() })
+        let is_recreated = doubt(Some(claim), record, journal.cluster_id) == Some(Doubt::Recreated);
+        is_recreated.then(|| Adopted { object, uid: claim.uid.clone() })
     };
-    (0..ORDINALS).filter_map(copy).collect()
+    (0..ORDINALS).filter_map(restored_pvc).collect()
 }
 
 /// Returns `observed` without the journal entries of members whose PVCs are being adopted, so that the plan
@@ -62,7 +62,8 @@ pub fn accepted<'a>(
 ) -> Cow<'a, Observed> {
     let mut accepted = Cow::Borrowed(observed);
     let Members::Read(reading) = &observed.members else { return accepted };
-    for ordinal in (0..ORDINALS).filter(|one| adopted.iter().any(|it| it.object == desired.names.claim(*one)))
+    for ordinal in (0..ORDINALS)
+        .filter(|ordinal| adopted.iter().any(|entry| entry.object == desired.names.claim(*ordinal)))
     {
         let name = desired.names.member(ordinal);
         if reading.linearizable

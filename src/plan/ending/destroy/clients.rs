@@ -25,40 +25,44 @@ pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
     let Some(pods) = live.pods.found() else { return false };
     let Some(set) = stateful_set(desired, live) else { return pods.is_empty() };
     let Some(current) = current_revision(live, set) else { return false };
-    disconnects(set) && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
+    blocks_clients(set) && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
 }
 
 /// Whether members would restart from a pod template that no responding member runs, because a
 /// rollout failed or has not begun.
-pub fn is_untried(desired: &Desired, observed: &Observed) -> bool {
+pub fn has_untested_template(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let (Members::Read(reading), Some(set)) = (&observed.members, stateful_set(desired, live)) else {
         return false;
     };
     let Some(current) = current_revision(live, set) else { return false };
-    let answers = reading.statuses.iter().filter(|(_, status)| status.is_ok());
-    let mut revisions = answers.filter_map(|(name, _)| live.pod(name)?.revision.as_deref());
-    !disconnects(set) && !revisions.any(|revision| revision == current)
+    let responding = reading.statuses.iter().filter(|(_, status)| status.is_ok());
+    let mut revisions = responding.filter_map(|(name, _)| live.pod(name)?.revision.as_deref());
+    !blocks_clients(set) && !revisions.any(|revision| revision == current)
 }
 
 /// Whether members that start from this StatefulSet cannot be reached by clients.
-fn disconnects(stateful_set: &Object) -> bool {
-    let as_it_is = as_unchanged_apply(stateful_set);
-    without_clients(&as_it_is).as_ref() == Some(&as_it_is)
+fn blocks_clients(stateful_set: &Object) -> bool {
+    let current = as_unchanged_apply(stateful_set);
+    without_clients(&current).as_ref() == Some(&current)
 }
 
 /// Plans the restart that disconnects clients. Returns `None` if they are already disconnected, or cannot be.
-pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Deletions) -> Option<Disconnect> {
+pub fn disconnect(desired: &Desired, observed: &Observed, deletions: &Deletions) -> Option<Disconnect> {
     let live = &observed.live;
     if is_disconnected(desired, live) {
         return None;
     }
     let set = stateful_set(desired, live)?;
     let stateful_set = without_clients(&as_unchanged_apply(set))?;
-    let back =
-        goes.pods.iter().copied().filter(|ordinal| survives_restart(desired, observed, *ordinal)).collect();
+    let back = deletions
+        .pods
+        .iter()
+        .copied()
+        .filter(|ordinal| survives_restart(desired, observed, *ordinal))
+        .collect();
     // Include members without a pod, which may get one from the old template before the step runs.
-    let all = (0..set.replicas().unwrap_or_default()).chain(goes.pods.iter().copied());
+    let all = (0..set.replicas().unwrap_or_default()).chain(deletions.pods.iter().copied());
     let all: BTreeSet<usize> = all.collect();
     let uid = set.uid().unwrap_or_default().to_owned();
     Some(Disconnect { stateful_set, uid, all: all.into_iter().collect(), back })
@@ -68,9 +72,9 @@ pub fn disconnect(desired: &Desired, observed: &Observed, goes: &Deletions) -> O
 /// nodes could not be read.
 pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) -> bool {
     let Members::Read(reading) = &observed.members else { return false };
-    let answers = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
+    let responds = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
     let nodes_are_known = observed.live.nodes.found().is_some();
-    answers && (!nodes_are_known || room(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
+    responds && (!nodes_are_known || room(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
 }
 
 fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {

@@ -6,8 +6,8 @@
 //! <https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#persistentvolumeclaim-retention>
 
 use super::{
-    Blocked, Claim, Deletions, Desired, Live, Named, Plan, claim_key, holds_data_of, is_authority,
-    left_claims,
+    Blocked, Claim, Deletions, Desired, Live, Named, Plan, holds_cluster_data, is_ca_secret, kept_pvcs,
+    pvc_key,
 };
 use crate::plan::Code;
 use crate::value::object::Object;
@@ -17,16 +17,19 @@ const POLICY: &str = "persistentVolumeClaimRetentionPolicy";
 
 /// Returns the ordinals whose PVCs are kept. Blocks the plan if those PVCs would be deleted anyway or become
 /// unusable.
-pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -> Vec<usize> {
-    let kept: Vec<&Claim> = left_claims(live, goes).collect();
-    let stops =
-        [policy(desired, live, goes), owned(desired, goes, &kept), claim_being_deleted(desired, goes, &kept)];
-    plan.blocked.extend(stops.into_iter().flatten());
-    let needed = authority(plan, desired, live, goes, &kept);
-    plan.blocked.extend(needed);
+pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<usize> {
+    let kept: Vec<&Claim> = kept_pvcs(live, deletions).collect();
+    let reasons = [
+        retention_policy_reason(desired, live, deletions),
+        owned_pvc_reason(desired, deletions, &kept),
+        terminating_pvc_reason(desired, deletions, &kept),
+    ];
+    plan.blocked.extend(reasons.into_iter().flatten());
+    let ca_reason = ca_needed_reason(plan, desired, live, deletions, &kept);
+    plan.blocked.extend(ca_reason);
     let names = &desired.names;
     (0..super::ORDINALS)
-        .filter(|ordinal| kept.iter().any(|one| one.name == names.claim(*ordinal).name))
+        .filter(|ordinal| kept.iter().any(|pvc| pvc.name == names.claim(*ordinal).name))
         .collect()
 }
 
@@ -37,9 +40,9 @@ pub fn takes_claims_along(set: &Object) -> bool {
     !(retains("whenDeleted") && retains("whenScaled"))
 }
 
-fn policy(desired: &Desired, live: &Live, goes: &Deletions) -> Option<Blocked> {
+fn retention_policy_reason(desired: &Desired, live: &Live, deletions: &Deletions) -> Option<Blocked> {
     let set = desired.names.stateful_set();
-    (goes.has(&set) && takes_claims_along(live.object(&set)?)).then(|| {
+    (deletions.has(&set) && takes_claims_along(live.object(&set)?)).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
             format!("deleting `{set}` would delete its PVCs and their data (`spec.{POLICY}`)"),
@@ -48,12 +51,13 @@ fn policy(desired: &Desired, live: &Live, goes: &Deletions) -> Option<Blocked> {
     })
 }
 
-fn owned(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
-    let tied = |claim: &&&Claim| !claim.owners.is_empty();
-    let describe =
-        |claim: &&Claim| format!("{} belongs to {}", named(desired, claim), claim.owners.join(", "));
-    let owned: Vec<String> = kept.iter().filter(tied).map(describe).collect();
-    (stops(desired, goes) && !owned.is_empty()).then(|| {
+fn owned_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
+    let has_owner = |claim: &&&Claim| !claim.owners.is_empty();
+    let describe = |claim: &&Claim| {
+        format!("{} belongs to {}", pvc_display_name(desired, claim), claim.owners.join(", "))
+    };
+    let owned: Vec<String> = kept.iter().filter(has_owner).map(describe).collect();
+    (stops_members(desired, deletions) && !owned.is_empty()).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
             format!("deleting the owners of PVCs would delete the PVCs and their data: {}", owned.join("; ")),
@@ -64,43 +68,49 @@ fn owned(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked
 }
 
 /// Blocks the plan if a kept PVC is terminating, since it will disappear as soon as its pod stops.
-fn claim_being_deleted(desired: &Desired, goes: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
-    let held = |claim: &&&Claim| {
-        claim.terminating && goes.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
+fn terminating_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -> Option<Blocked> {
+    let terminating = |claim: &&&Claim| {
+        claim.terminating
+            && deletions.pods.iter().any(|ordinal| desired.names.claim(*ordinal).name == claim.name)
     };
-    let held: Vec<String> = kept.iter().filter(held).map(|claim| named(desired, claim)).collect();
-    let (are, pods_stop, them, their) = match held.len() {
+    let terminating: Vec<String> =
+        kept.iter().filter(terminating).map(|claim| pvc_display_name(desired, claim)).collect();
+    let (are, pods_stop, them, their) = match terminating.len() {
         1 => ("is", "its pod stops", "it", "its"),
         _ => ("are", "their pods stop", "them", "their"),
     };
-    (!held.is_empty()).then(|| {
+    (!terminating.is_empty()).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
-            format!("{} {are} marked for deletion, and will be gone once {pods_stop}", held.join(", ")),
+            format!(
+                "{} {are} marked for deletion, and will be gone once {pods_stop}",
+                terminating.join(", ")
+            ),
             format!("name {them} with `--delete`, or save {their} data first"),
         )
     })
 }
 
 /// Returns true if the run stops members, and so may delete the owner of a PVC.
-fn stops(desired: &Desired, goes: &Deletions) -> bool {
-    !goes.pods.is_empty() || goes.has(&desired.names.stateful_set())
+fn stops_members(desired: &Desired, deletions: &Deletions) -> bool {
+    !deletions.pods.is_empty() || deletions.has(&desired.names.stateful_set())
 }
 
 /// Blocks the plan if it deletes a CA but keeps PVCs, because members with data need their original CAs to
 /// start.
-fn authority(
+fn ca_needed_reason(
     plan: &Plan,
     desired: &Desired,
     live: &Live,
-    goes: &Deletions,
+    deletions: &Deletions,
     kept: &[&Claim],
 ) -> Option<Blocked> {
-    let needs = |claim: &&&Claim| {
-        holds_data_of(plan, live, claim) || (plan.recorded.is_none() && claim.cluster_id.is_some())
+    let needs_ca = |claim: &&&Claim| {
+        holds_cluster_data(plan, live, claim) || (plan.recorded.is_none() && claim.cluster_id.is_some())
     };
-    let claims: Vec<String> = kept.iter().filter(needs).map(|claim| named(desired, claim)).collect();
-    let keys = goes.applied().map(|target| &target.key).filter(|key| is_authority(desired, key));
+    let claims: Vec<String> =
+        kept.iter().filter(needs_ca).map(|claim| pvc_display_name(desired, claim)).collect();
+    let keys = deletions.applied().map(|target| &target.key).filter(|key| is_ca_secret(desired, key));
     let keys: Vec<String> = keys.map(|key| format!("`{key}`")).collect();
     (!claims.is_empty() && !keys.is_empty()).then(|| {
         Blocked::because(
@@ -111,6 +121,6 @@ fn authority(
     })
 }
 
-fn named(desired: &Desired, claim: &Claim) -> String {
-    Named::from(&claim_key(desired, claim)).to_string()
+fn pvc_display_name(desired: &Desired, claim: &Claim) -> String {
+    Named::from(&pvc_key(desired, claim)).to_string()
 }

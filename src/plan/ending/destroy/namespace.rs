@@ -2,29 +2,29 @@
 //! the stack, and contain nothing that the plan keeps.
 
 use super::{
-    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_authority, kept, known,
+    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_ca_secret, kept_names, known,
 };
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
 use crate::plan::Code;
 
 /// Returns the namespace if it was named with `--delete` and this tool created it. Blocks the plan if it was
 /// named but is not safe to delete.
-pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletions) -> Option<Target> {
+pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &Deletions) -> Option<Target> {
     let key = &desired.namespace.key;
     let found = live.object(key)?;
     if plan.intended.delete.uid(key) != found.uid() {
         return None;
     }
-    let made = known(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));
+    let uid_matches = known(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));
     let mut block =
         |code: Code, reason: String, help: &str| plan.blocked.push(Blocked::because(code, reason, help));
-    if !made || found.label(MANAGED_BY) != Some(FIELD_MANAGER) {
+    if !uid_matches || found.label(MANAGED_BY) != Some(FIELD_MANAGER) {
         let reason = format!("`{key}` existed before this stack, so it will not be deleted");
         block(Code::NamespaceNotMade, reason, "delete it with kubectl, or leave it out of `--delete`");
         return None;
     }
-    let mut kept = kept(desired, live, goes);
-    kept.extend(left_alone(desired, live, goes));
+    let mut kept = kept_names(desired, live, deletions);
+    kept.extend(left_alone(desired, live, deletions));
     if !kept.is_empty() {
         let reason = format!("deleting `{key}` would also delete {}", kept.join(", "));
         block(
@@ -54,9 +54,9 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, goes: &Deletio
 }
 
 /// Lists the objects that are kept because this stack may not have created them.
-fn left_alone(desired: &Desired, live: &Live, goes: &Deletions) -> Vec<String> {
+fn left_alone(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
     let found = live.objects.values().filter_map(Lookup::found).map(|object| &object.key);
     let stays =
-        found.filter(|key| !goes.has(key) && key.kind != Kind::Namespace && !is_authority(desired, key));
+        found.filter(|key| !deletions.has(key) && key.kind != Kind::Namespace && !is_ca_secret(desired, key));
     stays.map(|key| Named::from(key).to_string()).collect()
 }

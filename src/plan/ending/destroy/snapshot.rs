@@ -2,7 +2,7 @@
 
 use super::{
     Deletions, Desired, Ending, Intent, Journal, Live, Members, Observed, Plan,
-    clients::{can_be_disconnected, is_disconnected, is_untried, survives_restart},
+    clients::{can_be_disconnected, has_untested_template, is_disconnected, survives_restart},
     recorded_cluster,
 };
 use crate::{
@@ -18,10 +18,10 @@ use crate::{
 };
 
 /// Why no snapshot can be saved now.
-struct Hindrance {
+struct Obstacle {
     reason: String,
     /// What the user should do first. `None` selects the default advice, which is to bring the members back.
-    first: Option<String>,
+    first_step: Option<String>,
 }
 
 /// Returns true if the run saves a snapshot. If it cannot, a plan that deletes data is blocked unless an
@@ -32,79 +32,87 @@ pub fn snapshot(
     observed: &Observed,
     roster: &Roster<'_>,
     intent: &Intent,
-    goes: &Deletions,
+    deletions: &Deletions,
 ) -> bool {
-    let nothing_left = desired.names.data_in_pods && goes.pods.is_empty();
-    if intent.skip_snapshot || nothing_left || is_empty(desired, observed) {
+    let nothing_left = desired.names.data_in_pods && deletions.pods.is_empty();
+    if intent.skip_snapshot || nothing_left || has_never_started(desired, observed) {
         return false;
     }
-    let hindrance = match &observed.members {
+    let obstacle = match &observed.members {
         Members::Read(reading) if !reading.linearizable => {
             plan.blocked.push(no_quorum(reading));
             return false;
         }
         Members::Read(_) if desired.names.data_in_pods => return true,
-        Members::Read(_) if let Some(hindrance) = to_disconnecting(desired, observed, roster, goes) => {
-            hindrance
+        Members::Read(_)
+            if let Some(obstacle) = obstacle_to_disconnecting(desired, observed, roster, deletions) =>
+        {
+            obstacle
         }
         Members::Read(_) => {
             plan.warnings.extend(stuck_pod_warning(roster));
             return true;
         }
-        Members::NotRunning => Hindrance { reason: "no member is running".to_owned(), first: None },
-        Members::Failed(reason) => Hindrance { reason: Unread::members(reason).to_string(), first: None },
+        Members::NotRunning => Obstacle { reason: "no member is running".to_owned(), first_step: None },
+        Members::Failed(reason) => Obstacle { reason: Unread::members(reason).to_string(), first_step: None },
     };
-    without(plan, saved(desired, &observed.live), goes.deletes_data(), hindrance);
+    report_no_snapshot(
+        plan,
+        earlier_snapshot_path(desired, &observed.live),
+        deletions.deletes_data(),
+        obstacle,
+    );
     false
 }
 
 fn no_quorum(reading: &EtcdReading) -> Blocked {
-    let answers = reading.statuses.iter().find(|(_, status)| status.is_ok());
+    let responding = reading.statuses.iter().find(|(_, status)| status.is_ok());
     Blocked::because(
         Code::NoSnapshot,
         "no snapshot can be saved, because the members have no quorum: a member that stops now may never answer again",
         format!(
             "first save the remaining data with {}, then continue with `--skip-snapshot`",
-            answers.map(|(name, _)| saves(name)).unwrap_or_default()
+            responding.map(|(name, _)| saves(name)).unwrap_or_default()
         ),
     )
 }
 
 /// Checks that a cluster with a quorum can restart its members to disconnect the clients.
-fn to_disconnecting(
+fn obstacle_to_disconnecting(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
-    goes: &Deletions,
-) -> Option<Hindrance> {
+    deletions: &Deletions,
+) -> Option<Obstacle> {
     let (set, has_clients) = (desired.names.stateful_set(), !is_disconnected(desired, &observed.live));
-    let back = goes.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
+    let restartable =
+        deletions.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
     let lost = roster.members().find_map(|known| Some((&known.name, known.doubt_before_last_restart()?)));
-    let cannot_restart = |but: &str, first: &str| {
-        let reason = format!("members have to restart to disconnect clients, but {but}");
-        Some(Hindrance { reason, first: Some(first.to_owned()) })
+    let cannot_restart = |problem: &str, first_step: &str| {
+        let reason = format!("members have to restart to disconnect clients, but {problem}");
+        Some(Obstacle { reason, first_step: Some(first_step.to_owned()) })
     };
-    if has_clients && goes.pods.is_empty() {
-        Some(Hindrance {
+    if has_clients && deletions.pods.is_empty() {
+        Some(Obstacle {
             reason: format!("`{set}` does not belong to this stack, and keeps running"),
-            first: None,
+            first_step: None,
         })
-    } else if has_clients && back < quorum(roster.voters()) {
-        let but = format!("only {back} of {} could be scheduled again", goes.pods.len());
-        cannot_restart(&but, "make nodes schedulable first (`kubectl uncordon`)")
+    } else if has_clients && restartable < quorum(roster.voters()) {
+        let problem = format!("only {restartable} of {} could be scheduled again", deletions.pods.len());
+        cannot_restart(&problem, "make nodes schedulable first (`kubectl uncordon`)")
     } else if has_clients && let Some((name, doubt)) = lost {
         cannot_restart(
             &format!("the PVC of {name} {doubt}"),
             &format!("first run {}", Command::replace(name)),
         )
-    } else if is_untried(desired, observed) {
+    } else if has_untested_template(desired, observed) {
         cannot_restart(
             "no responding member runs the current pod template",
             "first run `apply`; if the last rollout failed, revert that change in the stack file before you do",
         )
     } else if !can_be_disconnected(desired, &observed.live) {
         // Without a StatefulSet, nothing can tell the members to listen elsewhere.
-        Some(Hindrance { reason: format!("clients cannot be disconnected without `{set}`"), first: None })
+        Some(Obstacle { reason: format!("clients cannot be disconnected without `{set}`"), first_step: None })
     } else {
         None
     }
@@ -123,17 +131,22 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
 
 /// Warns or blocks the plan when no snapshot can be saved. `saved` is the path of an earlier run's snapshot,
 /// or the advice to give if there is none.
-fn without(plan: &mut Plan, saved: Result<String, String>, deletes_data: bool, hindrance: Hindrance) {
-    let Hindrance { reason, first } = hindrance;
+fn report_no_snapshot(
+    plan: &mut Plan,
+    saved: Result<String, String>,
+    deletes_data: bool,
+    obstacle: Obstacle,
+) {
+    let Obstacle { reason, first_step } = obstacle;
     match (saved, deletes_data) {
         (Ok(path), true) => plan.warnings.push(format!(
             "the data to be deleted was saved to `{path}` after all clients were disconnected"
         )),
-        (Err(way_out), true) => plan.blocked.push(Blocked::because(
+        (Err(default_help), true) => plan.blocked.push(Blocked::because(
             Code::NoSnapshot,
             format!("no snapshot can be saved before the data is deleted: {reason}"),
-            first.map_or(way_out, |first| {
-                format!("{first}, or delete the data without a copy: `--skip-snapshot`")
+            first_step.map_or(default_help, |first_step| {
+                format!("{first_step}, or delete the data without a copy: `--skip-snapshot`")
             }),
         )),
         (Ok(_), false) => {}
@@ -145,40 +158,40 @@ fn without(plan: &mut Plan, saved: Result<String, String>, deletes_data: bool, h
 
 /// Returns true if no member has ever started. A missing cluster ID is not enough, because the first member
 /// serves clients before the ID is recorded.
-fn is_empty(desired: &Desired, observed: &Observed) -> bool {
+fn has_never_started(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
     let may_have_bootstrapped = founding.is_some_and(|founding| founding.claim_uid.is_some());
-    let answers = matches!(observed.members, Members::Read(_));
-    matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !answers
+    let responds = matches!(observed.members, Members::Read(_));
+    matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !responds
 }
 
 /// Returns the snapshot that an earlier destroy saved, if the StatefulSet and its pods are gone. The snapshot
 /// has all the data as long as no member has started since.
 pub fn complete<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
-    let (_, snapshot) = last(live)?;
+    let (_, snapshot) = last_destroy_snapshot(live)?;
     let stateful_set = live.objects.get(&desired.names.stateful_set())?;
     (stateful_set.is_absent() && live.pods.found()?.is_empty()).then_some(snapshot)
 }
 
 /// The last run and its snapshot, if that run was destroying the stack.
-fn last(live: &Live) -> Option<(&Run, &Snapshot)> {
+fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.intended.end == Some(Ending::Destroy))?;
     Some((run, run.snapshot.as_ref()?))
 }
 
 /// Returns the path of an earlier run's snapshot if it is complete and still available, or else advice for
 /// the user.
-fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
-    let back = match live.journal.found().and_then(Journal::unfinished) {
+fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, String> {
+    let restart_advice = match live.journal.found().and_then(Journal::unfinished) {
         _ if desired.stack.hibernate => {
             format!("remove `cluster.hibernate` and wake the members with {}", Command::abandon())
         }
         Some(_) => format!("bring the members back with {}", Command::abandon()),
         None => format!("bring the members back with {}", Command::apply(Intent::default())),
     };
-    let Some((run, snapshot)) = last(live) else {
-        return Err(format!("{back} first, or delete the data without a copy: `--skip-snapshot`"));
+    let Some((run, snapshot)) = last_destroy_snapshot(live) else {
+        return Err(format!("{restart_advice} first, or delete the data without a copy: `--skip-snapshot`"));
     };
     let pods = live.pods.found();
     if pods.is_some_and(|pods| !pods.is_empty() && pods.iter().all(|pod| pod.terminating)) {
@@ -187,7 +200,7 @@ fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
     let path = &snapshot.path;
     if complete(desired, live).is_none() {
         return Err(format!(
-            "clients may have written since `{path}` was saved: {back} first, or delete the data without a newer \
+            "clients may have written since `{path}` was saved: {restart_advice} first, or delete the data without a newer \
              copy: `--skip-snapshot`"
         ));
     }
@@ -196,13 +209,13 @@ fn saved(desired: &Desired, live: &Live) -> Result<String, String> {
         Ok(path.clone())
     } else if path.contains("://") {
         Err(format!(
-            "{who} saved a snapshot to `{path}`, but it is no longer there: {back} first, or delete the data \
+            "{who} saved a snapshot to `{path}`, but it is no longer there: {restart_advice} first, or delete the data \
              without a copy: `--skip-snapshot`"
         ))
     } else {
         Err(format!(
             "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this where \
-             the file is, {back}, or delete the data without checking that copy: `--skip-snapshot`"
+             the file is, {restart_advice}, or delete the data without checking that copy: `--skip-snapshot`"
         ))
     }
 }

@@ -25,15 +25,15 @@ use crate::{
 };
 
 /// Returns the members that etcd lists at another address, each paired with the roster entry of its pod.
-fn elsewhere<'a>(desired: &Desired, roster: &'a Roster<'a>) -> Vec<(&'a Known<'a>, &'a Member)> {
+fn misaddressed_members<'a>(desired: &Desired, roster: &'a Roster<'a>) -> Vec<(&'a Known<'a>, &'a Member)> {
     let cluster = roster.reading.map(|reading| reading.membership.cluster_id);
     let in_pod = |member: &'a Member| {
-        let answers = |known: &&Known<'_>| {
+        let reports_member_id = |known: &&Known<'_>| {
             known
                 .answer()
                 .is_some_and(|status| status.member_id == member.id && Some(status.cluster_id) == cluster)
         };
-        let known = roster.members().filter(|known| known.listed.is_none()).find(answers)?;
+        let known = roster.members().filter(|known| known.listed.is_none()).find(reports_member_id)?;
         (port_of(member.peer_urls.first()?)? == desired.names.ports.peer).then_some((known, member))
     };
     roster.unknown().filter_map(in_pod).collect()
@@ -44,7 +44,7 @@ fn has_tls(member: &Member) -> bool {
 }
 
 /// Returns the peer URL with the pod's DNS name and the member's current scheme.
-fn at_its_pod(desired: &Desired, ordinal: usize, member: &Member) -> String {
+fn pod_peer_url(desired: &Desired, ordinal: usize, member: &Member) -> String {
     let [plain, tls] = desired.names.both_peer_urls(ordinal);
     if has_tls(member) { tls } else { plain }
 }
@@ -54,8 +54,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     if roster.voters() < 2 {
         return None;
     }
-    let all = elsewhere(desired, roster);
-    let ((known, member), names) = (all.first()?, &desired.names);
+    let misaddressed = misaddressed_members(desired, roster);
+    let ((known, member), names) = (misaddressed.first()?, &desired.names);
     let why =
         format!("etcd lists {} at {}, which is not its pod's name", known.name, member.peer_urls.join(", "));
     let (service, namespace) = (names.peer_service(), &names.namespace);
@@ -87,14 +87,14 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
         format!(
             "`etcdctl member update {} --peer-urls {}`",
             member.id,
-            quoted(&at_its_pod(desired, known.ordinal, member))
+            quoted(&pod_peer_url(desired, known.ordinal, member))
         )
     };
-    all.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {
+    misaddressed.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {
         why: format!("{why}, and its certificate may not be valid for that name"),
         help: format!(
             "give the members certificates that are, and then run, one at a time: {}",
-            all.iter().map(update).collect::<Vec<_>>().join(", ")
+            misaddressed.iter().map(update).collect::<Vec<_>>().join(", ")
         ),
     })
 }
@@ -105,17 +105,17 @@ pub fn corrected<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Obser
         return Cow::Borrowed(observed);
     }
     let roster = Roster::of(&desired.names, observed);
-    let all = elsewhere(desired, &roster);
-    if all.is_empty() || refusal(desired, observed, &roster).is_some() {
+    let misaddressed = misaddressed_members(desired, &roster);
+    if misaddressed.is_empty() || refusal(desired, observed, &roster).is_some() {
         return Cow::Borrowed(observed);
     }
     let mut changed = observed.clone();
     if let (Members::Read(reading), Lookup::Found(former)) = (&mut changed.members, &mut changed.live.former)
     {
-        for (known, member) in all {
+        for (known, member) in misaddressed {
             former.listed_elsewhere.insert(known.name.clone(), member.peer_urls.join(", "));
             for listed in reading.membership.members.iter_mut().filter(|listed| listed.id == member.id) {
-                listed.peer_urls = vec![at_its_pod(desired, known.ordinal, member)];
+                listed.peer_urls = vec![pod_peer_url(desired, known.ordinal, member)];
             }
         }
     }

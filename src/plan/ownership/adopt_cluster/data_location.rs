@@ -19,12 +19,12 @@ use crate::{
 /// Refuses the adoption if a member might restart without its data. A StatefulSet without a claim template
 /// passes, because its members rejoin with new volumes.
 pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> {
-    let (claim, asked) = (set.claim_template()?, live.as_each_started(set));
-    let mut each = asked.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
-    if let Some((etcd, path)) = each.find_map(|etcd| Some((etcd, data_outside(etcd, claim)?))) {
+    let (claim, members) = (set.claim_template()?, live.as_each_started(set));
+    let mut containers = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
+    if let Some((etcd, path)) = containers.find_map(|etcd| Some((etcd, data_outside(etcd, claim)?))) {
         return Some(Refusal {
             why: format!("its data is in `{path}`, which is not on the volume of its first claim template"),
-            help: match folder_of_node(set, etcd) {
+            help: match data_host_path(set, etcd) {
                 Some(_) => INTO_A_NEW_STACK.to_owned(),
                 None => format!(
                     "do not delete or restart its pods, which may have the only copy. Instead, {INTO_A_NEW_STACK}"
@@ -36,7 +36,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
         let path = data_path(set.etcd()?).filter(|path| !path.starts_with('/'))?;
         Some((pod.to_string(), path))
     };
-    let (pods, paths): (Vec<String>, Vec<String>) = asked.iter().filter_map(relative).unzip();
+    let (pods, paths): (Vec<String>, Vec<String>) = members.iter().filter_map(relative).unzip();
     let (pod, path) = pods.first().zip(paths.first())?;
     let container = set.etcd()?["name"].as_str().unwrap_or("etcd");
     Some(Refusal {
@@ -53,16 +53,17 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
 
 /// Describes where members without a claim template store their data. The result completes "keep their data
 /// ...".
-pub fn without_a_claim(set: &Object) -> String {
-    match set.etcd().and_then(|etcd| folder_of_node(set, etcd)) {
+pub fn describe_without_pvc(set: &Object) -> String {
+    match set.etcd().and_then(|etcd| data_host_path(set, etcd)) {
         Some(folder) => format!("in the folder `{folder}` of their nodes"),
         None => "in their pods".to_owned(),
     }
 }
 
 /// Returns the path of the `hostPath` volume that holds the data, if any.
-fn folder_of_node<'a>(set: &'a Object, etcd: &Value) -> Option<&'a str> {
+fn data_host_path<'a>(set: &'a Object, etcd: &Value) -> Option<&'a str> {
     let name = holding_volume(etcd)?;
-    let volume = items(&set.body["spec"]["template"]["spec"]["volumes"]).find(|one| one["name"] == name)?;
+    let volume =
+        items(&set.body["spec"]["template"]["spec"]["volumes"]).find(|volume| volume["name"] == name)?;
     volume["hostPath"]["path"].as_str()
 }

@@ -35,12 +35,12 @@ pub fn helm_lets_go(live: &Live) -> Option<Step> {
     let hooks = if part.hooks.is_empty() {
         String::new()
     } else {
-        format!(" and the hooks of etcd's chart ({})", listed(&part.hooks))
+        format!(" and the hooks of etcd's chart ({})", join_names(&part.hooks))
     };
     let title = format!(
         "take {}{hooks} out of every revision of Helm release `{release}`, so that no upgrade, rollback or uninstall \
          touches them",
-        listed(&part.objects)
+        join_names(&part.objects)
     );
     let is_due = !part.objects.is_empty();
     is_due.then(|| {
@@ -48,7 +48,7 @@ pub fn helm_lets_go(live: &Live) -> Option<Step> {
     })
 }
 
-fn listed(objects: &BTreeSet<String>) -> String {
+fn join_names(objects: &BTreeSet<String>) -> String {
     Vec::from_iter(objects.iter().map(|object| inert(object))).join(", ")
 }
 
@@ -56,9 +56,9 @@ fn listed(objects: &BTreeSet<String>) -> String {
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     let live = &observed.live;
     let Some(set) = theirs(desired, live, &intended.adopt) else { return Vec::new() };
-    let is_unfound = release(live).is_none() && is_new(desired, live);
-    let unfound = if is_unfound { set.annotation("meta.helm.sh/release-name") } else { None };
-    let unfound = unfound.map(|name| {
+    let is_release_missing = release(live).is_none() && is_new(desired, live);
+    let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
+    let missing_release = missing_release.map(|name| {
         format!(
             "Helm release {} was not found in Secrets or ConfigMaps that you may list. If it is stored \
              elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
@@ -66,19 +66,21 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         )
     });
     let from_git = Mark::of(set).map(|mark| {
-        let takes = match mark.applier {
+        let takeover_note = match mark.applier {
             Applier::HelmRelease => {
                 ". Unlike Helm, Flux takes existing objects over, unless `disableTakeOwnership` is set under \
                  `spec.install` and `spec.upgrade`"
             }
             Applier::Application | Applier::Kustomization => "",
         };
-        format!("{mark} has applied this cluster. Never let it go back to a commit that has etcd: it would apply that again{takes}")
+        format!("{mark} has applied this cluster. Never let it go back to a commit that has etcd: it would apply that again{takeover_note}")
     });
-    unfound
+    missing_release
         .into_iter()
         .chain(from_git)
-        .chain(release(live).into_iter().flat_map(|release| of_parent(desired, observed, release)))
+        .chain(
+            release(live).into_iter().flat_map(|release| parent_release_warnings(desired, observed, release)),
+        )
         .collect()
 }
 
@@ -88,7 +90,7 @@ fn has_no_application(release: &HelmRelease) -> bool {
     release.part.as_ref().is_none_or(|part| part.switch.is_none()) && release.runs.iter().all(is_job)
 }
 
-fn of_parent(desired: &Desired, observed: &Observed, release: &HelmRelease) -> Vec<String> {
+fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &HelmRelease) -> Vec<String> {
     let HelmRelease { name, part: Some(part), .. } = release else { return Vec::new() };
     let upgrade = part.is_current.then(|| {
         if has_no_application(release) {
@@ -105,7 +107,7 @@ fn of_parent(desired: &Desired, observed: &Observed, release: &HelmRelease) -> V
             "the members need objects that stay in Helm release `{name}`, so `helm uninstall` would delete those. To \
              keep them through upgrades and rollbacks, run `kubectl --namespace {} annotate {} {}={}`",
             desired.names.namespace,
-            Vec::from_iter(part.shared.iter().map(|one| quoted(&one.to_lowercase()))).join(" "),
+            Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
             KEPT_FROM_HELM.0,
             KEPT_FROM_HELM.1
         )
@@ -114,7 +116,7 @@ fn of_parent(desired: &Desired, observed: &Observed, release: &HelmRelease) -> V
         format!(
             "Helm release `{name}` keeps hooks that `helm uninstall` or `helm rollback` runs: {}. If one of them \
              deletes or changes something of etcd, such as a Secret or a PVC, add `--no-hooks` to those commands",
-            listed(&part.other_hooks)
+            join_names(&part.other_hooks)
         )
     });
     upgrade.into_iter().chain(shared).chain(hooks).collect()
@@ -125,20 +127,20 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
     let live = &observed.live;
     let mark = Mark::of(set)?;
     let part = release(live).and_then(|release| release.part.as_ref());
-    let answer = live.former.found().and_then(|former| former.git_ops.as_ref());
+    let git_ops_state = live.former.found().and_then(|former| former.git_ops.as_ref());
     let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
-    let has_let_go = is_switched_off || answer == Some(&GitOps::HasLetGo);
+    let is_detached = is_switched_off || git_ops_state == Some(&GitOps::HasLetGo);
     // The controller may run in another Kubernetes cluster, or may not have pruned yet. So we also require
     // the annotation that the user adds in step 1.
-    if has_let_go && is_kept(set, mark.applier) {
+    if is_detached && is_protected_from_pruning(set, mark.applier) {
         return None;
     }
-    let who = match answer {
+    let who = match git_ops_state {
         Some(GitOps::Applies(holder)) if mark.name.is_none() => format!("Argo CD application `{holder}`"),
         _ => mark.to_string(),
     };
-    let unknown = match answer {
-        _ if has_let_go => None,
+    let unknown = match git_ops_state {
+        _ if is_detached => None,
         Some(GitOps::Unknown(why)) => Some(why.as_str()),
         None => Some("it was not asked"),
         _ if mark.applier == Applier::HelmRelease && release(live).is_none() => {
@@ -146,23 +148,23 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
         }
         Some(_) => None,
     };
-    let mut steps = letting_go(desired, observed, set, &mark);
+    let mut steps = detach_instructions(desired, observed, set, &mark);
     steps.extend(unknown.map(|why| {
         let what = format!(
             "this tool cannot see whether that is done, because {why}. Confirm it by removing the marks"
         );
-        (what, unmarking(desired, set, &mark))
+        (what, untrack_commands(desired, set, &mark))
     }));
     let facts = steps.into_iter().zip(1..).flat_map(|((text, commands), number)| {
         let commands = commands.into_iter().map(|command| Fact::new(Fact::COMMAND, command));
         [Fact::new(&format!("step {number}"), text)].into_iter().chain(commands)
     });
-    let does = if has_let_go {
+    let risk = if is_detached {
         "has applied it, and may still prune what it needs"
     } else {
         "applies it, and would undo the plan"
     };
-    let reason = format!("`{}` cannot be adopted: {who} {does}", set.key);
+    let reason = format!("`{}` cannot be adopted: {who} {risk}", set.key);
     let help = "do these steps in this order, and plan again; but not if another reason rules the adoption out. None of \
                 them restarts a member, and the adoption removes the marks that are left";
     Some(Blocked::because(Code::AdoptCluster, reason, help).with_facts(facts))
@@ -171,10 +173,10 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
 /// The Flux annotation that protects an object from pruning.
 const FLUX_PRUNE: &str = "kustomize.toolkit.fluxcd.io/prune";
 
-fn is_kept(set: &Object, applier: Applier) -> bool {
+fn is_protected_from_pruning(set: &Object, applier: Applier) -> bool {
     match applier {
         Applier::Application => {
-            set.annotation(PROTECTION[0].0).is_some_and(|all| all.contains("Prune=false"))
+            set.annotation(PROTECTION[0].0).is_some_and(|options| options.contains("Prune=false"))
         }
         Applier::Kustomization => set.annotation(FLUX_PRUNE).is_some(),
         Applier::HelmRelease => set.annotation(KEPT_FROM_HELM.0).is_some(),
@@ -182,22 +184,24 @@ fn is_kept(set: &Object, applier: Applier) -> bool {
 }
 
 /// Returns the instructions that detach the cluster from Argo CD or Flux, each with its commands.
-fn letting_go(
+fn detach_instructions(
     desired: &Desired,
     observed: &Observed,
     set: &Object,
     mark: &Mark,
 ) -> Vec<(String, Vec<String>)> {
     let live = &observed.live;
-    let marks = match mark.applier {
+    let annotations = match mark.applier {
         Applier::Application => PROTECTION.map(|(name, value)| format!("{name}={value}")).join(" "),
         // Flux removes fields that kubectl sets under its usual field managers.
         Applier::Kustomization => format!("{FLUX_PRUNE}=disabled --field-manager=flux-client-side-apply"),
         Applier::HelmRelease => format!("{}={}", KEPT_FROM_HELM.0, KEPT_FROM_HELM.1),
     };
-    let objects = to_keep(desired, live, set, mark.applier).join(" ");
-    let keep =
-        format!("kubectl --namespace {} annotate --overwrite {objects} {marks}", desired.names.namespace);
+    let objects = objects_to_protect(desired, live, set, mark.applier).join(" ");
+    let keep = format!(
+        "kubectl --namespace {} annotate --overwrite {objects} {annotations}",
+        desired.names.namespace
+    );
     let policies = match live.former.found().and_then(|former| former.policies.as_ref()) {
         Some(_) => "",
         None => " NetworkPolicies could not be listed, so add those that select the members.",
@@ -206,26 +210,30 @@ fn letting_go(
         "keep these objects from being pruned, and any other that etcd needs, such as a Certificate.{policies} If Git \
          sets the same annotation, change it there"
     );
-    let say = |text: &str| (text.to_owned(), Vec::new());
+    let without_commands = |text: &str| (text.to_owned(), Vec::new());
     let rest = match mark.applier {
         Applier::Application => vec![
-            say(&parent_charts::with_git_ops(desired, observed, None)),
-            say(
+            without_commands(&parent_charts::with_git_ops(desired, observed, None)),
+            without_commands(
                 "wait until Argo CD has synced that commit. If the Application has no other objects, delete it",
             ),
         ],
         Applier::Kustomization => vec![
-            say(&parent_charts::with_git_ops(desired, observed, None)),
-            say("wait until Flux has applied that commit"),
+            without_commands(&parent_charts::with_git_ops(desired, observed, None)),
+            without_commands("wait until Flux has applied that commit"),
         ],
-        Applier::HelmRelease => leaving_a_helm_release(desired, observed, mark),
+        Applier::HelmRelease => helm_release_instructions(desired, observed, mark),
     };
     [vec![(first, vec![keep])], rest].concat()
 }
 
 /// Returns the instructions for a Flux HelmRelease. Unless it is suspended, deleting it uninstalls the
 /// release, regardless of the annotations on the live objects.
-fn leaving_a_helm_release(desired: &Desired, observed: &Observed, mark: &Mark) -> Vec<(String, Vec<String>)> {
+fn helm_release_instructions(
+    desired: &Desired,
+    observed: &Observed,
+    mark: &Mark,
+) -> Vec<(String, Vec<String>)> {
     let release = release(&observed.live);
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
     let switch_off = parent_charts::with_git_ops(desired, observed, key);
@@ -235,55 +243,55 @@ fn leaving_a_helm_release(desired: &Desired, observed: &Observed, mark: &Mark) -
         mark.namespace.as_ref().unwrap_or(&desired.names.namespace),
         mark.name.as_deref().unwrap_or_default()
     );
-    let alone =
+    let suspend_advice =
         "suspend the HelmRelease, so that deleting it uninstalls nothing; in Git too, if it comes from there";
     let delete = "delete the HelmRelease, in Git if it comes from there, and wait until it is gone";
     match release {
         Some(release) if has_no_application(release) => {
-            vec![(alone.to_owned(), vec![suspend]), (delete.to_owned(), Vec::new())]
+            vec![(suspend_advice.to_owned(), vec![suspend]), (delete.to_owned(), Vec::new())]
         }
         Some(_) => vec![(switch_off, Vec::new()), (wait.to_owned(), Vec::new())],
         None => vec![
             (format!("if the chart also installs an application, {switch_off}"), Vec::new()),
             (format!("in that case, {wait}"), Vec::new()),
-            (format!("if the chart installs only etcd, {alone}. Then {delete}"), vec![suspend]),
+            (format!("if the chart installs only etcd, {suspend_advice}. Then {delete}"), vec![suspend]),
         ],
     }
 }
 
 /// Returns the objects to protect from pruning, as shell-quoted `kind/name` arguments for kubectl.
-fn to_keep(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Vec<String> {
+fn objects_to_protect(desired: &Desired, live: &Live, set: &Object, applier: Applier) -> Vec<String> {
     let names = &desired.names;
     let keys = [names.stateful_set(), names.peer_service(), names.client_service(), names.budget()];
     let existing = keys.iter().filter(|key| live.object(key).is_some());
-    let mut all: Vec<String> = existing.map(|key| format!("{}/{}", key.kind, key.name)).collect();
-    all.extend(references::of_pod(&set.body["spec"]["template"]["spec"]));
+    let mut objects: Vec<String> = existing.map(|key| format!("{}/{}", key.kind, key.name)).collect();
+    objects.extend(references::of_pod(&set.body["spec"]["template"]["spec"]));
     let policies = live.former.found().and_then(|former| former.policies.as_ref());
-    all.extend(policies.into_iter().flatten().map(|name| format!("networkpolicy/{name}")));
+    objects.extend(policies.into_iter().flatten().map(|name| format!("networkpolicy/{name}")));
     let namespace = live.object(&desired.namespace.key).filter(|namespace| Mark::of(namespace).is_some());
-    all.extend(namespace.map(|_| format!("namespace/{}", names.namespace)));
+    objects.extend(namespace.map(|_| format!("namespace/{}", names.namespace)));
     // Argo CD may treat the pods and PVCs as its own while the StatefulSet is being recreated.
     if applier == Applier::Application {
-        all.extend(live.pods.found().into_iter().flatten().map(|pod| format!("pod/{}", pod.name)));
+        objects.extend(live.pods.found().into_iter().flatten().map(|pod| format!("pod/{}", pod.name)));
         let claims = set.claim_template().and(live.claims.found()).into_iter().flatten();
-        all.extend(claims.map(|claim| format!("pvc/{}", claim.name)));
+        objects.extend(claims.map(|claim| format!("pvc/{}", claim.name)));
     }
-    all.iter().map(|name| quoted(&name.to_lowercase())).collect()
+    objects.iter().map(|name| quoted(&name.to_lowercase())).collect()
 }
 
 /// Returns the commands that remove Argo CD's or Flux's tracking metadata from the StatefulSet.
-fn unmarking(desired: &Desired, set: &Object, mark: &Mark) -> Vec<String> {
+fn untrack_commands(desired: &Desired, set: &Object, mark: &Mark) -> Vec<String> {
     let kubectl = |verb: &str, rest: &str| {
         format!("kubectl --namespace {} {verb} statefulset {} {rest}", desired.names.namespace, set.key.name)
     };
     if mark.applier != Applier::Application {
         return vec![kubectl("label", &format!("{0}/name- {0}/namespace-", mark.applier.group()))];
     }
-    let all = [
+    let commands = [
         set.annotation(TRACKING_ID).map(|_| kubectl("annotate", &format!("{TRACKING_ID}-"))),
         set.label(ARGO_INSTANCE).map(|_| kubectl("label", &format!("{ARGO_INSTANCE}-"))),
         is_written_by_argo(set)
             .then(|| kubectl("patch", r#"--type=merge --patch '{"metadata":{"managedFields":[{}]}}'"#)),
     ];
-    all.into_iter().flatten().collect()
+    commands.into_iter().flatten().collect()
 }

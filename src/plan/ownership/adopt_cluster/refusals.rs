@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::{
-    INTO_A_NEW_STACK, addresses, data_location, folder_of, former_owners, is_self_signed, process_user,
+    INTO_A_NEW_STACK, addresses, data_dir_of, data_location, former_owners, is_self_signed, process_user,
     running_options, theirs,
 };
 use crate::{
@@ -26,7 +26,7 @@ use crate::{
     },
 };
 
-const AGAIN: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
+const RETRY_HELP: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
 
 /// Returns the reasons that block the adoption, which may be empty. Returns `None` if no cluster is being
 /// adopted.
@@ -42,23 +42,28 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
         return Some(unread.into_iter().map(blocked).collect());
     }
     let folders = running_options::misplaced_data(desired, &observed.live, found).into_iter();
-    let mut all: Vec<Blocked> =
-        other_names(desired, found).into_iter().map(|(key, one)| blocked(one).about(key)).collect();
-    all.extend(folders.map(|one| blocked(one).about("inherited.data_dir")));
-    if let Some(one) = data_location::refusal(desired, &observed.live, found) {
+    let mut reasons: Vec<Blocked> = name_mismatches(desired, found)
+        .into_iter()
+        .map(|(key, refusal)| blocked(refusal).about(key))
+        .collect();
+    reasons.extend(folders.map(|refusal| blocked(refusal).about("inherited.data_dir")));
+    if let Some(refusal) = data_location::refusal(desired, &observed.live, found) {
         // No value of `inherited.data_dir` would help, so drop the advice to change it.
-        all.retain(|reason| reason.key.as_deref() != Some("inherited.data_dir"));
-        all.push(blocked(one));
+        reasons.retain(|reason| reason.key.as_deref() != Some("inherited.data_dir"));
+        reasons.push(blocked(refusal));
     }
-    all.extend(other_port(desired, &observed.live).map(|one| blocked(one).about("inherited.client_service")));
-    let other_user = process_user::refusal(desired, &observed.live, found);
-    all.extend(other_user.map(|refusal| blocked(refusal).about("pod.run_as_user")));
-    all.extend(former_owners::still_applied(desired, observed, found));
-    all.extend(
-        against_surroundings(&desired.names.namespace, &observed.live.former).into_iter().map(blocked),
+    reasons.extend(
+        client_port_refusal(desired, &observed.live)
+            .map(|refusal| blocked(refusal).about("inherited.client_service")),
     );
-    all.extend(against_members(desired, observed, &roster, found).into_iter().map(blocked));
-    Some(all)
+    let other_user = process_user::refusal(desired, &observed.live, found);
+    reasons.extend(other_user.map(|refusal| blocked(refusal).about("pod.run_as_user")));
+    reasons.extend(former_owners::still_applied(desired, observed, found));
+    reasons.extend(
+        release_and_pdb_refusals(&desired.names.namespace, &observed.live.former).into_iter().map(blocked),
+    );
+    reasons.extend(member_refusals(desired, observed, &roster, found).into_iter().map(blocked));
+    Some(reasons)
 }
 
 pub fn cannot_adopt(set: &Object, Refusal { why, help }: Refusal) -> Blocked {
@@ -70,7 +75,7 @@ fn refusal(why: impl Into<String>, help: impl Into<String>) -> Refusal {
 }
 
 /// Checks for a Helm release or a PodDisruptionBudget that would interfere with the adopted cluster.
-fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal> {
+fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal> {
     let former = match former {
         Lookup::Found(former) => former,
         Lookup::Absent => return Vec::new(),
@@ -105,37 +110,37 @@ fn against_surroundings(namespace: &str, former: &Lookup<Former>) -> Vec<Refusal
 
 /// Checks the names in `[inherited]` against the StatefulSet, and returns each refusal with its stack file
 /// key. With a wrong name, the members would not find each other or their data.
-fn other_names(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)> {
+fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refusal)> {
     let names = &desired.names;
     let text = |pointer: &str| found.body.pointer(pointer).and_then(Value::as_str);
     let claim = found.claim_template();
-    let folder = folder_of(found);
+    let folder = data_dir_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
-    let all = [
+    let comparisons = [
         ("inherited.peer_service", "its headless Service", service, names.peer_service().name),
         ("inherited.claim", "its claim template", claim.map(str::to_owned), names.inherited.claim.clone()),
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
-    let is_hidden = claim.is_some() && all[2].2.is_none() && names.inherited.data_dir.is_none();
+    let is_hidden = claim.is_some() && comparisons[2].2.is_none() && names.inherited.data_dir.is_none();
     let hidden = is_hidden.then(|| {
         let help = "set `inherited.data_dir` to that folder, relative to the volume";
         ("inherited.data_dir", refusal("it does not show which folder has its data", help))
     });
-    let differs = |(key, what, has, wanted): (&'static str, &str, Option<String>, String)| {
-        let has = has.filter(|has| *has != wanted)?;
+    let differs = |(key, what, actual, wanted): (&'static str, &str, Option<String>, String)| {
+        let actual = actual.filter(|actual| *actual != wanted)?;
         Some((
             key,
-            refusal(format!("{what} is `{has}`, not `{wanted}`"), format!("set `{key}` to \"{has}\"")),
+            refusal(format!("{what} is `{actual}`, not `{wanted}`"), format!("set `{key}` to \"{actual}\"")),
         ))
     };
-    all.into_iter().filter_map(differs).chain(hidden).collect()
+    comparisons.into_iter().filter_map(differs).chain(hidden).collect()
 }
 
 /// Refuses a client Service that does not expose etcd's client port. Moving it to that port would cut off its
 /// clients.
-fn other_port(desired: &Desired, live: &Live) -> Option<Refusal> {
+fn client_port_refusal(desired: &Desired, live: &Live) -> Option<Refusal> {
     let (service, port) = (live.object(&desired.names.client_service())?, desired.names.ports.client);
-    items(&service.body["spec"]["ports"]).all(|one| one["port"] != port).then(|| {
+    items(&service.body["spec"]["ports"]).all(|exposed| exposed["port"] != port).then(|| {
         refusal(
             format!("Service `{}` would move to port {port}, which cuts off its clients", service.key.name),
             "set `inherited.client_service` to a new name, so that this Service stays as it is",
@@ -145,22 +150,22 @@ fn other_port(desired: &Desired, live: &Live) -> Option<Refusal> {
 
 /// Checks that etcd's member list matches the running pods, and that every member is healthy and can be
 /// restarted.
-fn against_members(
+fn member_refusals(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
     found: &Object,
 ) -> Vec<Refusal> {
     // With the wrong peer port, no member would be matched to its pod.
-    if let Some(port) = listed_port(roster).filter(|port| *port != desired.names.ports.peer) {
+    if let Some(port) = listed_peer_port(roster).filter(|port| *port != desired.names.ports.peer) {
         let why = format!("its members use peer port {port}, not {}", desired.names.ports.peer);
         return vec![refusal(why, format!("set `ports.peer` to {port}"))];
     }
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else {
-        return vec![unanswered(observed)];
+        return vec![no_quorum_refusal(observed)];
     };
-    if let Some(one) = addresses::refusal(desired, observed, roster) {
-        return vec![one];
+    if let Some(address_refusal) = addresses::refusal(desired, observed, roster) {
+        return vec![address_refusal];
     }
     if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
         let why = "its members have no volumes, and a new member could not join them, because they use \
@@ -169,13 +174,13 @@ fn against_members(
     }
     let mut why = Vec::new();
     let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
-    if let Some(claim) = named_claim(found) {
+    if let Some(claim) = directly_mounted_pvc(found) {
         why.push(refusal(
             format!("its data is on PVC `{claim}`, which does not come from a claim template"),
             INTO_A_NEW_STACK,
         ));
     } else if found.claim_template().is_none() {
-        why.extend(against_new_volumes(desired, &observed.live, roster, found));
+        why.extend(new_volumes_refusal(desired, &observed.live, roster, found));
     }
     if replicas != members {
         why.push(refusal(
@@ -185,8 +190,8 @@ fn against_members(
             ),
         ));
     }
-    why.extend(against_login(desired, &reading.auth));
-    why.extend(against_peers(desired, &observed.live, roster));
+    why.extend(auth_refusal(desired, &reading.auth));
+    why.extend(peer_tls_refusal(desired, &observed.live, roster));
     let others = observed.live.pods.found().into_iter().flatten();
     let others = others.filter(|pod| desired.names.ordinal_named(&pod.name).is_none());
     why.extend(others.map(|pod| {
@@ -195,13 +200,13 @@ fn against_members(
             "add a label that only the members' pods have",
         )
     }));
-    why.extend(ailments(roster, replicas).into_iter().map(|why| refusal(why, AGAIN)));
-    why.extend(roster.members().filter_map(|known| against_stop_hook(known.pod?)));
+    why.extend(member_problems(roster, replicas).into_iter().map(|why| refusal(why, RETRY_HELP)));
+    why.extend(roster.members().filter_map(|known| stop_hook_refusal(known.pod?)));
     why
 }
 
 /// Describes alarms, learners, and members that are unlisted, unknown or unhealthy.
-fn ailments(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
+fn member_problems(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
     let complaint = |known: &Known<'_>| match (&known.name, known.listed) {
         (name, None) => Some(format!("etcd does not list {name}")),
         (name, Some(member)) if member.role == Role::Learner => Some(format!("{name} is a learner")),
@@ -214,7 +219,7 @@ fn ailments(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
     roster.members().take(replicas).filter_map(complaint).chain(unknown).chain(alarms).collect()
 }
 
-fn against_stop_hook(pod: &Pod) -> Option<Refusal> {
+fn stop_hook_refusal(pod: &Pod) -> Option<Refusal> {
     let Armed::Unknown { command } = armed(pod)? else { return None };
     Some(refusal(
         format!(
@@ -227,10 +232,13 @@ fn against_stop_hook(pod: &Pod) -> Option<Refusal> {
 }
 
 /// Explains why we could not read from a quorum of members.
-fn unanswered(observed: &Observed) -> Refusal {
+fn no_quorum_refusal(observed: &Observed) -> Refusal {
     let mut pods = observed.live.pods.found().into_iter().flatten();
     if let Some((pod, trouble)) = pods.find_map(|pod| Some((&pod.name, pod.trouble.as_ref()?))) {
-        return refusal(format!("it has no quorum, and {pod} is not running: {}", trouble.describe()), AGAIN);
+        return refusal(
+            format!("it has no quorum, and {pod} is not running: {}", trouble.describe()),
+            RETRY_HELP,
+        );
     }
     let why = match &observed.members {
         Members::NotRunning => "no pod has the labels in `inherited.labels`".to_owned(),
@@ -242,15 +250,15 @@ fn unanswered(observed: &Observed) -> Refusal {
     let help = match observed.members {
         Members::Failed(_) if uses_tls => format!(
             "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and one \
-                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {AGAIN}"
+                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {RETRY_HELP}"
         ),
-        _ => AGAIN.to_owned(),
+        _ => RETRY_HELP.to_owned(),
     };
     Refusal { why, help }
 }
 
 /// Refuses the adoption if this tool cannot authenticate as `root`.
-fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
+fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
     let (has_certificate, has_password) =
         (desired.names.existing.client.is_some(), desired.names.root_password().is_some());
     let (why, help) = match auth {
@@ -269,7 +277,7 @@ fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
         Lookup::Failed(reason)
             if !["user name", "permission", "auth"].iter().any(|word| reason.contains(word)) =>
         {
-            (format!("its members answer, but do not carry out requests: {reason}"), AGAIN)
+            (format!("its members answer, but do not carry out requests: {reason}"), RETRY_HELP)
         }
         _ => (
             "its members check passwords, and this tool has none".to_owned(),
@@ -281,7 +289,7 @@ fn against_login(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
 
 /// Returns the data PVC if the pod template names it directly, as a single-member cluster might. A claim
 /// template with the same name as the volume takes precedence.
-fn named_claim(set: &Object) -> Option<&str> {
+fn directly_mounted_pvc(set: &Object) -> Option<&str> {
     let spec = &set.body["spec"]["template"]["spec"];
     let etcd = etcd_container(spec, "/containers")?;
     let has_data =
@@ -292,16 +300,16 @@ fn named_claim(set: &Object) -> Option<&str> {
 }
 
 /// The peer port of the first member that etcd lists.
-fn listed_port(roster: &Roster<'_>) -> Option<u16> {
+fn listed_peer_port(roster: &Roster<'_>) -> Option<u16> {
     port_of(roster.reading?.membership.members.first()?.peer_urls.first()?)
 }
 
 /// Checks that members without PVCs can rejoin, each with a new volume.
-fn against_new_volumes(desired: &Desired, live: &Live, roster: &Roster<'_>, set: &Object) -> Option<Refusal> {
-    let they = format!("its members keep their data {}", data_location::without_a_claim(set));
+fn new_volumes_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>, set: &Object) -> Option<Refusal> {
+    let location = format!("its members keep their data {}", data_location::describe_without_pvc(set));
     if set.replicas().unwrap_or(1) < 3 {
         return Some(refusal(
-            format!("{they}, and with fewer than 3 there is no quorum while one gets a volume"),
+            format!("{location}, and with fewer than 3 there is no quorum while one gets a volume"),
             INTO_A_NEW_STACK,
         ));
     }
@@ -309,19 +317,19 @@ fn against_new_volumes(desired: &Desired, live: &Live, roster: &Roster<'_>, set:
     let mut versions = roster.members().filter_map(|known| known.answer()?.version.parse::<Version>().ok());
     if let Some(version) = versions.find(|version| version.minor < 4) {
         return Some(refusal(
-            format!("{they} and must join again as learners, which etcd {version} does not support"),
+            format!("{location} and must join again as learners, which etcd {version} does not support"),
             "upgrade it to 3.4 with its old tool, or copy its keys to a new stack with `etcdctl make-mirror`",
         ));
     }
     let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;
     Some(refusal(
-        format!("{they} and need empty volumes, but PVC `{}` already exists", claim.name),
+        format!("{location} and need empty volumes, but PVC `{}` already exists", claim.name),
         "delete that PVC, or set `inherited.claim` to another name",
     ))
 }
 
 /// Checks that peer TLS would let the first restarted member reach the others.
-fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Refusal> {
+fn peer_tls_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<Refusal> {
     let names = &desired.names;
     let known =
         roster.members().find(|known| known.pod.is_some_and(|pod| !pod.plain.contains(&Side::Peer)))?;
@@ -331,8 +339,8 @@ fn against_peers(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Option<
             "use its old tool to set `--listen-peer-urls` in the container's arguments",
         ));
     }
-    let has_authority = names.existing.peer.is_some() || live.object(&names.peer_secret()).is_some();
-    (names.peer_tls && !has_authority).then(|| {
+    let has_ca = names.existing.peer.is_some() || live.object(&names.peer_secret()).is_some();
+    (names.peer_tls && !has_ca).then(|| {
         refusal(
             "its members use TLS among themselves, and would reject a new CA",
             "set `tls.existing.peer_secret` to a Secret with a certificate that they accept",

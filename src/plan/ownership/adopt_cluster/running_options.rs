@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use super::{INTO_A_NEW_STACK, folder_of};
+use super::{INTO_A_NEW_STACK, data_dir_of};
 use crate::{
     desired::Desired,
     value::{
@@ -23,12 +23,12 @@ pub fn unread(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
         // Other checks report these two cases.
         Lookup::Failed(_) => Vec::new(),
         _ if live.pods.found().is_none_or(Vec::is_empty) => Vec::new(),
-        _ => never_asked(set).into_iter().collect(),
+        _ => unrecorded_options_refusal(set).into_iter().collect(),
     }
 }
 
 /// Handles older recordings, which contain the StatefulSet but not the members' running options.
-fn never_asked(set: &Object) -> Option<Refusal> {
+fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
     let source = sources_elsewhere(set.etcd()?).into_iter().next()?;
     Some(Refusal {
         why: format!("`{source}` may set options of etcd, and its members were not asked for them"),
@@ -40,16 +40,16 @@ fn never_asked(set: &Object) -> Option<Refusal> {
 /// because their options can differ.
 pub fn misplaced_data(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
     let members = live.as_each_started(set);
-    let mut all = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
-    let log = all.find_map(|etcd| misplaced_log(desired, etcd, set.claim_template()));
+    let mut containers = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
+    let log = containers.find_map(|etcd| misplaced_wal(desired, etcd, set.claim_template()));
     let path =
         |set: &Object| set.etcd().and_then(data_path).unwrap_or_else(|| "its default folder".to_owned());
-    let other = members.iter().find(|(_, one)| folder_of(one) != folder_of(set));
-    let folders = members.first().zip(other).map(|((first, _), (pod, one))| Refusal {
+    let other = members.iter().find(|(_, member_set)| data_dir_of(member_set) != data_dir_of(set));
+    let folders = members.first().zip(other).map(|((first, _), (pod, member_set))| Refusal {
         why: format!(
             "{first} keeps its data in `{}` and {pod} in `{}`, but a stack uses one folder for all members",
             path(set),
-            path(one)
+            path(member_set)
         ),
         help: INTO_A_NEW_STACK.to_owned(),
     });
@@ -57,7 +57,7 @@ pub fn misplaced_data(desired: &Desired, live: &Live, set: &Object) -> Vec<Refus
 }
 
 /// Checks that `inherited.wal_dir` matches the location of a member's write-ahead log.
-fn misplaced_log(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option<Refusal> {
+fn misplaced_wal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option<Refusal> {
     let wanted = desired.names.inherited.wal_dir.as_ref();
     let Some(path) = separate_log(etcd) else {
         return wanted.map(|wanted| Refusal {

@@ -8,13 +8,13 @@ use crate::{
 };
 
 /// Explains how the field at the given path endangers the members. Returns `None` if it is harmless.
-pub(super) fn danger(desired: &Desired, key: &ObjectKey, words: &[String]) -> Option<&'static str> {
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    match (key.kind, words.as_slice()) {
+pub(super) fn danger(desired: &Desired, key: &ObjectKey, segments: &[String]) -> Option<&'static str> {
+    let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
+    match (key.kind, segments.as_slice()) {
         (_, ["metadata", "ownerReferences", ..]) => {
             Some("Kubernetes deletes this object when that owner is deleted")
         }
-        (Kind::StatefulSet, ["spec", "template", "spec", pod @ ..]) => in_pod(pod),
+        (Kind::StatefulSet, ["spec", "template", "spec", pod @ ..]) => pod_field_danger(pod),
         (Kind::StatefulSet, ["spec", "ordinals", ..]) => {
             Some("members are renumbered: the first ones stop, and new ones start without data")
         }
@@ -27,7 +27,7 @@ pub(super) fn danger(desired: &Desired, key: &ObjectKey, words: &[String]) -> Op
                   changed",
         ),
         // An immutable CA Secret is only reported once its renewal is due.
-        (Kind::Secret, ["immutable"]) if is_renewed(desired, key) => Some(
+        (Kind::Secret, ["immutable"]) if is_leaf_certificate(desired, key) => Some(
             "the certificate in it could not be renewed, and members lose contact with each other when \
                   it expires",
         ),
@@ -35,16 +35,16 @@ pub(super) fn danger(desired: &Desired, key: &ObjectKey, words: &[String]) -> Op
     }
 }
 
-fn is_renewed(desired: &Desired, key: &ObjectKey) -> bool {
+fn is_leaf_certificate(desired: &Desired, key: &ObjectKey) -> bool {
     desired.secrets.iter().any(|secret| secret.object.key == *key && secret.authority.is_some())
 }
 
-fn in_pod(words: &[&str]) -> Option<&'static str> {
-    match words {
+fn pod_field_danger(segments: &[&str]) -> Option<&'static str> {
+    match segments {
         ["initContainers", ..] => {
             Some("it runs before each member and can access its volumes; while it fails, no member starts")
         }
-        ["containers", "[etcd]", etcd @ ..] => in_etcd(etcd),
+        ["containers", "[etcd]", etcd @ ..] => etcd_container_field_danger(etcd),
         ["containers", ..] => Some(
             "it runs next to each member; while this container is not Ready, neither is the member, which \
              then gets no traffic",
@@ -56,8 +56,8 @@ fn in_pod(words: &[&str]) -> Option<&'static str> {
     }
 }
 
-fn in_etcd(words: &[&str]) -> Option<&'static str> {
-    match words {
+fn etcd_container_field_danger(segments: &[&str]) -> Option<&'static str> {
+    match segments {
         ["env", "[ETCD_FORCE_NEW_CLUSTER]", ..] => {
             Some("at its next start each member removes the others and continues alone, permanently")
         }
@@ -72,7 +72,7 @@ fn in_etcd(words: &[&str]) -> Option<&'static str> {
         }
         ["lifecycle", ..] => Some("it runs when etcd starts and stops, and can delay both"),
         ["args" | "command", ..] => Some("it decides which options etcd starts with"),
-        ["volumeMounts", path, ..] if hides(path.trim_matches(['[', ']'])) => {
+        ["volumeMounts", path, ..] if shadows_etcd_directory(path.trim_matches(['[', ']'])) => {
             Some("members would find another directory in place of their data or certificates")
         }
         _ => None,
@@ -80,7 +80,7 @@ fn in_etcd(words: &[&str]) -> Option<&'static str> {
 }
 
 /// Returns true if a mount path equals, contains or is inside a data or certificate directory.
-fn hides(path: &str) -> bool {
+fn shadows_etcd_directory(path: &str) -> bool {
     // Compared by component: `/var//lib` is `/var/lib`.
     let path = Path::new(path);
     let folders = [DATA_MOUNT, "/etc/etcd/tls/server", "/etc/etcd/tls/peer"].map(Path::new);
@@ -89,10 +89,10 @@ fn hides(path: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::hides;
+    use super::shadows_etcd_directory;
 
     #[test]
-    fn a_mount_hides_a_folder_at_it_in_it_and_over_it() {
+    fn mount_at_inside_or_above_an_etcd_directory_shadows_it() {
         let hiding = [
             "/var/lib/etcd",
             "/var//lib/./etcd/data",
@@ -101,7 +101,7 @@ mod tests {
             "/",
             "/etc/etcd/tls/",
         ];
-        assert!(hiding.into_iter().all(hides));
-        assert!(!["/var/lib/etcd-backup", "/etc/crl", "/srv"].into_iter().any(hides));
+        assert!(hiding.into_iter().all(shadows_etcd_directory));
+        assert!(!["/var/lib/etcd-backup", "/etc/crl", "/srv"].into_iter().any(shadows_etcd_directory));
     }
 }

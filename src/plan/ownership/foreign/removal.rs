@@ -14,20 +14,22 @@ use crate::{
 
 /// Splits foreign fields into those to remove and those to keep.
 pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<Foreign>) {
-    let of = |one: &Foreign| (one.key.clone(), one.field.clone());
-    let goes = |one: &Foreign| one.removable && !one.tolerated && take.contains(&one.owned());
+    let field_id = |foreign: &Foreign| (foreign.key.clone(), foreign.field.clone());
+    let should_remove =
+        |foreign: &Foreign| foreign.removable && !foreign.tolerated && take.contains(&foreign.owned());
     // A field that two managers set is removed only if both are named.
-    let held: BTreeSet<_> = found.iter().filter(|one| !goes(one)).map(of).collect();
-    let (stays, gone): (Vec<Foreign>, Vec<Foreign>) =
-        found.into_iter().partition(|one| held.contains(&of(one)));
+    let kept_ids: BTreeSet<_> =
+        found.iter().filter(|foreign| !should_remove(foreign)).map(field_id).collect();
+    let (kept, removed): (Vec<Foreign>, Vec<Foreign>) =
+        found.into_iter().partition(|foreign| kept_ids.contains(&field_id(foreign)));
     let mut removals: BTreeMap<_, Removal> = BTreeMap::new();
-    for one in gone {
-        let Foreign { key, uid, field, manager, value, .. } = one;
+    for foreign in removed {
+        let Foreign { key, uid, field, manager, value, .. } = foreign;
         let managers = BTreeSet::new();
         let removal = Removal { key: key.clone(), uid, field: field.clone(), managers, value };
         removals.entry((key, field)).or_insert(removal).managers.insert(manager);
     }
-    (removals.into_values().collect(), stays)
+    (removals.into_values().collect(), kept)
 }
 
 /// Checks that a foreign field can be removed as requested. A field that the stack also sets always passes,
@@ -35,16 +37,16 @@ pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<
 pub fn check_removal(
     found: &[Foreign],
     live: &Object,
-    asked: &BTreeSet<Owned>,
-    one: &Owned,
+    all_requests: &BTreeSet<Owned>,
+    request: &Owned,
 ) -> Result<(), Blocked> {
     let refuse = |reason: &str, help: String| {
-        let reason = format!("{} of `{}` {reason}", backquoted(&one.field), live.key);
+        let reason = format!("{} of `{}` {reason}", backquoted(&request.field), live.key);
         Err(Blocked::because(Code::NothingToTake, reason, help))
     };
-    let is_whole = |whole: &&Foreign| whole.key == live.key && is_in(&one.field, &whole.field);
+    let is_whole = |whole: &&Foreign| whole.key == live.key && is_in(&request.field, &whole.field);
     let Some(whole) = found.iter().find(is_whole) else { return Ok(()) };
-    if whole.field != one.field {
+    if whole.field != request.field {
         return refuse(
             "is part of a larger field that another tool or user added",
             format!("name the whole field: {}", whole.owned().take_flag()),
@@ -59,12 +61,12 @@ pub fn check_removal(
     if !whole.removable {
         return refuse("cannot be removed with `--take`", "remove it with kubectl".to_owned());
     }
-    match others(live, &one.field)
-        .find(|other| !asked.contains(&Owned { manager: other.clone(), ..one.clone() }))
+    match other_managers(live, &request.field)
+        .find(|other| !all_requests.contains(&Owned { manager: other.clone(), ..request.clone() }))
     {
         None => Ok(()),
         Some(other) => {
-            let also = Owned { manager: other.clone(), ..one.clone() };
+            let also = Owned { manager: other.clone(), ..request.clone() };
             refuse(
                 &format!("is also set by {}", inert(&other)),
                 format!("take it from both: add {}", also.take_flag()),
@@ -74,7 +76,7 @@ pub fn check_removal(
 }
 
 /// Returns the other managers that own a field or any part of it.
-fn others(live: &Object, field: &str) -> impl Iterator<Item = String> {
+fn other_managers(live: &Object, field: &str) -> impl Iterator<Item = String> {
     let owners = field::owners(&live.body);
     let whole = owners.iter().flat_map(|owner| &owner.fields).find(|path| path.is_shown_as(field)).cloned();
     owners.into_iter().filter_map(move |owner| {
