@@ -49,7 +49,8 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     } else {
         observed
     };
-    let (live, roster) = (&observed.live, &Roster::of(&desired.names, observed));
+    let live = &observed.live;
+    let roster = &Roster::of(&desired.names, observed);
     plan.intended = resolve_delete_requests(plan, desired, live, intent);
     if facts::namespace_goes(desired, live) {
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));

@@ -70,7 +70,8 @@ pub fn resolve(
                 adopt.insert(Adopted { object: object.key.clone(), uid });
             }
             Err(_) if adopt.iter().any(|adopted| adopted.object == object.key) => {}
-            Err(reason) => blocked.extend(reason),
+            Err(NotAdoptable::InvalidRequest(reason)) => blocked.push(*reason),
+            Err(NotAdoptable::ReportedLater) => {}
         }
     }
     adopt.extend(adopted_with_members(desired, live, adopt));
@@ -102,13 +103,21 @@ fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted
     adopted.collect()
 }
 
-/// Returns the object's UID if it can be adopted. An error without a reason means that the problem is
-/// reported later, when the object is compared.
-fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<String, Option<Blocked>> {
+/// Why an object is not adopted.
+enum NotAdoptable {
+    /// The `--adopt` request is invalid.
+    InvalidRequest(Box<Blocked>),
+    /// The problem is reported when the object is compared.
+    ReportedLater,
+}
+
+/// Returns the object's UID if it can be adopted.
+fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<String, NotAdoptable> {
     let key = &object.key;
     let nothing_to_adopt = |why: &str| {
         let help = "leave `--adopt` out";
-        Err(Some(Blocked::because(Code::NothingToAdopt, format!("`{key}` {why}"), help)))
+        let reason = Blocked::because(Code::NothingToAdopt, format!("`{key}` {why}"), help);
+        Err(NotAdoptable::InvalidRequest(Box::new(reason)))
     };
     if key.kind == Kind::Namespace {
         return nothing_to_adopt("is used as is, no matter who created it");
@@ -116,14 +125,14 @@ fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<Stri
     match live.objects.get(key) {
         Some(Lookup::Found(found)) if is_foreign(desired, found) || !is_applied(found) => {
             match refusal(desired, live, object, found) {
-                None => found.uid().map(str::to_owned).ok_or(None),
-                Some(_) if is_foreign(desired, found) => Err(None),
+                None => found.uid().map(str::to_owned).ok_or(NotAdoptable::ReportedLater),
+                Some(_) if is_foreign(desired, found) => Err(NotAdoptable::ReportedLater),
                 Some(why) => nothing_to_adopt(&format!("cannot be adopted: {why}")),
             }
         }
         Some(Lookup::Found(_)) => nothing_to_adopt("already belongs to this stack"),
         Some(Lookup::Absent) | None => nothing_to_adopt("does not exist"),
-        Some(Lookup::Failed(_)) => Err(None),
+        Some(Lookup::Failed(_)) => Err(NotAdoptable::ReportedLater),
     }
 }
 
@@ -179,18 +188,20 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 
 /// Reports that an object belongs to someone else, with its origin and what the user can do.
 pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
-    let (Given { desired, observed, .. }, key) = (given, &wanted.key);
-    let (adopt_it, adoption_fact) = match refusal(desired, &observed.live, wanted, found) {
-        None => ("adopt it, or ", Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
-        Some(why) => ("", Fact::new("stays", format!("it cannot be adopted: {why}"))),
+    let Given { desired, observed, .. } = given;
+    let key = &wanted.key;
+    let (can_adopt, adoption_fact) = match refusal(desired, &observed.live, wanted, found) {
+        None => (true, Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
+        Some(why) => (false, Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
-    if !adopt_it.is_empty() && is_policy_of_adopted_cluster(desired, &observed.live, found) {
+    if can_adopt && is_policy_of_adopted_cluster(desired, &observed.live, found) {
         let reason =
             format!("`{key}` is left over from the adoption of this cluster, which kept it for the members");
         let help = "adopt it to replace its rules with those of `[network]`, or remove `network.policy` to keep it as it is";
         return Blocked::because(Code::ForeignObject, reason, help).with_facts([adoption_fact]);
     }
     let reason = format!("`{key}` exists and does not belong to this stack: {whose}");
+    let adopt_it = if can_adopt { "adopt it, or " } else { "" };
     let help = format!("{adopt_it}choose another stack name or namespace");
     Blocked::because(Code::ForeignObject, reason, help)
         .with_facts(origin(found).into_iter().chain([adoption_fact]))
@@ -262,7 +273,8 @@ fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String
         ));
     }
     let kind = |object: &Object| object.body["type"].as_str().unwrap_or("Opaque").to_owned();
-    let (wanted, actual) = (kind(wanted), kind(found));
+    let wanted = kind(wanted);
+    let actual = kind(found);
     if wanted != actual {
         return Some(format!("its `type` is `{actual}`, not `{wanted}`, and can never change"));
     }
@@ -307,7 +319,8 @@ fn stateful_set_refusal(desired: &Desired, live: &Live, wanted: &Object, found: 
 
 /// Explains why the StatefulSet may not belong to the cluster whose data is on the volumes.
 fn cluster_id_mismatch(live: &Live, found: &Object) -> Option<String> {
-    let (journal, annotated_id) = (live.journal.found(), found.annotation(CLUSTER_ID).map(str::parse));
+    let journal = live.journal.found();
+    let annotated_id = found.annotation(CLUSTER_ID).map(str::parse);
     // Until a restore records its new cluster, the StatefulSet has the previous cluster's ID, or none.
     let is_behind = match &annotated_id {
         Some(Ok(id)) => journal.is_some_and(|journal| journal.is_dormant(*id)),

@@ -85,7 +85,9 @@ pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Pat
 /// Describes a field conflict: both values, who set the field and when, its effect on the members, and how to
 /// resolve it.
 pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Conflict) -> Blocked {
-    let (key, wanted, Conflict { field, manager }) = (&wanted.key, Some(wanted), conflict);
+    let key = &wanted.key;
+    let wanted = Some(wanted);
+    let Conflict { field, manager } = conflict;
     let owners = live.map(|live| field::owners(&live.body)).unwrap_or_default();
     let shown = |path: &&Path| path.is_shown_as(field);
     let found = owners.iter().filter(|owner| owner.manager == *manager);

@@ -62,7 +62,8 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
         |key: &&ObjectKey| namespace_of(key).is_some_and(|namespace| namespace != names.namespace);
     let mut keys = invalid_entries(desired, live).filter(is_elsewhere);
     let first = keys.next()?;
-    let (more, from) = (keys.count(), namespace_of(first).unwrap_or_default());
+    let more = keys.count();
+    let from = namespace_of(first).unwrap_or_default();
     let more = if more == 0 { String::new() } else { format!(" and {more} more from there") };
     Some(Blocked::because(
         Code::ForeignJournal,

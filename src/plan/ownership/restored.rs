@@ -43,9 +43,10 @@ fn is_restored_object(desired: &Desired, found: &Object) -> bool {
 /// Returns the PVCs that are annotated with this cluster's ID, but whose UIDs differ from the recorded ones.
 pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
     let restored_pvc = |ordinal: usize| {
-        let (object, journal) = (desired.names.claim(ordinal), live.journal.found()?);
-        let (claim, record) =
-            (live.claim(&object.name)?, journal.members.get(&desired.names.member(ordinal)));
+        let object = desired.names.claim(ordinal);
+        let journal = live.journal.found()?;
+        let claim = live.claim(&object.name)?;
+        let record = journal.members.get(&desired.names.member(ordinal));
         let is_recreated = doubt(Some(claim), record, journal.cluster_id) == Some(Doubt::Recreated);
         is_recreated.then(|| Adopted { object, uid: claim.uid.clone() })
     };

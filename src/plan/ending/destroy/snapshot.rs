@@ -56,12 +56,7 @@ pub fn snapshot(
         Members::NotRunning => Obstacle { reason: "no member is running".to_owned(), first_step: None },
         Members::Failed(reason) => Obstacle { reason: Unread::members(reason).to_string(), first_step: None },
     };
-    report_no_snapshot(
-        plan,
-        earlier_snapshot_path(desired, &observed.live),
-        deletions.deletes_data(),
-        obstacle,
-    );
+    report_no_snapshot(plan, earlier_snapshot_path(desired, &observed.live), deletions, obstacle);
     false
 }
 
@@ -84,7 +79,8 @@ fn obstacle_to_disconnecting(
     roster: &Roster<'_>,
     deletions: &Deletions,
 ) -> Option<Obstacle> {
-    let (set, has_clients) = (desired.names.stateful_set(), !is_disconnected(desired, &observed.live));
+    let set = desired.names.stateful_set();
+    let has_clients = !is_disconnected(desired, &observed.live);
     let restartable =
         deletions.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
     let lost = roster.members().find_map(|known| Some((&known.name, known.doubt_before_last_restart()?)));
@@ -121,7 +117,8 @@ fn obstacle_to_disconnecting(
 /// Warns about a pod on a NotReady node, because no kubelet would confirm its deletion.
 fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
     roster.members().find_map(|known| {
-        let (pod, node) = (&known.name, known.silent_node()?);
+        let pod = &known.name;
+let node = known.silent_node()?;
         Some(format!(
             "{pod} cannot be stopped while {node} does not answer, so the run will stall before the snapshot: first bring \
              {node} back, or delete it if it is gone for good"
@@ -134,11 +131,11 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
 fn report_no_snapshot(
     plan: &mut Plan,
     saved: Result<String, String>,
-    deletes_data: bool,
+    deletions: &Deletions,
     obstacle: Obstacle,
 ) {
     let Obstacle { reason, first_step } = obstacle;
-    match (saved, deletes_data) {
+    match (saved, deletions.deletes_data()) {
         (Ok(path), true) => plan.warnings.push(format!(
             "the data to be deleted was saved to `{path}` after all clients were disconnected"
         )),

@@ -55,17 +55,20 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
         return None;
     }
     let misaddressed = misaddressed_members(desired, roster);
-    let ((known, member), names) = (misaddressed.first()?, &desired.names);
+    let (known, member) = misaddressed.first()?;
+    let names = &desired.names;
     let why =
         format!("etcd lists {} at {}, which is not its pod's name", known.name, member.peer_urls.join(", "));
-    let (service, namespace) = (names.peer_service(), &names.namespace);
+    let service = names.peer_service();
+    let namespace = &names.namespace;
     let spec = observed.live.object(&service).map(|found| &found.body["spec"]);
     // Members may not be Ready without a quorum, and must still be able to resolve each other.
     let resolves = |spec: &&Value| {
         spec["publishNotReadyAddresses"] == true && selects(&spec["selector"], &names.selector())
     };
     if spec.filter(resolves).is_none() {
-        let (name, port) = (&service.name, names.ports.peer);
+        let name = &service.name;
+        let port = names.ports.peer;
         let create = format!(
             "`kubectl --namespace {namespace} create service clusterip {name} --clusterip=None --tcp={port}`, then "
         );
@@ -126,7 +129,8 @@ pub fn corrected<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Obser
 pub fn steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
     let step = |known: &Known<'_>| {
         let before = live.former.found()?.listed_elsewhere.get(&known.name)?;
-        let (name, peer_urls) = (known.name.clone(), known.listed?.peer_urls.clone());
+        let name = known.name.clone();
+        let peer_urls = known.listed?.peer_urls.clone();
         let title = format!("list {name} at the name of its pod instead of {before}");
         Some(Step::new(title, vec![Action::SetPeerUrls { name, peer_urls }]))
     };

@@ -116,12 +116,12 @@ fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refu
     let claim = found.claim_template();
     let folder = data_dir_of(found);
     let service = text("/spec/serviceName").map(str::to_owned);
+    let is_hidden = claim.is_some() && folder.is_none() && names.inherited.data_dir.is_none();
     let comparisons = [
         ("inherited.peer_service", "its headless Service", service, names.peer_service().name),
         ("inherited.claim", "its claim template", claim.map(str::to_owned), names.inherited.claim.clone()),
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
-    let is_hidden = claim.is_some() && comparisons[2].2.is_none() && names.inherited.data_dir.is_none();
     let hidden = is_hidden.then(|| {
         let help = "set `inherited.data_dir` to that folder, relative to the volume";
         ("inherited.data_dir", refusal("it does not show which folder has its data", help))
@@ -139,7 +139,8 @@ fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refu
 /// Refuses a client Service that does not expose etcd's client port. Moving it to that port would cut off its
 /// clients.
 fn client_port_refusal(desired: &Desired, live: &Live) -> Option<Refusal> {
-    let (service, port) = (live.object(&desired.names.client_service())?, desired.names.ports.client);
+    let service = live.object(&desired.names.client_service())?;
+    let port = desired.names.ports.client;
     items(&service.body["spec"]["ports"]).all(|exposed| exposed["port"] != port).then(|| {
         refusal(
             format!("Service `{}` would move to port {port}, which cuts off its clients", service.key.name),
@@ -173,7 +174,8 @@ fn member_refusals(
         return vec![refusal(why, INTO_A_NEW_STACK)];
     }
     let mut why = Vec::new();
-    let (replicas, members) = (found.replicas().unwrap_or(1), usize::from(desired.stack.members));
+    let replicas = found.replicas().unwrap_or(1);
+    let members = usize::from(desired.stack.members);
     if let Some(claim) = directly_mounted_pvc(found) {
         why.push(refusal(
             format!("its data is on PVC `{claim}`, which does not come from a claim template"),
@@ -259,8 +261,8 @@ fn no_quorum_refusal(observed: &Observed) -> Refusal {
 
 /// Refuses the adoption if this tool cannot authenticate as `root`.
 fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
-    let (has_certificate, has_password) =
-        (desired.names.existing.client.is_some(), desired.names.root_password().is_some());
+    let has_certificate = desired.names.existing.client.is_some();
+    let has_password = desired.names.root_password().is_some();
     let (why, help) = match auth {
         // The read succeeded, so if we sent a certificate, the members accepted it for `root`.
         Lookup::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
