@@ -1,7 +1,7 @@
-//! Reads files, pipes and replies into memory, each up to its [`Limit`].
+//! Reads files, pipes and HTTP responses into memory, up to a [`Limit`].
 //!
-//! No other module does that: `tests/cli/limits.rs` checks it. Too much input is an error, never
-//! cut off silently. As an [`io::Error`], it has the kind `FileTooLarge`.
+//! Other modules must use these functions, which `tests/cli/limits.rs` enforces. Oversized input is an error
+//! and is never truncated. The corresponding [`io::Error`] has the kind `FileTooLarge`.
 
 use std::{
     fs::{self, File},
@@ -21,21 +21,21 @@ use crate::value::limit::{Exceeded, Limit};
 ///
 /// # Errors
 ///
-/// If it cannot be read, or is too large.
+/// Fails if the input is unreadable or exceeds `limit`.
 pub fn file(path: impl AsRef<Path>, limit: Limit) -> io::Result<Vec<u8>> {
     all(File::open(path)?, limit)
 }
 
-/// The same as text.
+/// Reads a file, a pipe or a device as text.
 ///
 /// # Errors
 ///
-/// Also if it is not UTF-8.
+/// Fails if the input is unreadable, exceeds `limit` or is not UTF-8.
 pub fn text(path: impl AsRef<Path>, limit: Limit) -> io::Result<String> {
     decode(file(path, limit)?)
 }
 
-/// The same for a file whose first bytes show which limit applies.
+/// Reads a text file, choosing the limit from its first bytes.
 ///
 /// # Errors
 ///
@@ -46,18 +46,22 @@ pub fn text_by_start(path: &Path, limit: impl FnOnce(&[u8]) -> Limit) -> io::Res
     decode(all(file, limit)?)
 }
 
-/// Looks into a file that may be something else than the caller hopes for. A pipe is left alone:
-/// opening it could wait forever, and reading it would take its text from the real reader.
+/// Reads a regular file as text. Returns `None` on any error, or for other file types.
+///
+/// Pipes are skipped because opening one can block forever, and reading it would consume the real reader's
+/// input.
 pub fn peek(path: impl AsRef<Path>, limit: Limit) -> Option<String> {
     path.as_ref().is_file().then(|| text(path, limit).ok())?
 }
 
-/// Checks a file that a library will read without a limit. A pipe or a device has no size, so it
-/// is read here, and the result has to be used instead. A missing file is left to the library.
+/// Checks the size of a file that a library will read without a limit.
+///
+/// A pipe or a device has no size, so its content is read and returned, and the caller must use that instead
+/// of the path. Otherwise returns `None`. A missing file is left for the library to report.
 ///
 /// # Errors
 ///
-/// If it is too large.
+/// Fails if the input exceeds `limit`, or if a pipe or device is unreadable.
 pub fn screen(path: impl AsRef<Path>, limit: Limit) -> io::Result<Option<Vec<u8>>> {
     match fs::metadata(&path) {
         Ok(found) if found.is_file() => Ok(limit.admit(found.len()).map(|()| None)?),
@@ -66,11 +70,11 @@ pub fn screen(path: impl AsRef<Path>, limit: Limit) -> io::Result<Option<Vec<u8>
     }
 }
 
-/// Reads to the end.
+/// Reads `from` to the end.
 ///
 /// # Errors
 ///
-/// If reading fails, or there is too much.
+/// Fails if the input is unreadable or exceeds `limit`.
 pub fn all(from: impl Read, limit: Limit) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     from.take(limit.most + 1).read_to_end(&mut bytes)?;
@@ -78,11 +82,11 @@ pub fn all(from: impl Read, limit: Limit) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// The same for the output of a process.
+/// Reads an async stream, such as a process's output, to the end.
 ///
 /// # Errors
 ///
-/// If reading fails, or there is too much.
+/// Fails if the input is unreadable or exceeds `limit`.
 pub async fn output(from: impl AsyncRead + Unpin, limit: Limit) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     from.take(limit.most + 1).read_to_end(&mut bytes).await?;
@@ -90,16 +94,16 @@ pub async fn output(from: impl AsyncRead + Unpin, limit: Limit) -> io::Result<Ve
     Ok(bytes)
 }
 
-/// Reads one line, without its `\n`; `None` at the end.
+/// Reads one line and strips its `\n`. Returns `None` at the end of the input.
 ///
 /// # Errors
 ///
-/// If reading fails, or the line is too long.
+/// Fails if the line is unreadable or exceeds `limit`.
 pub fn line(from: impl BufRead, limit: Limit) -> io::Result<Option<String>> {
     next_line(&mut from.take(limit.most + 1), limit)
 }
 
-/// Reads lines as they arrive. The limit is for all of them together. Stop at the first error.
+/// Reads lines as they arrive. `limit` applies to their total size. Callers must stop at the first error.
 pub fn lines(from: impl Read, limit: Limit) -> impl Iterator<Item = io::Result<String>> {
     let mut from = BufReader::new(from).take(limit.most + 1);
     std::iter::from_fn(move || next_line(&mut from, limit).transpose())
@@ -114,20 +118,20 @@ fn next_line(from: &mut io::Take<impl BufRead>, limit: Limit) -> io::Result<Opti
     Ok((!line.is_empty()).then(|| String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(&line)).into()))
 }
 
-/// Why the body of a reply was not read to its end.
+/// Why a response body could not be read completely.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Cut<E> {
-    /// It is too large.
+    /// The body exceeds the limit.
     Exceeded(Exceeded),
     /// The connection failed.
     Broken(E),
 }
 
-/// Reads the body of an HTTP reply. One that announces too many bytes is refused at once.
+/// Reads an HTTP response body. If its declared length exceeds `limit`, nothing is read.
 ///
 /// # Errors
 ///
-/// If the connection fails, or there is too much.
+/// Fails if the connection breaks or the body exceeds `limit`.
 pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8>, Cut<B::Error>> {
     limit.admit(body.size_hint().lower()).map_err(Cut::Exceeded)?;
     let (mut body, mut bytes) = (pin!(body), Vec::new());
@@ -139,12 +143,12 @@ pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8
     Ok(bytes)
 }
 
-/// Returns bytes as text. A byte order mark is dropped in front of JSON, whose parser would refuse
-/// it; those of TOML and YAML skip it.
+/// Decodes UTF-8. Strips a byte order mark before a JSON object, because the JSON parser rejects it. The TOML
+/// and YAML parsers skip it themselves.
 ///
 /// # Errors
 ///
-/// With the kind `InvalidData`, if they are not UTF-8.
+/// Returns `InvalidData` if the bytes are not UTF-8.
 pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     let invalid = |why: String| io::Error::new(io::ErrorKind::InvalidData, why);
     let has_mark = matches!(bytes[..], [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..]);

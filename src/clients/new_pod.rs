@@ -1,4 +1,4 @@
-//! How a new pod waits until NetworkPolicies let it through.
+//! Retries a new pod's connections until NetworkPolicies allow its traffic.
 
 use std::{fmt::Display, sync::LazyLock, time::Duration};
 
@@ -8,10 +8,12 @@ use crate::value::policy_delay::{POLICY_DELAY, may_be_filtered};
 
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// All waits of a process end together: the pod is admitted only once.
+/// All waits in this process share one deadline, because the delay only occurs once per pod.
 static END: LazyLock<Instant> = LazyLock::new(|| Instant::now() + POLICY_DELAY);
 
-/// Repeats an attempt while a packet filter may be why it fails. If it never succeeds, the real request says why.
+/// Retries `attempt` until the deadline, as long as its error could be caused by a packet filter.
+///
+/// The final error is discarded, because the caller's real request will report it.
 pub async fn until_admitted<T, E: Display>(attempt: impl AsyncFn() -> Result<T, E>, say: impl FnOnce(&str)) {
     until(*END, attempt, say).await;
 }
@@ -35,7 +37,7 @@ mod tests {
 
     use super::*;
 
-    /// How many attempts are made if only the first one fails in this way.
+    /// Returns the number of attempts when the first fails with `error` and the second would succeed.
     async fn attempts(error: &'static str, time_left: Duration) -> u32 {
         let made = Cell::new(0);
         let attempt = async || if made.replace(made.get() + 1) == 0 { Err(error) } else { Ok(()) };

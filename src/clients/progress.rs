@@ -1,6 +1,8 @@
-//! Lets slow work say how far it has got, without an argument in every function on the way.
+//! Reports the progress of slow operations through a task-local, so that callers need not pass a callback
+//! down.
 //!
-//! [`watched`] runs a future, and hears what is reported within it. Elsewhere, reports are dropped.
+//! [`watched`] runs a future and receives the updates reported within it. Updates reported elsewhere are
+//! dropped.
 
 use std::{
     collections::VecDeque,
@@ -18,27 +20,27 @@ use tokio::time::{Instant, Interval, MissedTickBehavior};
 
 use crate::value::transfer::{Transfer, Update};
 
-/// How often a running transfer is reported, also if it has not moved.
+/// How often a running transfer is reported, even if it has stalled.
 const TICK: Duration = Duration::from_secs(1);
-/// Over how many reports its rate is measured.
+/// The number of samples over which the transfer rate is averaged.
 const RECENT: usize = 10;
 
 tokio::task_local! {
     static BOARD: Arc<Mutex<Board>>;
 }
 
-/// What has been reported to one watcher.
+/// The pending updates and current transfer of one [`watched`] call.
 #[derive(Default)]
 struct Board {
     unread: Vec<Update>,
     running: Weak<Meter>,
 }
 
-/// Runs the work, and shows its updates.
+/// Runs `work` and calls `show` for each progress update.
 pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Update)) -> T {
     let board: Arc<Mutex<Board>> = Arc::default();
     let mut work = pin!(BOARD.scope(board.clone(), work));
-    // Work without a transfer needs no timer, and so no runtime.
+    // Create the timer lazily, so that work without a transfer does not need a Tokio runtime.
     let mut ticks: Option<Interval> = None;
     poll_fn(|context| {
         let done = work.as_mut().poll(context);
@@ -47,7 +49,7 @@ pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Upda
         let running = locked(&board).running.upgrade().filter(|_| done.is_pending());
         if let Some(meter) = running {
             while ticks.get_or_insert_with(every_tick).poll_tick(context).is_ready() {
-                // Only `finish` says that it is done: the other side has yet to confirm it.
+                // Only `finish` reports completion, because the other side still has to confirm the transfer.
                 Some(meter.read())
                     .filter(|now| !now.is_done())
                     .map(Update::Moved)
@@ -66,24 +68,25 @@ fn every_tick() -> Interval {
     ticks
 }
 
-/// Tells whoever watches.
+/// Sends an update to the innermost enclosing [`watched`] call, if there is one.
 pub fn report(update: Update) {
     let _unwatched = BOARD.try_with(|board| locked(board).unread.push(update));
 }
 
-/// Counts the bytes of one transfer. It is reported for as long as this exists.
+/// Counts the bytes of one transfer. Progress is reported until the meter is dropped or another transfer
+/// begins.
 #[derive(Debug)]
 pub struct Meter {
     what: String,
     bytes: AtomicU64,
     total: AtomicU64,
     began: Instant,
-    /// The last readings, the oldest first.
+    /// Recent samples of the byte count, oldest first.
     readings: Mutex<VecDeque<(Instant, u64)>>,
 }
 
 impl Meter {
-    /// Begins a transfer of this many bytes.
+    /// Starts tracking a transfer of `total` bytes. `what` describes it to the user.
     pub fn begin(what: impl Into<String>, total: u64) -> Arc<Meter> {
         let began = Instant::now();
         let readings = Mutex::new([(began, 0)].into());
@@ -93,22 +96,22 @@ impl Meter {
         meter
     }
 
-    /// Counts bytes that have moved.
+    /// Adds to the number of bytes transferred.
     pub fn add(&self, bytes: usize) {
         self.bytes.fetch_add(bytes as u64, Ordering::Relaxed);
     }
 
-    /// How many have moved.
+    /// Returns the number of bytes transferred so far.
     pub fn bytes(&self) -> u64 {
         self.bytes.load(Ordering::Relaxed)
     }
 
-    /// Corrects how many there are.
+    /// Updates the expected total size.
     pub fn expect(&self, total: u64) {
         self.total.store(total, Ordering::Relaxed);
     }
 
-    /// Reports that all have arrived.
+    /// Reports the final byte count and the average rate of the whole transfer.
     pub fn finish(&self) {
         report(Update::Moved(self.since(self.began, 0)));
     }
@@ -134,7 +137,7 @@ impl Meter {
         }
     }
 
-    /// Returns once nothing has moved for this long.
+    /// Waits until the transfer has made no progress for `time`.
     pub async fn silence(&self, time: Duration) {
         let (mut had, mut since) = (self.bytes(), Instant::now());
         while since.elapsed() < time {

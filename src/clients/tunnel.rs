@@ -1,5 +1,7 @@
-//! Connections to members, through the API server or from a pod beside them. This joins `kubernetes`, which opens
-//! streams to pods, with `etcd`, which speaks over streams.
+//! Connects to members through a port-forward or, from inside the pod network, directly.
+//!
+//! This combines the `kubernetes` client, which opens streams to pods, with the `etcd` client, which uses
+//! them.
 
 use std::{
     collections::BTreeMap,
@@ -25,7 +27,7 @@ use crate::{
     world::observed::Pod,
 };
 
-/// Opens streams to a port of a pod.
+/// Returns a dialer that opens a new port-forward to `pod` for each connection.
 pub fn dial(reader: &Reader, pod: ObjectKey, port: u16) -> etcd::Dial {
     let reader = reader.clone();
     Arc::new(move || {
@@ -38,10 +40,11 @@ pub fn dial(reader: &Reader, pod: ObjectKey, port: u16) -> etcd::Dial {
     })
 }
 
-/// How long a connection within the cluster may take. The address of a pod that is gone answers nothing.
+/// Direct connections need a timeout, because the IP address of a deleted pod does not respond at all.
 const NEARBY: Duration = Duration::from_millis(1500);
 
-/// Opens streams to a host, without the API server.
+/// Returns a plain TCP dialer. `host` is `None` if the pod has no IP address yet, in which case dialling
+/// fails.
 fn dial_directly(host: Option<String>, port: u16) -> etcd::Dial {
     Arc::new(move || {
         let host = host.clone();
@@ -55,8 +58,10 @@ fn dial_directly(host: Option<String>, port: u16) -> etcd::Dial {
     })
 }
 
-/// Opens streams to a port of a member. From a pod, that goes to its address: a name may be out of date
-/// in DNS, and TLS checks it anyway. Only the address of `pod` is known.
+/// Returns a dialer for the member with this ordinal.
+///
+/// Inside the pod network we prefer the IP address, because DNS may be stale and TLS verifies the name
+/// anyway. We only know the address of `pod`, so other members are dialled by name.
 fn dial_member(reader: &Reader, names: &Names, ordinal: usize, pod: &Pod, port: u16) -> etcd::Dial {
     match reader.is_beside_pods() {
         false => dial(reader, names.pod(ordinal), port),
@@ -65,21 +70,21 @@ fn dial_member(reader: &Reader, names: &Names, ordinal: usize, pod: &Pod, port: 
     }
 }
 
-/// How members know who is asking.
+/// The credentials with which this tool authenticates to members.
 #[derive(Clone, Debug, Default)]
 pub struct Operator {
-    /// For members with TLS.
+    /// The client certificate, key and CA for members that use TLS.
     pub credentials: Option<Credentials>,
-    /// For members without, if they check passwords.
+    /// The password for members that have authentication enabled but do not use TLS.
     pub password: Option<String>,
 }
 
-/// A client for one member, which uses TLS if the member does. Every connection is a new
-/// port-forward, so the client survives restarts of the pod.
+/// Creates a client for one member, using TLS if the member does. Outside the pod network, each connection
+/// opens a new port-forward, so the client survives pod restarts.
 ///
 /// # Errors
 ///
-/// If the credentials cannot be used. Nothing is dialled yet.
+/// Fails if the credentials are missing or invalid. No connection is made yet.
 pub fn client(
     reader: &Reader,
     names: &Names,
@@ -100,13 +105,13 @@ pub fn client(
     }
 }
 
-/// The port that a member was started with: the stack file may have changed since.
+/// Returns the client port that the pod was started with, which may differ from the current stack file.
 pub fn client_port(names: &Names, pod: &Pod) -> u16 {
     pod.client_port.unwrap_or(names.ports.client)
 }
 
-/// What a member says in a TLS handshake in which these credentials are presented. `None`
-/// if it cannot be reached or does not use TLS on this side.
+/// Performs a TLS handshake with a member, presenting `credentials`. Returns `None` if the member is
+/// unreachable or does not use TLS on this side.
 pub async fn said(
     reader: &Reader,
     names: &Names,
@@ -128,16 +133,16 @@ pub async fn said(
         .map(|hello| describe(&hello))
 }
 
-/// A process of etcd, and the certificate that was presented to it: the pod's UID, its
-/// restarts, and PEM text.
+/// The pod's UID and restart count, which identify an etcd process, and the PEM certificate that we
+/// presented.
 type Asked = (String, i32, Option<String>);
 
-/// What processes of etcd have said to their peers.
 static SAID: Mutex<BTreeMap<Asked, Handshake>> = Mutex::new(BTreeMap::new());
 
-/// What a member [says](said) when another one connects. Each process is asked once,
-/// because it logs each question as a rejected connection, and `status --watch` asks every
-/// two seconds.
+/// Performs a [handshake](said) on a member's peer port, and caches the result per etcd process and
+/// certificate.
+///
+/// Without the cache, `status --watch` would make etcd log a rejected connection every two seconds.
 pub async fn said_to_peers(
     reader: &Reader,
     names: &Names,
@@ -154,7 +159,7 @@ pub async fn said_to_peers(
     Some(answer)
 }
 
-/// What a member said when this client connected to it.
+/// Returns the details of the TLS handshake that `client` has already made.
 pub fn heard(client: &etcd::Client) -> Handshake {
     describe(&client.hello())
 }

@@ -1,4 +1,4 @@
-//! `backup` and `drill`: snapshots on request, and the proof that they can be restored.
+//! The `backup` and `drill` commands, which save a snapshot and test that a snapshot can be restored.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -27,7 +27,7 @@ use crate::{
     world::observed::{Members, Observed},
 };
 
-/// Saves a snapshot, and proves it.
+/// Saves a snapshot and, unless `--no-drill` is given, tests that it can be restored.
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let (cluster, desired, observed) = looked(&loaded, global, output).await?;
@@ -60,7 +60,7 @@ fn announce(taken: &Taken, observed: &Observed, output: &Output) {
     }
 }
 
-/// Proves an older snapshot.
+/// Tests that an existing snapshot can be restored. Defaults to the newest snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     snapshots::with_pod(&loaded, global, snapshots::Reads::Data, prove(&loaded, arguments, global, output))
@@ -85,7 +85,7 @@ async fn prove(
     };
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
     let named = location.to_string();
-    // A damaged file is reported without a cluster.
+    // Verify a local file first, so that damage is reported even if the cluster is unreachable.
     let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
     let known = known.transpose().map_err(|error| failed(&Failure::Damaged(error), output))?;
     let (cluster, desired, _) = looked(loaded, global, output).await?;
@@ -107,7 +107,7 @@ async fn newest(loaded: &StackFile, given: &Folder, output: &Output) -> Result<S
     })
 }
 
-/// The stack as it runs.
+/// Connects to Kubernetes and returns the stack's desired and observed state.
 async fn looked(
     loaded: &StackFile,
     global: &Global,
@@ -124,7 +124,7 @@ async fn looked(
     Ok((cluster, desired, observed))
 }
 
-/// Work that shows its progress, and that a signal ends.
+/// Runs backup operations with a progress display, and cleans up if a signal interrupts them.
 struct Watched<'a> {
     work: Work<'a>,
     signals: Signals,

@@ -1,4 +1,4 @@
-//! `backups`: the snapshots of a stack, and the timelines of its change log.
+//! The `backups` command, which lists a stack's snapshots and the timelines of its change log.
 
 use std::{fmt::Write as _, time::Duration};
 
@@ -30,13 +30,14 @@ use crate::{
     },
 };
 
-/// Lists the snapshots of a stack.
+/// Lists a stack's backups. With `--max-age`, exits with 2 unless a recent enough snapshot has passed a
+/// drill.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let all = snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     let (catalog, place) = snapshots::with_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     let now = output.now();
-    // Nothing is ever deleted from a folder on this machine.
+    // Retention only applies to buckets. Local snapshots are never deleted.
     let reasons = if Cloud::of(&place).is_some() {
         reasons_to_keep(&loaded.checked.stack, &catalog, now)
     } else {
@@ -71,12 +72,13 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
 struct Row<'a> {
     #[serde(flatten)]
     snapshot: &'a Kept,
-    /// Empty if the snapshot is due to be deleted; `None` if no snapshots are deleted.
+    /// Empty if the snapshot is due to be deleted. `None` if no retention policy applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     kept_for: Option<Vec<Reason>>,
 }
 
-/// Returns why each snapshot is kept; `None` without `backup.keep`, or until a snapshot is proven.
+/// Returns why each snapshot is kept. Returns `None` if `backup.keep` is unset or no snapshot has passed a
+/// drill.
 fn reasons_to_keep(stack: &Stack, catalog: &Catalog, now: Timestamp) -> Option<Vec<Vec<Reason>>> {
     let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
     let retention = Retention {
@@ -102,22 +104,22 @@ fn describe_reasons(reasons: &[Reason]) -> String {
     format!("kept: {}", Vec::from_iter(described).join(", "))
 }
 
-/// What a timeline can restore.
+/// The range of revisions that can be restored from one timeline.
 #[derive(Serialize)]
 struct Span {
     cluster_id: Id,
-    /// `None` without a snapshot.
+    /// The earliest restorable point. `None` if the timeline has no base snapshot.
     from: Option<Moment>,
     to: Moment,
-    /// How far it is proven from its beginning, without a break.
+    /// The end of the contiguous verified range at the start of the timeline.
     proven: Option<Moment>,
-    /// The pairs of revisions between which a proof has failed.
+    /// The revision ranges that failed verification.
     broken: Vec<(i64, i64)>,
-    /// Why it began; `None` in a log of format 1.
+    /// Why the timeline began. Log format 1 does not record this.
     origin: Option<&'static str>,
-    /// Whether a person has chosen other data.
+    /// Whether the user has chosen other data over this timeline.
     abandoned: bool,
-    /// What `--restore` takes for its end.
+    /// The `--restore` argument that selects the end of the timeline.
     end: Option<String>,
 }
 
@@ -175,7 +177,7 @@ fn spans(all: &[Span], style: Style) -> String {
     text
 }
 
-/// A paragraph for each.
+/// Formats a heading, followed by one paragraph per snapshot.
 fn listed(all: &[Row<'_>], folder: &str, now: Timestamp, style: Style) -> String {
     let parts = [style.bold(&count(all.len(), "snapshot")), folder.to_owned()];
     let mut text = format!("{}\n", style.join(2, &parts));

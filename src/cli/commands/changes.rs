@@ -1,4 +1,5 @@
-//! `changes`: which keys were written or deleted when, and how to undo that.
+//! The `changes` command, which lists puts and deletes by revision and suggests how to undo the largest
+//! delete.
 
 use std::fmt::Write as _;
 
@@ -23,7 +24,10 @@ use crate::{
     },
 };
 
-/// Reads the log if there is one, and the rest from a member. Either is enough.
+/// Lists changes from the change log, if the stack has one, followed by newer revisions from etcd's history.
+///
+/// If only one of the two sources is readable, prints a warning and continues. However, a `--since` that is
+/// not a revision requires the change log.
 pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let Arguments { file, prefix, deleted, since, limit, json } = arguments;
     let loaded = applied::load(file, global, output).await?;
@@ -88,7 +92,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     }))
 }
 
-/// A healthy member, if possible not the leader.
+/// Returns a client for a healthy member, preferring a follower.
 pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Client, String> {
     let (cluster, desired) =
         (global.cluster_for(loaded).await.map_err(text)?, &desired(&loaded.checked.stack));
@@ -150,7 +154,11 @@ fn keys(row: &Row) -> String {
     [(&row.deleted, "deleted"), (&row.put, "put")].into_iter().filter_map(some).collect::<Vec<_>>().join("; ")
 }
 
-/// The command that undoes the largest delete. Its prefix ends with a folder, unless one was asked for.
+/// Suggests a command that undoes the largest delete.
+///
+/// `--prefix` is the common prefix of the deleted keys. For several keys it is cut back to the last `/`, but
+/// is never shorter than the prefix that the user searched for. Returns `None` if nothing was deleted or the
+/// prefix is empty.
 fn undo(found: &Changes, target: &str) -> Option<String> {
     let Row { revision, deleted: Keys { count: keys, prefix: Key(shared), .. }, .. } =
         found.worst.as_ref()?;

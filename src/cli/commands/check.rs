@@ -1,4 +1,4 @@
-//! `check` and `schema`: what needs no cluster.
+//! The `check` and `schema` commands. Neither needs a cluster.
 
 use serde_json::json;
 
@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// Reports every mistake of every file.
+/// Validates stack files and reports all their problems, including conflicts between files.
 pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::named(arguments.files.clone(), output)?;
     let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;

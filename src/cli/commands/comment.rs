@@ -1,4 +1,4 @@
-//! `comment`: saved plans as comments on a pull request.
+//! The `comment` command, which posts saved plans on a pull request.
 
 use std::io;
 
@@ -24,7 +24,7 @@ use crate::{
 mod follow;
 mod outputs;
 
-/// Writes plans into comments.
+/// Creates or updates the comments for the given plans.
 pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
     let plans = plan_file::plans(&arguments.plans, arguments.depth, output)?;
     let mut job = CiJob::find(&arguments.place, output)?;
@@ -63,14 +63,15 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
     }
 }
 
-/// Whether a refusal is by design: runs for forks have a read-only token.
+/// Returns true if `error` is an expected permission error: CI jobs for forks get a read-only token.
+///
 /// <https://docs.github.com/en/actions/reference/workflows-and-actions/events-that-trigger-workflows#pull_request>
 async fn is_read_only(error: &Error, job: &CiJob, forge: &Forge) -> bool {
     let is_refused = matches!(error, Error::Forbidden { .. });
     is_refused && (job.is_read_only || forge.request().await.is_ok_and(|request| request.is_fork))
 }
 
-/// The run that writes, according to the flags and the CI job.
+/// Describes the current CI run. Flags override the job's environment. `Task::body` sets `started_at`.
 fn run(arguments: &Arguments, job: &CiJob) -> Run {
     Run {
         head: arguments.head.clone().or_else(|| job.head.clone()),
@@ -82,11 +83,11 @@ fn run(arguments: &Arguments, job: &CiJob) -> Run {
     }
 }
 
-/// What has become of the plans.
+/// The current state of the plans, such as applying, applied or outdated.
 #[derive(Clone, Default)]
 struct Fate {
     state: State,
-    /// Where their run has saved snapshots.
+    /// The locations of the snapshots that the apply has saved.
     snapshots: Vec<String>,
 }
 
@@ -100,7 +101,7 @@ impl Fate {
     }
 }
 
-/// What to write, whatever happens to the plans in the meantime.
+/// The inputs for the comments that stay the same while an apply progresses.
 struct Task<'a> {
     arguments: &'a Arguments,
     plans: Vec<Saved>,
@@ -109,7 +110,8 @@ struct Task<'a> {
 }
 
 impl Task<'_> {
-    /// Every comment needs its own name, and events belong to a single plan.
+    /// Checks that there is a plan, that each comment gets a unique name, and that `--events` has only one
+    /// plan.
     fn check(&self) -> Result<(), Exit> {
         let files: Vec<&str> = self.plans.iter().map(|plan| plan.file.as_str()).collect();
         if files.is_empty() {
@@ -129,7 +131,7 @@ impl Task<'_> {
         }
     }
 
-    /// All events of a file.
+    /// Reads the `--events` file to find out how the apply finished.
     fn read_events(&self) -> Result<Fate, Exit> {
         let path = self.arguments.events.clone().unwrap_or_default();
         let failed =
@@ -142,7 +144,7 @@ impl Task<'_> {
         Ok(Fate::at_end(followed))
     }
 
-    /// The comments: one for each plan, or one for all.
+    /// Builds one comment per plan, or a single comment with `--combine`.
     fn wanted(&self, fate: &Fate, limit: Limit) -> Vec<Wanted> {
         let parts = self.parts(fate);
         if let Some(name) = &self.arguments.combine {
@@ -175,13 +177,13 @@ impl Task<'_> {
         Some(Wanted { marker, text, missing })
     }
 
-    /// Writes all; the page of the comment where it is one.
+    /// Posts the comments. If there is only one, returns its URL.
     async fn write(&self, forge: &Forge, fate: &Fate) -> Result<Option<String>, Error> {
         let me = forge.me().await?;
         write(forge, &me, &self.wanted(fate, limit(forge)), self.output).await
     }
 
-    /// What would be sent, as `METHOD URL` and a line of JSON.
+    /// Prints each request that would be sent, as `METHOD URL` and a line of JSON.
     fn print(&self, job: &CiJob, forge: &Forge, fate: &Fate) -> Result<Exit, Exit> {
         if job.number.is_none() {
             let help = "pass its number with --number; --dry-run does not look it up";
@@ -199,7 +201,7 @@ impl Task<'_> {
         Ok(self.output.answer(&text))
     }
 
-    /// For a read-only token: the text goes where the job is allowed to write.
+    /// Handles a read-only token by writing the plans to the job summary or, failing that, to stdout.
     fn without_comment(&self, fate: &Fate) -> Result<Exit, Exit> {
         let is_written = self.summary(fate);
         self.outputs(None);
@@ -211,13 +213,13 @@ impl Task<'_> {
         if is_written { Ok(Exit::Success) } else { Ok(self.output.answer(&self.text(fate, Limit::NONE))) }
     }
 
-    /// All plans in one text, without a marker.
+    /// Renders all plans as one document, without the marker line that identifies a comment.
     fn text(&self, fate: &Fate, limit: Limit) -> String {
         let Body { text, .. } = self.body(&self.parts(fate), "", limit);
         text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
     }
 
-    /// Whether the summary was written.
+    /// Appends the plans to the GitHub job summary. Returns true on success.
     fn summary(&self, fate: &Fate) -> bool {
         let Some(path) = variable("GITHUB_STEP_SUMMARY") else { return false };
         let written = outputs::summary(path.as_ref(), |limit| self.text(fate, limit));

@@ -1,8 +1,8 @@
-//! `connect`: a command with endpoints and credentials of all members set.
+//! The `connect` command, which runs another command with the stack's endpoints and credentials in its
+//! environment.
 //!
-//! A local port listens for each member that the stack wants; every
-//! connection to it is a new port-forward, so pods may restart and members may
-//! come and go while the command runs.
+//! We listen on one local port for each member in the stack file. Every connection opens a new port-forward,
+//! so pods can restart and members can join or leave while the command runs.
 
 use std::sync::Arc;
 
@@ -37,7 +37,7 @@ use crate::{
 
 const DESTROYED: &str = "`destroy` has disconnected all clients";
 
-/// Runs the command, and ends as it ends.
+/// Runs the user's command and returns its exit code.
 pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let desired = desired(&loaded.checked.stack);
@@ -60,7 +60,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         }
         Lookup::Failed(reason) => return Err(output.error(&reason, None)),
     };
-    // Some commands of etcdctl would wait forever, and the others blame the TLS handshake.
+    // Without pods, some etcdctl commands hang, and the others report a misleading TLS handshake error.
     if pods.is_some_and(Vec::is_empty) {
         let help = format!("`etcdctl-stack status {}` says why", stacks::target(&loaded, global));
         return Err(output.error("cannot connect: the stack has no pods", Some(&help)));
@@ -74,7 +74,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         );
         return Err(output.error(DESTROYED, Some(&help)));
     }
-    // From here on a signal ends the command, and the files are removed after it.
+    // From here on, signals go to the command, so that we can remove the credential files after it exits.
     let mut signals = Signals::listen();
     let failed = |error: std::io::Error| output.error(&format!("cannot prepare the command: {error}"), None);
     let verbose = global.verbose > 0;
@@ -112,8 +112,8 @@ fn secret(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<O
     }
 }
 
-/// The snapshot that `destroy` saves must be complete, so once it has disconnected
-/// the clients, nothing may be written through here either.
+/// Wraps `dial` to refuse connections once `destroy` has disconnected the clients. Any later write would be
+/// missing from the final snapshot.
 fn while_open(reader: &Reader, pod: ObjectKey, dial: Dial) -> Dial {
     let reader = reader.clone();
     Arc::new(move || {
@@ -142,7 +142,7 @@ fn ordinals(arguments: &Arguments, desired: &Desired, output: &Output) -> Result
     }
 }
 
-/// Listens on a port for each of these members, and returns the endpoints.
+/// Listens on a local port for each member in `ordinals`, and returns the comma-separated URLs.
 async fn endpoints(
     reader: &Reader,
     desired: &Desired,
@@ -160,12 +160,12 @@ async fn endpoints(
         }
         let live = live.found();
         let port = live.map_or(names.ports.client, |live| client_port(names, live));
-        // Before the pod exists, the stack file says how it will start.
+        // If the pod does not exist yet, take its TLS setting from the stack file.
         let is_plain = live.map_or(!desired.uses_tls(), |live| live.plain.contains(&Side::Client));
         let scheme = if is_plain { "http" } else { "https" };
         let dial = while_open(reader, pod.clone(), dial(reader, pod, port));
         let (member, output) = (names.member(ordinal), output.clone());
-        // The command reports the failure itself; only --verbose says why.
+        // The command reports connection failures itself, so we only print the cause with `--verbose`.
         let complain = move |error: &std::io::Error| {
             if verbose {
                 output.say(&format!("cannot reach {member}: {error}"));

@@ -1,4 +1,4 @@
-//! `plan --drift`: what others changed since the last apply.
+//! Implements `plan --drift`, which shows what others have changed since the last apply.
 
 use serde_json::{Value, json};
 
@@ -21,8 +21,7 @@ use crate::{
     stack::parse_stored,
 };
 
-/// Shows the drift of each stack. With `as_list`, JSON is a list even for a single
-/// one.
+/// Prints the drift of each stack. With `as_list`, the JSON output is an array even for a single stack.
 pub async fn drift(
     entries: Vec<Entry>,
     as_list: bool,
@@ -54,15 +53,16 @@ pub async fn drift(
     Ok(exit.worse(output.answer(&text)))
 }
 
-/// The drift of one stack.
 struct Found {
     stack: String,
     since: LastApply,
     drift: Drift,
 }
 
-/// The drift of one stack. If its file or its journal does not tell, prints why, and returns that in the
-/// shape of a finding.
+/// Compares one stack with its last apply.
+///
+/// If the stack file or the journal is unusable, the result holds JSON diagnostics for an error that has
+/// already been printed. Kubernetes errors are left for the caller to report.
 async fn of(
     entry: &Entry,
     look: &Look<'_>,
@@ -77,7 +77,7 @@ async fn of(
         Ok(Err(no_drift(reason, Some(help))))
     };
     let reader = look.cluster_for(loaded).await?.reader();
-    // All stacks of a context share this answer, and so do not each wait for a server that is gone.
+    // This result is shared by all stacks in a context, so an unreachable API server only times out once.
     reader.target().await?;
     let since = match last_apply(&reader.journal(&loaded.names()).await?) {
         Ok(since) => since,
@@ -103,7 +103,7 @@ fn no_drift(reason: &str, help: Option<&str>) -> Value {
     json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
 }
 
-/// The stack as it was applied.
+/// Parses the stack file that the last apply recorded.
 fn applied(loaded: &StackFile, since: &LastApply) -> Result<StackFile, String> {
     let text = since.stack.clone();
     match parse_stored(&loaded.file, &text) {

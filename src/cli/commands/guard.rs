@@ -1,4 +1,4 @@
-//! `guard`: what its pod runs, and how a person pauses and resumes it.
+//! The `guard` command. The guard's pod uses `guard run`, and users control it with `pause` and `resume`.
 
 use std::{path::Path, time::Duration};
 
@@ -25,7 +25,7 @@ use crate::{
     world::observed::Lookup,
 };
 
-/// Runs one of the three.
+/// Dispatches to `guard pause`, `guard resume` or `guard run`.
 pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     match arguments {
         Arguments::Pause { file, time } => pause(file, *time, global, output).await,
@@ -82,12 +82,13 @@ async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, E
     Ok(output.answer(&news.iter().map(|one| format!("The guard of {stack} {one}.\n")).collect::<String>()))
 }
 
-/// The cluster, the names of a stack that has a guard there, and how commands name its file.
+/// Fails unless the stack has a guard. Returns the cluster, the stack's object names, and the arguments that
+/// identify the stack in suggested commands.
 async fn guarded(file: &Path, global: &Global, output: &Output) -> Result<(Handle, Names, String), Exit> {
     let loaded = applied::load(file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let (names, target) = (loaded.names(), stacks::target(&loaded, global));
-    // The file may be ahead of the cluster, or behind it.
+    // Check the cluster, because the stack file may differ from what has been applied.
     match cluster.reader().object(&names.guard(Kind::ConfigMap)).await {
         Lookup::Found(_) => Ok((cluster, names, target)),
         Lookup::Failed(reason) => Err(output.error(&reason, None)),

@@ -1,4 +1,4 @@
-//! `history`: past applies, from the journal.
+//! The `history` command, which lists past runs from the journal.
 
 use serde_json::json;
 
@@ -15,7 +15,7 @@ use crate::{
     world::observed::{Journal, Lookup},
 };
 
-/// Shows the runs in the journal of one stack.
+/// Prints a stack's runs or, with `--print-file`, the stack file that the last run recorded.
 pub async fn history(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let failed = |error: kubernetes::Error| output.cluster_error(&error);
@@ -36,7 +36,7 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
             output.answer(&text.ok_or_else(|| output.error("no run has recorded its stack file", None))?)
         );
     }
-    // An expired lock is held by nobody. One that cannot be read counts as free.
+    // Treat an expired or unreadable lock as free.
     let holder = lease.found().filter(|holder| holder.holds_at(output.now()));
     let history = report::history(&names.stack, &names.namespace, &journal, holder);
     let text = match arguments.json {

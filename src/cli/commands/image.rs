@@ -1,4 +1,4 @@
-//! `image`: this program as a container image.
+//! The `image` command, which packages this program as a container image.
 
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
@@ -13,7 +13,7 @@ const ON_LINUX: &str = "use the image of a release, or run this in a clone to wr
 const STATIC: &str = "use the Linux binary of a release, which needs no libraries, or build one: cargo rustc \
                       --release --bin etcdctl-stack -- -C target-feature=+crt-static";
 
-/// Writes the image.
+/// Writes the image archive to a file, or to stdout for `-`.
 pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
     let to_terminal = arguments.file == Path::new("-") && std::io::stdout().is_terminal();
     if to_terminal {
@@ -34,11 +34,11 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
     Ok(Exit::Success)
 }
 
-/// The archive with the running program.
+/// Builds an image archive from the running executable and its shared libraries.
 fn make(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
     let unreadable = |error| output.error(&format!("cannot read this program: {error}"), None);
     let path = env::current_exe().map_err(unreadable)?;
-    // After `ld.so PROGRAM`, the kernel takes the loader for the program.
+    // If we were started as `ld.so PROGRAM`, `current_exe` returns the dynamic loader.
     if path.file_name().is_some_and(|file| file.as_encoded_bytes().starts_with(b"ld-")) {
         let help = "run it directly, without the loader";
         return Err(output.error("cannot find this program, because a loader started it", Some(help)));

@@ -1,5 +1,5 @@
-//! `init`: a stack file to start from, one that adopts a running cluster, or one with the values
-//! of a Helm chart.
+//! The `init` command, which creates a stack file from a template, from a running etcd cluster, or from a
+//! Helm chart's values.
 
 mod chart_values;
 

@@ -1,4 +1,5 @@
-//! `probe`: writes a key, reads it back and deletes it, or takes an application's way.
+//! The `probe` command, which writes, reads and deletes a key. With `--from`, it tests an application's
+//! network path instead.
 
 mod from;
 
@@ -18,7 +19,7 @@ use crate::{
     value::key::Key,
 };
 
-/// Asks one healthy member. A write and a linearizable read each need a quorum.
+/// Runs the probe. One healthy member is enough, because both a write and a linearizable read need a quorum.
 pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     if let Some(namespace) = &arguments.from {

@@ -1,5 +1,7 @@
-//! What this tool does in pods, such as those of the CronJob for backups. Nobody types it, and nobody
-//! reads it unless a job has failed: Kubernetes shows the last lines with the pod.
+//! Internal commands that run in pods, such as those of the backup CronJob.
+//!
+//! Users normally see this output only when a job fails and Kubernetes shows the last lines in the pod's
+//! status.
 
 mod reporting;
 mod streaming;
@@ -29,7 +31,7 @@ use crate::{
     world::rules::restorer::DAMAGED,
 };
 
-/// Runs the container's part.
+/// Parses the container's arguments and runs the command.
 pub fn main() -> ExitCode {
     process::hide_files_from_others();
     let global = Global {
@@ -67,7 +69,7 @@ pub fn main() -> ExitCode {
     ExitCode::from(done.unwrap_or_else(|exit| exit).code())
 }
 
-/// Returns what the part has stored or built.
+/// Runs a one-shot command and returns what it stored or built. `main` handles `Stream` separately.
 async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Reported, Exit> {
     let say = |text: &str| output.say(text);
     let failed = |failure: Failure| {

@@ -1,4 +1,4 @@
-//! `show`: a saved plan, as `plan` showed it. Needs no cluster.
+//! The `show` command, which prints a saved plan without contacting the cluster.
 
 use serde_json::Value;
 
@@ -18,7 +18,7 @@ use crate::{
     stack::parse_stored,
 };
 
-/// Shows a saved plan.
+/// Prints a saved plan in the requested format.
 pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let saved = plan_file::read(&arguments.plan, output)?;
     let text = match arguments.printed.format() {
@@ -61,7 +61,7 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
     }
 }
 
-/// The same as `plan --json` printed, without the allowances that were given.
+/// Reproduces the output of `plan --json`, except for any allowances that were passed to `plan`.
 fn as_json(saved: &Saved) -> Value {
     let made = match &saved.content {
         Content::Plan(made) => made,

@@ -1,4 +1,4 @@
-//! `status`: the health of clusters and their members.
+//! The `status` command, which reports the health of etcd clusters and their members.
 
 use std::{path::Path, time::Duration};
 
@@ -39,10 +39,10 @@ use crate::{
     stack::Stack,
 };
 
-/// How many stacks of a context are asked at once.
+/// The number of stacks that are read concurrently in each kubeconfig context.
 pub const AT_ONCE: u16 = 10;
 
-/// Shows the cluster of one file, once or until interrupted, or those of several.
+/// Prints the detailed status of one stack, repeatedly with `--watch`, or a summary of several stacks.
 pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     if arguments.format() == Format::Markdown {
         let what = "the status is printed as text, JSON, HTML or metrics, not as Markdown";
@@ -69,7 +69,8 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             if let Some(namespace) = namespace {
                 applied::say_refusals(namespace, None, global, output).await;
             }
-            // Advice names each stack in its own namespace.
+            // Setting a namespace, even an empty one, makes suggested commands use each stack's own
+            // namespace.
             let global = Global { namespace: Some(String::new()), ..global.clone() };
             return several(&entries, arguments, &global, output).await;
         }
@@ -142,13 +143,13 @@ async fn status_of_one(
                     ),
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
                 };
-                // An API server that hangs leaves the last picture on the screen.
+                // Show the time, because a hanging API server leaves stale output on the screen.
                 picture.push_str(&format!("{:<14}{}\n", "checked at", output.now().strftime("%H:%M:%S UTC")));
                 output.draw(&picture);
             } else {
                 let exit = match planned {
                     Ok(planned) => show(&loaded, &planned, arguments, global, &output)?,
-                    // One failure is no reason to stop watching.
+                    // With `--watch`, report the error and continue.
                     Err(error) => failed(&error),
                 };
                 if !arguments.watch {
@@ -169,14 +170,14 @@ async fn status_of_one(
     ended
 }
 
-/// Reads everything that a status is made of.
+/// Plans the stack and fetches the additional data that `status` needs.
 pub async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
     let mut planned = cluster.plan(loaded, &Intent::default()).await?;
     for_status(&cluster.reader(), &mut planned).await?;
     Ok(planned)
 }
 
-/// The status, with commands that work when they are typed.
+/// Builds the status, and fills in its suggested commands so that they can be run as printed.
 pub fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Timestamp) -> ClusterStatus {
     let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, now);
     Commands::of(loaded, global).in_status(&mut status, commands::Found(planned, now));
@@ -187,10 +188,10 @@ fn samples_of(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
     metrics::of_stack_at(&planned.desired, &planned.observed, Some(now))
 }
 
-/// The status and the metrics of a stack, or why there are none.
+/// A stack's status and metrics, or an error message.
 type Asked = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
 
-/// Asks one stack among several.
+/// Reads the status and metrics of one stack in a fleet.
 pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
@@ -198,7 +199,7 @@ pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked 
     Ok((status_of(loaded, &planned, global, cluster.now()), samples_of(&planned, cluster.now())))
 }
 
-/// Asks all clusters, and shows a line for each.
+/// Reads and prints the status of several stacks, and returns the worst exit code.
 async fn several(
     entries: &[Entry],
     arguments: &Arguments,
@@ -247,14 +248,14 @@ async fn several(
     output.answer_on(&text).map(|()| exit)
 }
 
-/// Prints the metric which says that a single stack could not be read, if metrics were asked for.
+/// With `--format prometheus`, prints the metric that marks a stack as unreadable.
 fn unread(file: &str, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
     if arguments.format() == Format::Prometheus {
         output.answer(&render::prometheus(&metrics::of_file(file, stack, None)));
     }
 }
 
-/// An error if nothing is known about the members.
+/// An unknown state is always an error. Other problems only affect the exit code with `--detailed-exitcode`.
 fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
     match status.state {
         State::Unknown => Exit::Error,
@@ -263,7 +264,7 @@ fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
     }
 }
 
-/// Prints the status.
+/// Prints one stack's status in the requested format.
 fn show(
     loaded: &StackFile,
     planned: &Planned,

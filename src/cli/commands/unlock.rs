@@ -1,4 +1,4 @@
-//! `unlock`: show who holds the lock, ask, take it from them, give it back.
+//! The `unlock` command, which shows who holds a stack's lock and breaks the lock after confirmation.
 
 use std::time::Duration;
 
@@ -20,15 +20,15 @@ use crate::{
     output::render::when,
 };
 
-/// Seconds until a run that is still alive notices that its lock was taken.
+/// The longest that a live run takes to notice that it has lost the lock.
 const NOTICE: u32 = UNRENEWED_SECONDS;
 
-/// Frees the lock of one file's stack.
+/// Frees a stack's lock. Does nothing if the lock is already free or has expired.
 pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let names = loaded.names();
-    // Fails for a stack of a newer version, before the user is asked anything.
+    // If a newer version of the tool wrote the journal, fail before prompting the user.
     cluster.reader().journal(&names).await.map_err(|error| output.cluster_error(&error))?;
     let held = cluster.reader().held(&names).await.map_err(|error| output.cluster_error(&error))?;
     let Some(held) = held else { return Ok(output.answer("Nobody holds the lock.\n")) };
@@ -42,7 +42,7 @@ pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> 
     free(&cluster, &names, &held, life, output).await
 }
 
-/// Who holds the lock, and what happens if it is taken away.
+/// Describes the lock's holder and the consequences of breaking the lock.
 fn describe_lock(held: &Held, life: Liveness, output: &Output) -> String {
     let Held { identity, since, .. } = held;
     let since = since.map(|since| format!(", which took it at {}", when(since))).unwrap_or_default();
@@ -91,8 +91,8 @@ fn confirmed(arguments: &Arguments, held: &Held, names: &Names, output: &Output)
     }
 }
 
-/// Takes the lock, holds it until a run that is still alive must have noticed, and
-/// frees it. If this is killed in the meantime, the lock expires.
+/// Takes the lock, holds it until the previous holder must have noticed, then frees it. If this process is
+/// killed in the meantime, the lock expires.
 async fn free(
     cluster: &Handle,
     names: &Names,

@@ -1,7 +1,7 @@
-//! A comment that follows an apply: updated now and then, and at the end.
+//! Updates a comment periodically during an apply, and once more when the apply finishes.
 //!
-//! The stream is read to its end whatever happens to the comment: the apply
-//! writes into it, and must not be held up.
+//! We keep reading the event stream even if an update is slow or fails, because a full pipe would block the
+//! apply.
 
 use std::io;
 
@@ -20,7 +20,7 @@ use crate::{
     value::limit,
 };
 
-/// Follows standard input; returns the page of the comment and the last state.
+/// Updates the comment from the events on stdin. Returns the comment's URL and the final state.
 pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, Fate), Error> {
     let mut followed = Followed::default();
     let mut lines = lines();
@@ -48,7 +48,7 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, F
     task.write(forge, &fate).await.map(|page| (page, fate))
 }
 
-/// The lines of standard input, read by a separate thread.
+/// Reads lines from stdin on a separate thread, until the end of the input or the first error.
 fn lines() -> UnboundedReceiver<io::Result<String>> {
     let (tell, told) = unbounded_channel();
     std::thread::spawn(move || {

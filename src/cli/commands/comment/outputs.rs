@@ -1,8 +1,9 @@
-//! What a step of GitHub Actions leaves behind: its summary and its outputs.
+//! Writes the summary and outputs of a GitHub Actions step.
 //!
-//! A summary above a mebibyte is dropped whole, so it is cut below it, counted
-//! in bytes with what an earlier command of the step wrote. An output is one
-//! line: nothing here has more, and what might is left out.
+//! GitHub discards a summary larger than 1 MiB, so we shorten ours to fit, allowing for the bytes that
+//! earlier commands in the step wrote. Each output must be a single line, so values with control characters
+//! are omitted.
+//!
 //! <https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands>
 
 use std::{
@@ -18,7 +19,7 @@ use crate::{
     report::Allowances,
 };
 
-/// Appends a text to the summary, cut to the space that is left.
+/// Appends to the step summary. `text` renders the content to fit the remaining space.
 pub fn summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
     let there = std::fs::metadata(path).map_or(0, |file| file.len());
     let there = usize::try_from(there).unwrap_or(usize::MAX);
@@ -30,7 +31,7 @@ pub fn summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
     append(path, &format!("{text}\n"))
 }
 
-/// Appends the outputs.
+/// Appends the step's outputs as `name=value` lines. Counts are summed over all plans.
 pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()> {
     let made = || plans.iter().filter_map(Saved::made).map(|made| &made.plan);
     let counts: Vec<Counts> = made().map(Plan::counts).collect();
@@ -55,8 +56,7 @@ pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()
     append(path, &shown.map(|(name, value)| format!("{name}={value}\n")).collect::<String>())
 }
 
-/// The worst of what `plan --detailed-exitcode` would end with, given no
-/// allowance.
+/// Returns the worst exit code that `plan --detailed-exitcode` would give for these plans without allowances.
 fn exit(plans: &[Saved]) -> Exit {
     let one = |saved: &Saved| match saved.made() {
         Some(made) => plan::exit(

@@ -1,20 +1,18 @@
-//! A command that ends when its parent does, however the parent ends.
+//! Makes the user's command exit when `connect` does, even if `connect` is killed.
 //!
-//! The system tells a process of the end of its parent only if the process has
-//! asked for it (`prctl(2)`, `PR_SET_PDEATHSIG`), and no command does. So
-//! `connect` starts this program once more, which asks and then becomes the
-//! command. Processes that the command started keep running, without credentials
-//! or a connection.
+//! A process is only signalled on its parent's death if it has set `PR_SET_PDEATHSIG` (see `prctl(2)`).
+//! `connect` therefore starts a second instance of this program, which sets that option and then execs the
+//! command. The command's own children keep running, but lose the credentials and the connection.
 
 use std::{ffi::OsString, io, os::unix::process::CommandExt, process::Command};
 
 use crate::cli::{arguments::Attached, exit::Exit, process, terminal::output::Output};
 
-/// The word by which this program knows that it is to become a command.
+/// The internal subcommand that runs [`become_command`].
 pub const ATTACHED: &str = "attached";
 
-/// The command line that runs a command that way. On systems without support for
-/// it, the command's own.
+/// Wraps `command` in a call to the [`ATTACHED`] subcommand. Returns `command` unchanged on unsupported
+/// systems.
 pub fn attached(command: &[OsString], output: &Output) -> Vec<OsString> {
     let Some(this) = process::this_program() else { return command.to_vec() };
     let color = if output.progress.color { "always" } else { "never" };
@@ -23,7 +21,7 @@ pub fn attached(command: &[OsString], output: &Output) -> Vec<OsString> {
     [this.into()].into_iter().chain(own).chain(command.iter().cloned()).collect()
 }
 
-/// Becomes the command. Returns only if that fails, as a shell would.
+/// Replaces this process with the user's command. Only returns on failure.
 pub fn become_command(arguments: &Attached, output: &Output) -> Exit {
     let [program, rest @ ..] = arguments.command.as_slice() else { return Exit::Error };
     if !process::end_with(arguments.to) {
@@ -32,7 +30,8 @@ pub fn become_command(arguments: &Attached, output: &Output) -> Exit {
     not_run(program, &Command::new(program).args(rest).exec(), output)
 }
 
-/// A command that did not start ends as a shell would end.
+/// Reports that a command could not start. As in a shell, the exit code is 127 if it was not found, otherwise
+/// 126.
 pub fn not_run(program: &OsString, error: &io::Error, output: &Output) -> Exit {
     let program = program.to_string_lossy();
     let missing = error.kind() == io::ErrorKind::NotFound;

@@ -1,5 +1,4 @@
-//! A command that runs in the foreground, and the signals that are passed on
-//! to it.
+//! Runs a command in the foreground and forwards signals to it.
 
 use std::{ffi::OsString, io, os::unix::process::ExitStatusExt, process::ExitStatus};
 
@@ -7,8 +6,9 @@ use tokio::process::{Child, Command};
 
 use crate::cli::process;
 
-/// Runs a command with more in its environment, and returns a shell's code for
-/// how it ended. `signals` are those that reach us.
+/// Runs `command` with extra environment variables, and forwards each signal that `signals` yields.
+///
+/// Returns the exit code, or 128 plus the signal number if a signal killed the command.
 pub async fn run(
     command: &[OsString],
     environment: Vec<(&'static str, OsString)>,
@@ -27,8 +27,8 @@ pub async fn run(
     }
 }
 
-/// The command, without what our own environment says to etcdctl: that is about
-/// another cluster, and some of it would turn verification off.
+/// Builds the command without inherited `ETCDCTL_*` variables. Those are meant for another cluster, and some
+/// of them disable TLS verification.
 fn command(
     program: &OsString,
     inherited: impl Iterator<Item = OsString>,
@@ -43,7 +43,7 @@ fn command(
     command
 }
 
-/// Passes a signal on, unless the command has ended.
+/// Does nothing if the child has already exited.
 fn forward_signal(child: &Child, number: u8) {
     if let Some(id) = child.id() {
         process::forward_signal(id, number);

@@ -1,11 +1,10 @@
-//! Files with credentials, and the environment that names them.
+//! Provides TLS credentials to the user's command as temporary files.
 //!
-//! On Linux they have no name in any folder: they live in memory, are found
-//! through this process, and are gone with it, however it ends. A command may
-//! read them as often as it likes, and so may those that it starts.
+//! On Linux these are anonymous in-memory files that belong to this process, so they disappear even if it is
+//! killed. The command and its children can read them any number of times.
 //!
-//! Elsewhere they are in a private folder. A process that is killed leaves it
-//! behind, so each `connect` removes the folders that are no longer in use.
+//! On other systems the files are in a private directory. A killed process leaves its directory behind, so
+//! each `connect` removes the directories that are no longer in use.
 
 use std::{
     ffi::OsString,
@@ -23,7 +22,7 @@ const PREFIX: &str = "etcdctl-stack-";
 const NAMES: [&str; 3] = [KEY, "client.crt", "ca.crt"];
 const KEY: &str = "client.key";
 
-/// Credentials as files, for as long as this lives.
+/// Credential files, which are removed when this value is dropped.
 pub struct Files {
     /// In the order of [`NAMES`].
     paths: [PathBuf; 3],
@@ -32,13 +31,13 @@ pub struct Files {
 }
 
 impl Files {
-    /// Makes three files that only we can read.
+    /// Creates private files for the key, the certificate and the CA.
     pub fn new(credentials: &Credentials) -> io::Result<Self> {
         remove_abandoned(&std::env::temp_dir());
         Files::in_memory(credentials).map_or_else(|| Files::in_folder(credentials), Ok)
     }
 
-    /// `None` where the system has no such files.
+    /// Returns `None` if in-memory files are unavailable.
     fn in_memory(credentials: &Credentials) -> Option<Self> {
         let open: Vec<_> =
             texts(credentials).into_iter().map(process::file_in_memory).collect::<Option<_>>()?;
@@ -46,8 +45,8 @@ impl Files {
         Some(Files { paths: paths.try_into().ok()?, _open: open, folder: None })
     }
 
-    /// The key is locked before anything is written to it: a key with text but
-    /// without a lock has been abandoned.
+    /// Writes the files to a private directory. Each file is locked before it is written, so a non-empty key
+    /// file without a lock must have been abandoned.
     fn in_folder(credentials: &Credentials) -> io::Result<Self> {
         let private = fs::Permissions::from_mode(0o700);
         let folder = tempfile::Builder::new().prefix(PREFIX).permissions(private).tempdir()?;
@@ -62,14 +61,16 @@ impl Files {
         Ok(Files { paths: NAMES.map(|name| folder.path().join(name)), _open: open, folder: Some(folder) })
     }
 
-    /// What etcdctl reads. It complains, values included, of every variable
-    /// with its prefix that it does not know: there must be no others.
+    /// Returns the variables that point etcdctl to the files.
+    ///
+    /// Only add variables that etcdctl knows. It warns about unknown `ETCDCTL_*` variables and prints their
+    /// values.
     pub fn environment(&self) -> Vec<(&'static str, OsString)> {
         let [key, certificate, authority] = self.paths.clone().map(OsString::from);
         vec![("ETCDCTL_CACERT", authority), ("ETCDCTL_CERT", certificate), ("ETCDCTL_KEY", key)]
     }
 
-    /// Removes them.
+    /// Removes the files. Unlike dropping them, this reports errors.
     pub fn close(self) -> io::Result<()> {
         let Some(folder) = self.folder else { return Ok(()) };
         let path = folder.path().to_owned();
@@ -77,14 +78,14 @@ impl Files {
     }
 }
 
-/// In the order of [`NAMES`].
+/// Returns the file contents in the order of [`NAMES`].
 fn texts(credentials: &Credentials) -> [&str; 3] {
     let Credentials { ca_pem, certificate_pem, key_pem, next: _ } = credentials;
     [key_pem, certificate_pem, ca_pem]
 }
 
-/// Removes what a killed `connect` left behind. What fails is tried again by the
-/// next one.
+/// Removes the directories left by killed `connect` processes. Ignores errors, since the next `connect`
+/// retries.
 fn remove_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let is_ours = entry.file_name().as_encoded_bytes().starts_with(PREFIX.as_bytes());
@@ -141,7 +142,7 @@ mod tests {
         let mut shell = std::process::Command::new("sh");
         let said = shell.args(["-c", script]).arg(&files.paths[0]).output().unwrap();
         assert_eq!(String::from_utf8_lossy(&said.stdout), "keykey");
-        // Another thread may get the number of the closed file for one of its own.
+        // Compare inodes, because another thread may reuse the closed file descriptor.
         let path = files.paths[0].clone();
         let file = || fs::metadata(&path).ok().map(|facts| (facts.dev(), facts.ino()));
         let open = file();

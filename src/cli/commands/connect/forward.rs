@@ -1,8 +1,7 @@
-//! A local port for a member. Every connection to it is dialled separately, so the
-//! pod may restart in the meantime.
+//! Forwards a local port to a member. Each connection is dialled separately, so the port survives pod
+//! restarts.
 //!
-//! The server's certificate names `127.0.0.1`, so clients can verify the name of
-//! the endpoint.
+//! The server certificate includes `127.0.0.1`, so hostname verification works for the local endpoint.
 
 use std::{io, net::SocketAddr, sync::Arc};
 
@@ -10,10 +9,10 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::clients::etcd::Dial;
 
-/// Reports a connection that could not be made.
+/// A callback for failed connections to the member.
 pub type Complain = Arc<dyn Fn(&io::Error) + Send + Sync>;
 
-/// Listens on a free port, for as long as the runtime runs.
+/// Listens on a free loopback port until the runtime shuts down, and returns its address.
 pub async fn forward(dial: Dial, complain: Complain) -> io::Result<SocketAddr> {
     let listener = TcpListener::bind("127.0.0.1:0").await?;
     let address = listener.local_addr()?;
@@ -21,7 +20,7 @@ pub async fn forward(dial: Dial, complain: Complain) -> io::Result<SocketAddr> {
         loop {
             match listener.accept().await {
                 Ok((near, _)) => drop(tokio::spawn(connection(near, dial.clone(), complain.clone()))),
-                // Such as too many open files: it passes.
+                // Errors such as "too many open files" are transient.
                 Err(_) => tokio::time::sleep(std::time::Duration::from_millis(100)).await,
             }
         }
@@ -30,10 +29,10 @@ pub async fn forward(dial: Dial, complain: Complain) -> io::Result<SocketAddr> {
 }
 
 async fn connection(mut near: TcpStream, dial: Dial, complain: Complain) {
-    // Without it small requests wait for the acknowledgement of the last one.
+    // Nagle's algorithm would delay each small request until the previous one is acknowledged.
     drop(near.set_nodelay(true));
     match dial().await {
-        // Both ends are told of the end by the close; a client tries again.
+        // Errors can be ignored: both sides see the connection close, and the client retries.
         Ok(mut far) => drop(tokio::io::copy_bidirectional(&mut near, &mut far).await),
         Err(error) => complain(&error),
     }
@@ -49,7 +48,7 @@ mod tests {
     use super::*;
     use crate::clients::etcd::Stream;
 
-    /// Every second call fails; the others answer with the number of the call.
+    /// Fails on every second call. The other calls return a stream that contains the call number.
     fn dial() -> Dial {
         let calls = Arc::new(AtomicUsize::new(0));
         Arc::new(move || {

@@ -1,4 +1,4 @@
-//! `init --chart`: reads the files that `--from` names, and says where in them the values were.
+//! Implements `init --chart`, which converts the Helm values in the `--from` files to a stack file.
 
 use std::io;
 
@@ -10,7 +10,7 @@ use crate::{
     value::{limit, shell},
 };
 
-/// Creates a stack file with the values of a chart.
+/// Creates a stack file from a chart's values, and prints the importer's notes.
 pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit> {
     let Init { file, name, namespace, from, chart: _, production: _, values_path, values_of } = arguments;
     let chart = CHARTS.into_iter().find(|known| known.name == chart).expect("one of the possible values");
@@ -31,7 +31,8 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
     write(file, &text, "plan FILE", output)
 }
 
-/// Refuses a file that `--chart` would not help with.
+/// Fails if `from` is a file that does not hold Helm values, so that the caller does not suggest `--chart`
+/// for it.
 pub fn refuse_other_files(from: &str, output: &Output) -> Result<(), Exit> {
     if !std::path::Path::new(from).is_file() {
         return Ok(());

@@ -1,4 +1,5 @@
-//! `probe --from`: starts a pod in an application's namespace, and says how far its requests get.
+//! Implements `probe --from`, which starts a pod in an application's namespace and reports how far its
+//! requests get.
 
 use crate::{
     cli::{
@@ -27,7 +28,8 @@ use crate::{
     world::observed::{Lookup, Observed},
 };
 
-/// Exits with 2 if a link fails, and with 1 if not every link could be checked.
+/// Tests the client path from `namespace`. Exits with 2 if a stage fails, or with 1 if a stage could not be
+/// checked.
 pub async fn from(
     namespace: &str,
     arguments: &Probe,
@@ -72,7 +74,7 @@ pub async fn from(
         log: logs.remove(&container).unwrap_or_default(),
     };
     let attempts: Vec<Attempt> = targets.into_iter().map(attempt).collect();
-    // The pod may have run for half a minute, and the advice says how the members are now.
+    // The pod may have run for half a minute. Read the status again, so that the advice is up to date.
     let planned = status::read(loaded, &cluster).await.map_err(|error| output.cluster_error(&error))?;
     let status = &status::status_of(loaded, &planned, global, output.now());
     let probing = Probing { plan: &planned.plan, observed: &planned.observed, status, ..probing };
@@ -113,7 +115,8 @@ async fn pull_secrets_in<'a>(namespace: &str, desired: &'a Desired, cluster: &Ha
     existing
 }
 
-/// The user's prefixes that have no keys. This asks through a port-forward, so that no key gets into the pod's log.
+/// Returns the etcd user's readable prefixes that have no keys. Uses a port-forward to keep keys out of the
+/// pod's log.
 async fn empty_prefixes(
     Probing { desired, sender, .. }: Probing<'_>,
     loaded: &StackFile,
@@ -133,7 +136,7 @@ fn not_checked(why: &str, output: &Output) -> Exit {
     output.error(&format!("not checked: {why}"), None)
 }
 
-/// Why no pod is started; `None` if nothing is known to keep it from checking.
+/// Returns why the probe pod should not be started, or `None` if there is no known obstacle.
 async fn obstacle(
     cluster: &Handle,
     probing @ Probing { desired, sender, .. }: Probing<'_>,
@@ -159,8 +162,10 @@ async fn obstacle(
     foreign_secret(probing)
 }
 
-/// Names the pod's image and its Secret. Asks first if someone else may have chosen the image, unless nobody is there
-/// to answer.
+/// Prints the image and Secret that the pod will use.
+///
+/// A custom image that comes from the journal may have been chosen by someone else, so an interactive user is
+/// asked to confirm it first.
 fn announce(
     Probing { desired, sender, .. }: Probing<'_>,
     pod: &Object,
@@ -188,14 +193,14 @@ fn announce(
     Ok(())
 }
 
-/// The members that clients can use: those of the journal, or those of the stack file if no journal says.
+/// Returns the ordinals of the members recorded in the journal, falling back to those in the stack file.
 fn ordinals(desired: &Desired, observed: &Observed) -> Vec<usize> {
     let recorded = observed.live.journal.found().into_iter().flat_map(|journal| journal.members.keys());
     let recorded: Vec<usize> = recorded.filter_map(|name| desired.names.ordinal_named(name)).collect();
     if recorded.is_empty() { (0..desired.stack.members.into()).collect() } else { recorded }
 }
 
-/// Creates the pod, waits for it, and deletes it, also after a failure or a signal.
+/// Runs the pod and returns its logs. Deletes the pod afterwards, even on failure or interruption.
 async fn run(
     cluster: &Handle,
     pod: &Object,
@@ -203,7 +208,7 @@ async fn run(
     output: &Output,
 ) -> Result<Printed, Exit> {
     let (reader, writer) = (cluster.reader(), cluster.writer());
-    // A signal waits for the answer to the creation: a deletion could otherwise overtake it.
+    // Only handle signals once the create request returns. Otherwise the delete request could overtake it.
     let mut signals = Signals::listen();
     let ended = match writer.create(pod).await {
         Err(error) => Err(not_checked(&format!("the pod cannot be created: {error}"), output)),

@@ -1,5 +1,7 @@
-//! How a container tells the tool that created its pod what it is doing. That tool may not be allowed to
-//! read logs, so progress is on a port, and the result is in the pod's status.
+//! Reports a container's progress and result to the process that created its pod.
+//!
+//! That process may lack permission to read logs, so we serve progress on a port and put the result in the
+//! pod's status.
 
 use std::{cell::RefCell, convert::Infallible, fs, future::pending, net::Ipv4Addr};
 
@@ -16,10 +18,10 @@ use crate::{
     value::transfer::{Transfer, Update},
 };
 
-/// Where the kubelet reads a container's last words.
+/// The kubelet copies this file into the pod's status when the container exits.
 const RESULT: &str = "/dev/termination-log";
 
-/// Runs the work, with its progress in the log. With `reports`, it also tells that tool.
+/// Runs `work` and logs its progress. Can also report the progress and the result to the pod's creator.
 pub async fn run(
     work: impl Future<Output = Result<Reported, Exit>>,
     reports: bool,
@@ -45,7 +47,8 @@ pub async fn run(
     Ok(Exit::Success)
 }
 
-/// Answers every connection with the last reading. The work goes on if that fails.
+/// Sends the latest progress as JSON on each connection. Never returns, so a listener error cannot cancel the
+/// work.
 async fn serve(last: &RefCell<Option<Transfer>>) -> Infallible {
     if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, PROGRESS_PORT)).await {
         while let Ok((mut stream, _)) = listener.accept().await {

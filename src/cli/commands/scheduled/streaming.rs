@@ -1,4 +1,5 @@
-//! The streamer's container. It runs until its pod ends, and stores its last segment then.
+//! Runs the change log streamer in its container. On a signal, the streamer stores its last segment and
+//! exits.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
