@@ -74,8 +74,8 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<String> {
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
     (is_open || should_be_annotated && !is_annotated).then(|| {
         format!(
-            "a run was interrupted while a member joined, so `--adopt` could not take `{key}` back. To avoid that, \
-             finish it first with {}",
+            "a run was interrupted while a member was joining, so `--adopt` could not take `{key}` back. To \
+             avoid that, first finish the run with {}",
             Command::apply(Intent::default())
         )
     })

@@ -155,7 +155,7 @@ pub fn lost_with_pods(
     let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
     let saved = run.and_then(|run| run.snapshot.as_ref());
     let snapshot = match (roster.members().find(|known| known.answer().is_some()), saved) {
-        (Some(known), _) => format!("save what {} has with {}", known.name, saves(&known.name)),
+        (Some(known), _) => format!("save a snapshot of {} with {}", known.name, saves(&known.name)),
         (None, Some(saved)) => format!("find the snapshot that the adoption saved as `{}`", saved.path),
         (None, None) => "find the newest snapshot".to_owned(),
     };

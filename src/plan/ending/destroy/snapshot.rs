@@ -143,7 +143,7 @@ fn report_no_snapshot(
             Code::NoSnapshot,
             format!("no snapshot can be saved before the data is deleted: {reason}"),
             first_step.map_or(default_help, |first_step| {
-                format!("{first_step}, or delete the data without a copy: `--skip-snapshot`")
+                format!("{first_step}, or delete the data without a snapshot: `--skip-snapshot`")
             }),
         )),
         (Ok(_), false) => {}
@@ -188,7 +188,9 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Strin
         None => format!("bring the members back with {}", Command::apply(Intent::default())),
     };
     let Some((run, snapshot)) = last_destroy_snapshot(live) else {
-        return Err(format!("{restart_advice} first, or delete the data without a copy: `--skip-snapshot`"));
+        return Err(format!(
+            "{restart_advice} first, or delete the data without a snapshot: `--skip-snapshot`"
+        ));
     };
     let pods = live.pods.found();
     if pods.is_some_and(|pods| !pods.is_empty() && pods.iter().all(|pod| pod.terminating)) {
@@ -197,8 +199,8 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Strin
     let path = &snapshot.path;
     if complete(desired, live).is_none() {
         return Err(format!(
-            "clients may have written since `{path}` was saved: {restart_advice} first, or delete the data without a newer \
-             copy: `--skip-snapshot`"
+            "clients may have written since `{path}` was saved: {restart_advice} first, or delete the data \
+             without a newer snapshot: `--skip-snapshot`"
         ));
     }
     let who = run.who.split('/').next().unwrap_or_default();
@@ -207,12 +209,13 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Strin
     } else if path.contains("://") {
         Err(format!(
             "{who} saved a snapshot to `{path}`, but it is no longer there: {restart_advice} first, or delete the data \
-             without a copy: `--skip-snapshot`"
+             without a snapshot: `--skip-snapshot`"
         ))
     } else {
         Err(format!(
             "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this where \
-             the file is, {restart_advice}, or delete the data without checking that copy: `--skip-snapshot`"
+             the file is, {restart_advice}, or delete the data without checking that snapshot: \
+             `--skip-snapshot`"
         ))
     }
 }

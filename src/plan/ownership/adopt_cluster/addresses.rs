@@ -96,7 +96,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     misaddressed.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {
         why: format!("{why}, and its certificate may not be valid for that name"),
         help: format!(
-            "give the members certificates that are, and then run, one at a time: {}",
+            "give the members certificates that are valid for their pods' names, then run these commands one \
+             at a time: {}",
             misaddressed.iter().map(update).collect::<Vec<_>>().join(", ")
         ),
     })

@@ -73,7 +73,10 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
             }
             Applier::Application | Applier::Kustomization => "",
         };
-        format!("{mark} has applied this cluster. Never let it go back to a commit that has etcd: it would apply that again{takeover_note}")
+        format!(
+            "{mark} has applied this cluster. Never roll it back to a commit that includes etcd, because \
+            it would apply the old manifests again{takeover_note}"
+        )
     });
     missing_release
         .into_iter()
@@ -115,7 +118,8 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
     let hooks = (!part.other_hooks.is_empty()).then(|| {
         format!(
             "Helm release `{name}` keeps hooks that `helm uninstall` or `helm rollback` runs: {}. If one of them \
-             deletes or changes something of etcd, such as a Secret or a PVC, add `--no-hooks` to those commands",
+             deletes or changes an object that etcd uses, such as a Secret or a PVC, add `--no-hooks` to \
+             those commands",
             join_names(&part.other_hooks)
         )
     });
@@ -151,7 +155,8 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
     let mut steps = detach_instructions(desired, observed, set, &mark);
     steps.extend(unknown.map(|why| {
         let what = format!(
-            "this tool cannot see whether that is done, because {why}. Confirm it by removing the marks"
+            "this tool cannot see whether that is done, because {why}. To confirm that it is, remove the \
+             tracking metadata"
         );
         (what, untrack_commands(desired, set, &mark))
     }));
@@ -165,8 +170,9 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
         "applies it, and would undo the plan"
     };
     let reason = format!("`{}` cannot be adopted: {who} {risk}", set.key);
-    let help = "do these steps in this order, and plan again; but not if another reason rules the adoption out. None of \
-                them restarts a member, and the adoption removes the marks that are left";
+    let help = "first check that nothing else prevents the adoption. Then follow these steps in order, and \
+        plan again. None of them restarts a member, and the adoption removes any remaining tracking \
+        metadata";
     Some(Blocked::because(Code::AdoptCluster, reason, help).with_facts(facts))
 }
 
@@ -243,8 +249,8 @@ fn helm_release_instructions(
         mark.namespace.as_ref().unwrap_or(&desired.names.namespace),
         mark.name.as_deref().unwrap_or_default()
     );
-    let suspend_advice =
-        "suspend the HelmRelease, so that deleting it uninstalls nothing; in Git too, if it comes from there";
+    let suspend_advice = "suspend the HelmRelease, so that deleting it uninstalls nothing. If it comes from Git, suspend it \
+         there too";
     let delete = "delete the HelmRelease, in Git if it comes from there, and wait until it is gone";
     match release {
         Some(release) if has_no_application(release) => {

@@ -26,7 +26,8 @@ use crate::{
     },
 };
 
-const RETRY_HELP: &str = "plan again in a moment; if this lasts, repair the cluster with its old tool first";
+const RETRY_HELP: &str = "plan again in a moment; if the problem persists, repair the cluster with its old \
+    tool first";
 
 /// Returns the reasons that block the adoption, which may be empty. Returns `None` if no cluster is being
 /// adopted.
@@ -282,7 +283,7 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
             (format!("its members answer, but do not carry out requests: {reason}"), RETRY_HELP)
         }
         _ => (
-            "its members check passwords, and this tool has none".to_owned(),
+            "its members require a password, and this tool has none".to_owned(),
             "set `inherited.root_password` to the Secret with the password of `root`",
         ),
     };

@@ -62,7 +62,7 @@ fn misplaced_wal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option
     let Some(path) = separate_log(etcd) else {
         return wanted.map(|wanted| Refusal {
             why: format!("a member has its write-ahead log in the usual place, and not in `{wanted}`"),
-            help: "remove `inherited.wal_dir`, unless the members differ in that".to_owned(),
+            help: "remove `inherited.wal_dir`, unless other members do keep their log there".to_owned(),
         });
     };
     let why = match path.as_str() {
