@@ -1,4 +1,4 @@
-//! Extracts the few values that matter from an object's JSON.
+//! Converts the JSON of Kubernetes objects into the types in `world::observed`.
 
 use std::collections::BTreeMap;
 
@@ -17,14 +17,14 @@ use crate::{
     world::observed::{Claim, Needs, Node, Pod, Revision, StopHook, StorageClass, Traits, Trouble, Volume},
 };
 
-/// The reason for a process that exceeded its memory limit.
+/// The termination reason of a container that exceeded its memory limit.
 const OUT_OF_MEMORY: &str = "OOMKilled";
 
 fn text(value: &Value, pointer: &str) -> Option<String> {
     value.pointer(pointer)?.as_str().map(str::to_owned)
 }
 
-/// A field of an object's metadata; empty if it has none.
+/// Returns a string field of an object's metadata, or an empty string if the field is missing.
 pub fn metadata<'a>(object: &'a Value, field: &str) -> &'a str {
     object["metadata"][field].as_str().unwrap_or_default()
 }
@@ -41,7 +41,7 @@ fn holds(value: &Value, kind: &str) -> bool {
     condition(value, kind).is_some_and(|condition| condition["status"] == "True")
 }
 
-/// A pod of a member.
+/// Parses a member's pod.
 pub fn pod(value: &Value) -> Pod {
     Pod {
         name: name(value),
@@ -79,7 +79,8 @@ pub fn pod(value: &Value) -> Pod {
     }
 }
 
-/// `None` while etcd is ready, whatever else holds the pod up. A pod that has no node yet has no such condition.
+/// Returns when the pod became unready, or `None` if the etcd container is ready, even if the pod is not. An
+/// unscheduled pod has no `Ready` condition, so its creation time is used.
 fn unready_since(pod: &Value) -> Option<Timestamp> {
     if etcd_container(pod, STATES).is_some_and(|etcd| etcd["ready"] == true) {
         return None;
@@ -91,7 +92,8 @@ fn unready_since(pod: &Value) -> Option<Timestamp> {
     since?.parse().ok()
 }
 
-/// The sums over all parts of a pod. A quota counts less if init containers run one after the other.
+/// Sums the requests and limits of all containers, the pod itself and its overhead. This is an upper bound: a
+/// ResourceQuota counts less for init containers that run in sequence.
 fn counted(spec: &Value) -> BTreeMap<String, Quantity> {
     let sum = |kind: &str, name: &str| {
         let parts = items(&spec["containers"]).chain(items(&spec["initContainers"])).chain([spec]);
@@ -103,22 +105,21 @@ fn counted(spec: &Value) -> BTreeMap<String, Quantity> {
     ["requests", "limits"].into_iter().flat_map(of_kind).collect()
 }
 
-/// The finalizers that Kubernetes itself does not remove in the course of a deletion.
+/// Returns the finalizers that Kubernetes does not remove by itself during a deletion.
 fn foreign_finalizers(value: &Value) -> Vec<String> {
     const OWN: [&str; 3] = ["kubernetes.io/pvc-protection", "foregroundDeletion", "orphan"];
     let all = items(&value["metadata"]["finalizers"]).filter_map(Value::as_str);
     all.filter(|one| !OWN.contains(one)).map(str::to_owned).collect()
 }
 
-/// Whether a pod has a claim that is named after it.
+/// Whether the pod has a volume whose PVC is named after the pod, as a StatefulSet's PVCs are.
 fn mounts_its_claim(pod: &Value) -> bool {
     let volumes = items(&pod["spec"]["volumes"]);
     let mut claims = volumes.filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str());
     claims.any(|claim| claim.ends_with(&format!("-{}", name(pod))))
 }
 
-/// A pod template that the StatefulSet's controller keeps, stored as a strategic
-/// merge patch.
+/// Parses a ControllerRevision, which stores a StatefulSet's pod template as a strategic merge patch.
 pub fn revision(value: &Value) -> Option<Revision> {
     let mut template = value.pointer("/data/spec/template")?.clone();
     template.as_object_mut()?.remove("$patch");
@@ -126,7 +127,7 @@ pub fn revision(value: &Value) -> Option<Revision> {
     Some(Revision { name: name(value), number, owner: controller(value), template })
 }
 
-/// The owners of an object, with which it is deleted.
+/// Returns an object's owner references.
 pub fn owners(value: &Value) -> impl Iterator<Item = &Value> {
     items(&value["metadata"]["ownerReferences"])
 }
@@ -136,24 +137,24 @@ fn describe(owner: &Value) -> String {
     format!("{}/{}", part("/kind"), part("/name"))
 }
 
-/// The owner that creates and deletes it.
+/// Returns the UID of the object's controlling owner.
 fn controller(value: &Value) -> Option<String> {
     text(owners(value).find(|owner| owner["controller"] == true)?, "/uid")
 }
 
 const CONTAINERS: &str = "/spec/containers";
 
-/// Where a pod reports the state of its containers.
+/// The JSON pointer to a pod's container statuses.
 pub const STATES: &str = "/status/containerStatuses";
 
-/// A port of the etcd container by its name.
+/// Looks up a named port of the etcd container.
 fn port(value: &Value, name: &str) -> Option<u16> {
     let ports = etcd_container(value, CONTAINERS)?.get("ports")?.as_array()?;
     let port = ports.iter().find(|port| port["name"] == name)?;
     u16::try_from(port["containerPort"].as_u64()?).ok()
 }
 
-/// The `preStop` hook of a pod that another tool made, unless it only waits.
+/// Returns the `preStop` hook of a pod that another tool created. Hooks that only sleep are ignored.
 fn stop_hook(value: &Value) -> Option<StopHook> {
     if value.pointer("/metadata/labels")?.get(STACK_LABEL).is_some() {
         return None;
@@ -173,10 +174,10 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     let is_on = |name: &str| {
         option(etcd, name).is_some_and(|value| ["yes", "true", "1"].contains(&value.to_lowercase().as_str()))
     };
-    // Also in a script of its own, which cannot be seen here.
+    // A script's contents are not visible here, so known scripts are recognised by name.
     let runs_etcdctl = has("etcdctl") || has("etcd-prestop");
     let reads_its_id = has("ETCD_DATA_DIR/member_id") || has("/scripts/etcd/prestop");
-    // Bitnami's hook then asks the cluster for the ID.
+    // With these settings, Bitnami's hook gets the member ID from the cluster instead of a file.
     let asks_for_its_id = is_on("disable-store-member-id") && !is_on("disable-prestop");
     let needs = if runs_etcdctl && can_write_programs(value, etcd) {
         Some(Needs::Etcdctl)
@@ -188,8 +189,8 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     Some(StopHook { container, command, needs })
 }
 
-/// Whether a process in the container can replace a program: it is root, and the root folder
-/// can be written. What the container does not say, the pod does.
+/// Whether the container runs as root with a writable root filesystem, so that its binaries can be replaced. The
+/// container's security context takes precedence over the pod's.
 fn can_write_programs(pod: &Value, container: &Value) -> bool {
     let says = |field: &str| {
         let of = |context: &Value| context.get(field).cloned();
@@ -201,13 +202,12 @@ fn can_write_programs(pod: &Value, container: &Value) -> bool {
         && says("readOnlyRootFilesystem") != true
 }
 
-/// The port in the first URL of an option.
+/// Returns the port of the first URL in the etcd option `name`.
 fn listening_port(value: &Value, name: &str) -> Option<u16> {
     port_of(&option(etcd_container(value, CONTAINERS)?, name)?)
 }
 
-/// Whether etcd was started without TLS on this side. With both on the client port, TLS
-/// works.
+/// Whether etcd listens only without TLS on this side. If it has both `http` and `https` URLs, TLS can be used.
 fn is_plain(value: &Value, side: Side) -> bool {
     let name = match side {
         Side::Client => "listen-client-urls",
@@ -217,13 +217,13 @@ fn is_plain(value: &Value, side: Side) -> bool {
     urls.is_some_and(|urls| urls.contains("http://") && !urls.contains("https://"))
 }
 
-/// When the etcd container last ended, if it was killed for memory.
+/// Returns the time of the etcd container's last exit, if that was an OOM kill.
 fn killed_for_memory(pod: &Value) -> Option<Timestamp> {
     let ended = last_end(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
     text(ended, "/finishedAt")?.parse().ok()
 }
 
-/// How a container last ended, whether or not it runs again.
+/// Returns a container's most recent `terminated` state, even if the container has since restarted.
 fn last_end(status: &Value) -> Option<&Value> {
     status.pointer("/state/terminated").or_else(|| status.pointer("/lastState/terminated"))
 }
@@ -247,7 +247,8 @@ fn trouble(value: &Value) -> Option<Trouble> {
     let died = last_end(status);
     let last_words = died.and_then(|died| text(died, "/message")).map(|words| words.trim().to_owned());
     let exit_code = died.and_then(|died| died["exitCode"].as_i64());
-    // A process that keeps crashing runs for a moment each time, which does not bring its data back.
+    // A crash-looping container runs briefly on each restart. Keep reporting its data loss until it has passed its
+    // startup probe.
     let restarting = || {
         let (reason, message) = ("Restarting".to_owned(), "it has not passed its startup probe".to_owned());
         let trouble = Trouble { reason, message, last_words: last_words.clone(), exit_code };
@@ -255,7 +256,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
     };
     if let Some(waiting) = status.pointer("/state/waiting") {
         let reason = text(waiting, "/reason").unwrap_or_default();
-        // The first moments of every pod.
+        // Every pod goes through these states as it starts.
         if reason == "ContainerCreating" || reason == "PodInitializing" {
             return restarting();
         }
@@ -265,7 +266,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
         return Some(Trouble { reason, message, last_words, exit_code });
     }
     let Some(ended) = now else { return restarting() };
-    // A pod that is deleted gets SIGKILL if it is slow to stop, which is nobody's fault.
+    // A deleted pod gets SIGKILL (exit code 137) if it is slow to stop. That is not a failure.
     let is_deleted = value.pointer("/metadata/deletionTimestamp").is_some();
     if is_deleted && ended["exitCode"] == 137 && ended["reason"] != OUT_OF_MEMORY {
         return None;
@@ -274,7 +275,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
     Some(Trouble { reason: text(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
 }
 
-/// The `reason` and `message`, if no process was started.
+/// Builds a `Trouble` from a pod's status or condition, neither of which has an exit code.
 fn without_process(value: &Value) -> Trouble {
     Trouble {
         reason: text(value, "/reason").unwrap_or_default(),
@@ -284,7 +285,7 @@ fn without_process(value: &Value) -> Trouble {
     }
 }
 
-/// A claim of a member.
+/// Parses a member's PVC.
 pub fn claim(value: &Value) -> Claim {
     let annotation = |name: &str| value["metadata"]["annotations"][name].as_str();
     Claim {
@@ -317,7 +318,7 @@ fn amount(value: &Value, pointer: &str) -> Option<Quantity> {
     text(value, pointer)?.parse().ok()
 }
 
-/// A StorageClass.
+/// Parses a StorageClass.
 pub fn storage_class(value: &Value) -> StorageClass {
     StorageClass {
         name: name(value),
@@ -327,11 +328,11 @@ pub fn storage_class(value: &Value) -> StorageClass {
     }
 }
 
-/// A node.
+/// Parses a node.
 pub fn node(value: &Value) -> Node {
     let labels = &value["metadata"]["labels"];
     let mut taints: Vec<Value> = items(&value["spec"]["taints"]).cloned().collect();
-    // A cordoned node. The taint of this name follows shortly.
+    // Kubernetes taints a cordoned node only after a short delay, so add the taint here.
     if value.pointer("/spec/unschedulable") == Some(&Value::Bool(true)) {
         taints.push(json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" }));
     }
@@ -346,7 +347,7 @@ pub fn node(value: &Value) -> Node {
     }
 }
 
-/// A volume that can be bound to a claim.
+/// Parses a PersistentVolume.
 pub fn volume(value: &Value) -> Volume {
     let claim = value.pointer("/spec/claimRef");
     let modes = items(&value["spec"]["accessModes"]);

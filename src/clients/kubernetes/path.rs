@@ -1,4 +1,4 @@
-//! URLs of objects.
+//! Builds URL paths for the Kubernetes API.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use crate::{
     value::object::{Kind, ObjectKey},
 };
 
-/// The URL that lists the kinds of a group.
+/// The discovery URL of the kind's API group and version, which lists their resources.
 pub fn group(kind: Kind) -> String {
     match kind.group_version() {
         ("", version) => format!("/api/{version}"),
@@ -35,12 +35,12 @@ pub fn object(key: &ObjectKey) -> String {
     format!("{}/{}", collection(key.kind, key.namespace.as_deref()), key.name)
 }
 
-/// The URL of a change of an object by this tool. The server rejects unknown fields.
+/// The URL for patching an object with our field manager. The server rejects unknown fields.
 pub fn patch(key: &ObjectKey) -> String {
     format!("{}?fieldManager={FIELD_MANAGER}&fieldValidation=Strict", object(key))
 }
 
-/// The URL of the same change as a dry-run.
+/// The URL for a dry run of [`patch`].
 pub fn dry_run(key: &ObjectKey) -> String {
     format!("{}&dryRun=All", patch(key))
 }

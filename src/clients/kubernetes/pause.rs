@@ -1,4 +1,5 @@
-//! The pause of a guard: two annotations on the lock, which every run may write.
+//! Reads and writes the guard's pause. It is stored in two annotations on the stack's Lease, which every run has
+//! permission to update.
 
 use serde_json::{Value, json};
 
@@ -21,7 +22,7 @@ fn read(lease: &Value) -> Option<Pause> {
 }
 
 impl Reader {
-    /// Who holds the lock, the last pause of the guard, and a failed test of the backup.
+    /// Reads the stack's Lease. Returns the lock holder, the guard's last pause and any failed backup test.
     pub(crate) async fn lease_and_pause(
         &self,
         names: &Names,
@@ -33,7 +34,7 @@ impl Reader {
 }
 
 impl Writer {
-    /// Replaces the pause with what `change` makes of it, whoever holds the lock. Returns the earlier one.
+    /// Updates the pause by applying `change` to it, regardless of who holds the lock. Returns the previous pause.
     ///
     /// # Errors
     ///

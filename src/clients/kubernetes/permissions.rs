@@ -1,4 +1,4 @@
-//! The permissions that a plan and its apply need, checked all at once.
+//! Checks Kubernetes permissions with access reviews, which are sent in parallel.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use crate::{
     world::observed::{Permission, guard::ClusterView},
 };
 
-/// A permission, without the answer.
+/// Builds a permission that has not been checked yet.
 fn permission(verb: &str, group: &str, resource: &str, namespace: Option<&str>) -> Permission {
     Permission {
         verb: verb.to_owned(),
@@ -27,7 +27,7 @@ fn permission(verb: &str, group: &str, resource: &str, namespace: Option<&str>) 
     }
 }
 
-/// Every permission, without the answer.
+/// Lists the permissions that planning and applying the stack require.
 fn needed(desired: &Desired) -> Vec<Permission> {
     let namespace = Some(desired.names.namespace.as_str());
     let mut all = Vec::new();
@@ -47,7 +47,7 @@ fn needed(desired: &Desired) -> Vec<Permission> {
     need(Kind::PersistentVolumeClaim, &["get", "list", "create", "patch", "delete"], namespace);
     need(Kind::Pod, &["get", "list", "create", "delete"], namespace);
     need(Kind::Lease, &["get", "create", "update"], namespace);
-    // A request for a namespace counts as one within it, so a Role is enough.
+    // RBAC treats reading a Namespace as a request inside that namespace, so a Role is enough.
     need(Kind::Namespace, &["get"], namespace);
     if desired.stack.create_namespace {
         need(Kind::Namespace, &["create"], None);
@@ -62,7 +62,7 @@ impl Reader {
     ///
     /// # Errors
     ///
-    /// Only if every request would fail.
+    /// If an access review fails.
     pub async fn permissions_to_delete(
         &self,
         names: &Names,
@@ -75,7 +75,7 @@ impl Reader {
         join_all(kinds.iter().map(|kind| ask(&self.http, delete(kind)))).await.into_iter().collect()
     }
 
-    /// What we lack of these rules, as far as the first object of each shows.
+    /// Returns the permissions in `rules` that we lack. If a rule names several objects, only the first is checked.
     pub(crate) async fn lacking(&self, names: &Names, rules: &[Rule]) -> Result<Vec<Permission>, Error> {
         let asked = rules.iter().flat_map(|rule| {
             let wanted = |verb: &&str| permission(verb, rule.group, rule.resource, Some(&names.namespace));
@@ -85,12 +85,12 @@ impl Reader {
         Ok(answers.into_iter().filter(|answer| !answer.allowed).collect())
     }
 
-    /// Whether we are allowed what only adopting a cluster needs: to run commands in its pods,
-    /// and to find its Helm release and budgets. Reading logs is optional, so it is not checked.
+    /// Checks the extra permissions that an adoption needs: running commands in the cluster's pods, and finding its
+    /// Helm release and PodDisruptionBudgets. Reading logs is optional, so it is not checked.
     ///
     /// # Errors
     ///
-    /// Only if every request would fail.
+    /// If an access review fails.
     pub async fn permissions_to_adopt(&self, names: &Names) -> Result<Vec<Permission>, Error> {
         let needed = [
             // A WebSocket begins with a GET.
@@ -103,8 +103,8 @@ impl Reader {
         join_all(needed.map(|asked| ask(&self.http, asked))).await.into_iter().collect()
     }
 
-    /// Whether the stack's guard may list nodes, if one of its repairs depends on that. That is the one
-    /// request that a plan can afford.
+    /// Checks whether the guard may list nodes, if any of its repairs needs that. The other cluster-wide
+    /// permissions are not checked, to save requests during planning.
     pub(crate) async fn view_of_guard(&self, desired: &Desired) -> ClusterView {
         view(desired, &VIEW[..1], |asked| ask_for_guard(&self.http, &desired.names, asked)).await
     }
@@ -114,7 +114,7 @@ impl Reader {
         view(desired, &VIEW, |asked| ask_for_guard(&self.http, &desired.names, asked)).await
     }
 
-    /// The same, asked by the guard.
+    /// Like [`Reader::whole_view_of_guard`], but checks our own permissions. The guard itself calls this.
     pub(crate) async fn own_view(&self, desired: &Desired) -> ClusterView {
         view(desired, &VIEW, |asked| ask(&self.http, asked)).await
     }
@@ -139,8 +139,10 @@ async fn view<Answer: Future<Output = Result<Permission, Error>>>(
     }
 }
 
-/// Asks about the guard's ServiceAccount, which need not exist yet. Whoever only administers a namespace
-/// must ask within it, and then a RoleBinding counts too, although it lets nobody list nodes.
+/// Checks a permission of the guard's ServiceAccount, which need not exist yet.
+///
+/// A namespace administrator cannot create a SubjectAccessReview, so this falls back to a local review. That can
+/// give a false positive, because it also counts RoleBindings, which never allow listing nodes.
 async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<Permission, Error> {
     let namespace = &names.namespace;
     let account = names.guard(Kind::ServiceAccount).name;
@@ -181,14 +183,14 @@ pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Er
     join_all(answers).await.into_iter().collect()
 }
 
-/// `*` as a verb, a group or a resource means all of them.
+/// Checks one of our own permissions. `*` matches every verb, group or resource.
 /// <https://kubernetes.io/docs/reference/kubernetes-api/authorization-resources/subject-access-review-v1/>
 /// <https://kubernetes.io/docs/reference/access-authn-authz/authorization/#checking-api-access>
 async fn ask(http: &Http, asked: Permission) -> Result<Permission, Error> {
     ask_about(http, asked, None).await
 }
 
-/// Whether a request that is not essential would be allowed. Trying it would leave a refusal in the audit log.
+/// Checks whether an optional request would be allowed. Just sending it could leave a denial in the audit log.
 pub(super) async fn may(
     http: &Http,
     verb: &str,
@@ -201,7 +203,7 @@ pub(super) async fn may(
         .is_ok_and(|it| it.allowed)
 }
 
-/// The same for the object with this name.
+/// Checks one of our own permissions, for a single object if `name` is given.
 async fn ask_about(http: &Http, asked: Permission, name: Option<&String>) -> Result<Permission, Error> {
     let (resource, subresource) = asked.resource.split_once('/').unwrap_or((&asked.resource, ""));
     let review = json!({

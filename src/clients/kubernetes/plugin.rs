@@ -26,19 +26,19 @@ use crate::{clients::input, value::limit};
 /// The credential plugin of a kubeconfig's user.
 pub struct Plugin(ExecConfig);
 
-/// What a plugin prints.
+/// The document that a plugin prints to standard output.
 #[derive(Deserialize)]
 struct ExecCredential {
     status: Option<Issued>,
 }
 
-/// The credentials in it.
+/// The credentials that a plugin returns.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Issued {
     /// A bearer token.
     pub token: Option<String>,
-    /// When they expire.
+    /// When the credentials expire.
     pub expiration_timestamp: Option<Timestamp>,
     client_certificate_data: Option<String>,
     client_key_data: Option<String>,
@@ -52,7 +52,8 @@ impl Issued {
 }
 
 impl Plugin {
-    /// Takes the plugin out of a user, so that kube does not run it. Other credentials come first.
+    /// Removes the plugin from a kubeconfig user, so that kube does not run it. Returns `None` if there is no
+    /// plugin, or if the user has other credentials, which take precedence.
     pub fn take_from(user: &mut AuthInfo) -> Option<Self> {
         let has_password = user.username.is_some() && user.password.is_some();
         let has_token = user.token.is_some() || user.token_file.is_some() || user.auth_provider.is_some();
@@ -61,7 +62,7 @@ impl Plugin {
         user.exec.take().filter(|_| !has_password && !has_token && !has_certificate).map(Plugin)
     }
 
-    /// Runs it. Dropping the future kills it.
+    /// Runs the plugin. Dropping the future kills the process.
     pub async fn run(&self) -> Result<Issued, Error> {
         let not_run = |error: io::Error| self.failed(&format!("cannot be run: {error}"));
         let has_terminal = io::stdin().is_terminal();
@@ -90,7 +91,8 @@ impl Plugin {
 
     fn command(&self, has_terminal: bool) -> Command {
         let Plugin(exec) = self;
-        // Without a terminal it may still print an address to log in at, which cannot wait until it ends.
+        // Even without a terminal, the plugin may print a login URL. The user must see that before the plugin
+        // exits, so standard error is inherited.
         let may_prompt = exec.interactive_mode != Some(ExecInteractiveMode::Never);
         let is_interactive = may_prompt && has_terminal;
         let mut spec = json!({ "interactive": is_interactive });
@@ -114,12 +116,12 @@ impl Plugin {
         command
     }
 
-    /// Its command.
+    /// Returns the plugin's command.
     pub fn name(&self) -> &str {
         self.0.command.as_deref().unwrap_or_default()
     }
 
-    /// The error that it did this.
+    /// Builds an error from the plugin's name and a phrase such as "returned no credentials".
     pub fn failed(&self, how: &str) -> Error {
         Error::Plugin(format!("{} {how}", named(Some(self.name()))))
     }
@@ -132,14 +134,14 @@ async fn read(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> {
     }
 }
 
-/// The error of credentials that kube obtains itself: a token file, or an `auth-provider`.
+/// Converts an error from credentials that kube obtains itself: a token file or an `auth-provider`.
 pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
     let name = named(plugin);
     Error::Plugin(match error {
         AuthError::AuthExecRun { cmd: _, out } => {
             format!("{name} failed with {}: {}", out.status, String::from_utf8_lossy(&out.stderr).trim())
         }
-        // These errors quote the output.
+        // These errors quote the plugin's output, which may contain a token.
         AuthError::MalformedTokenExpirationDate(_) | AuthError::ParseTokenKey(_) => {
             format!("{name} printed credentials that cannot be read")
         }
@@ -147,7 +149,7 @@ pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
     })
 }
 
-/// The error of a plugin that hangs.
+/// Builds the error for a plugin that timed out.
 pub fn silent(plugin: Option<&str>, waited: Duration) -> Error {
     Error::Plugin(format!("{} returned no credentials within {} s", named(plugin), waited.as_secs()))
 }

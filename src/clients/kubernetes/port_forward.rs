@@ -24,9 +24,9 @@ use tokio::{
 use super::{Reader, error::innermost, request::DEADLINE};
 use crate::value::object::ObjectKey;
 
-/// The channel for the bytes themselves. The other one is for the reason.
+/// The channel that carries the forwarded bytes. The other channel carries the kubelet's error message.
 const DATA: u8 = 0;
-/// The most that is sent in one message, and that waits in each direction.
+/// The maximum payload of one WebSocket message, in bytes.
 const MESSAGE: usize = 32 << 10;
 const BUFFER: usize = 256 << 10;
 
@@ -56,7 +56,7 @@ impl Reader {
                 let mut message = vec![DATA; 1 + MESSAGE];
                 while let Ok(read @ 1..) = from.read(&mut message[1..]).await {
                     if outgoing.send(message[..=read].to_vec().into()).await.is_err() {
-                        // What the pod has sent is still to be read.
+                        // Keep the task alive, so that what the pod has already sent can still be read.
                         pending::<()>().await;
                     }
                 }
@@ -90,7 +90,7 @@ impl Reader {
     }
 }
 
-/// The stream, and the kubelet's reason for its end, if it gives one.
+/// A forwarded stream that reports the kubelet's error message, if there is one, when it closes.
 struct Forwarded {
     pod: ObjectKey,
     port: u16,
@@ -99,8 +99,8 @@ struct Forwarded {
 }
 
 impl Forwarded {
-    /// The kubelet's reason, once the stream has ended. It is available then,
-    /// because it is sent over the same connection before the end.
+    /// Takes the kubelet's error. Call this after the stream has closed: any error has arrived by then, because it
+    /// is sent over the same connection.
     fn reason(&mut self, cx: &mut Context<'_>) -> Option<io::Error> {
         let Poll::Ready(reason) = self.reason.poll_unpin(cx) else { return None };
         self.reason = pending().boxed();
@@ -159,8 +159,8 @@ fn refused(pod: &ObjectKey, error: kube::Error) -> io::Error {
     io::Error::other(text)
 }
 
-/// Why a stream ended. The kubelet and its runtime quote each other, with sandbox
-/// IDs and namespace paths.
+/// Shortens the kubelet's error message, which wraps that of the container runtime and includes sandbox IDs and
+/// namespace paths.
 fn ended(pod: &ObjectKey, port: u16, words: &str) -> String {
     if words.contains("connection refused") {
         return format!("nothing is listening on port {port} of `{pod}`: connection refused");

@@ -1,4 +1,4 @@
-//! Follows a pod whose containers each run one command, and reads what they have printed.
+//! Waits for a probe pod, whose containers each run one command, and reads their logs.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -20,13 +20,13 @@ use crate::{
 
 const POLL: Duration = Duration::from_millis(300);
 
-/// How long a pod may take to get a node and its image.
+/// How long a pod may take to be scheduled and to pull its image.
 const START: Duration = Duration::from_secs(75);
 
 /// How much of a container's log is read. etcdctl prints far less, but the stack file chooses the image.
 const LOG_BYTES: u32 = 64 << 10;
 
-/// Reasons of a container that waits for something that will not come by itself.
+/// Container `waiting` reasons that will not resolve without intervention.
 const HOPELESS: [&str; 5] = [
     "ImagePullBackOff",
     "ErrImageNeverPull",
@@ -35,15 +35,16 @@ const HOPELESS: [&str; 5] = [
     "CreateContainerError",
 ];
 
-/// What the containers of a pod have printed.
+/// The output of a probe pod.
 pub(crate) struct Printed {
     pub node: Option<String>,
-    /// The lines of each container, by its name.
+    /// The log of each container, keyed by container name.
     pub logs: BTreeMap<String, String>,
 }
 
 impl Reader {
-    /// The permissions for such a pod that the API server does not confirm in this namespace, as `VERB RESOURCE`.
+    /// Returns the permissions for running a probe pod in `namespace` that are denied or could not be checked, each
+    /// as `VERB RESOURCE`.
     pub(crate) async fn lacking_to_probe(&self, namespace: &str) -> Vec<String> {
         let needed = [("create", "pods"), ("get", "pods"), ("delete", "pods"), ("get", "pods/log")];
         let asked = needed.map(async |(verb, resource)| {
@@ -53,8 +54,8 @@ impl Reader {
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// Waits until the containers with these names have ended. Others, such as sidecars, may keep running. An error
-    /// says why they did not run to their end.
+    /// Waits for `containers` to exit and returns their logs. Other containers, such as sidecars, may keep running.
+    /// The error explains why the containers did not finish, or why their logs cannot be read.
     pub(crate) async fn printed_by(&self, key: &ObjectKey, containers: &[String]) -> Result<Printed, String> {
         let began = Instant::now();
         let pod = loop {
@@ -69,7 +70,8 @@ impl Reader {
             };
             let ended: Vec<&Value> =
                 states().filter_map(|status| status["state"].get("terminated")).collect();
-            // etcdctl ends by itself with a code of at most 128. Anything else is the work of the kubelet or the kernel.
+            // etcdctl's own exit codes are at most 128. A higher code means that the kubelet or the kernel killed
+            // it.
             let is_cut_off =
                 |end: &&&Value| end["exitCode"].as_i64() > Some(128) || end["reason"] == "StartError";
             let is_hopeless = |status: &Value| {
@@ -103,7 +105,7 @@ impl Reader {
         Ok(Printed { node: pod["spec"]["nodeName"].as_str().map(str::to_owned), logs })
     }
 
-    /// What Kubernetes says about a pod that has not run to its end.
+    /// Explains why a pod did not finish, using its status or, failing that, an Event.
     async fn why_not_run(&self, key: &ObjectKey, pod: &Value) -> String {
         let status = &pod["status"];
         let starting = delay_status(pod).map(|delay| &delay["state"]["waiting"]);
@@ -129,12 +131,13 @@ impl Reader {
     }
 }
 
-/// The status of the container that starts first, and so is the one to report an image that cannot be pulled.
+/// Returns the status of the delay init container. It starts first, so image pull errors appear there.
 fn delay_status(pod: &Value) -> Option<&Value> {
     items(&pod["status"]["initContainerStatuses"]).find(|status| status["name"] == DELAY)
 }
 
-/// Cleans etcdctl's output as members' logs are cleaned. A line of JSON keeps only the fields that are judged.
+/// Sanitises etcdctl's output in the same way as member logs. JSON lines keep only the cluster and member IDs, or
+/// the error.
 fn cleaned_log(log: &str) -> String {
     let clean_line = |line: &str| match serde_json::from_str::<Value>(line) {
         Ok(entry) if entry["header"].is_object() => {
@@ -148,7 +151,8 @@ fn cleaned_log(log: &str) -> String {
 }
 
 impl Writer {
-    /// Deletes the pod with this name, if it exists. The answer to its creation may have been lost.
+    /// Deletes a pod by name, if it exists. The caller may not know the UID, because the response to the create
+    /// request may have been lost.
     pub(crate) async fn delete_if_created(&self, key: &ObjectKey) -> Result<(), Error> {
         let Some(pod) = self.find(key).await? else { return Ok(()) };
         self.delete(key, parse::metadata(&pod, "uid")).await

@@ -1,4 +1,4 @@
-//! The Prometheus, ThanosRuler and PrometheusAgent objects of the cluster, as far as they choose rules and monitors.
+//! Reads the rule and PodMonitor selectors of Prometheus, ThanosRuler and PrometheusAgent objects.
 
 use futures::future::try_join3;
 use serde_json::Value;
@@ -7,13 +7,15 @@ use super::{Error, Reader, content::Content, parse};
 use crate::world::observed::{Lookup, Prometheus, Selection};
 
 impl Reader {
-    /// Lists those of all namespaces. If one kind cannot be listed, the whole result is unknown.
+    /// Lists the Prometheus, ThanosRuler and PrometheusAgent objects in all namespaces. The whole lookup fails if
+    /// any of these kinds cannot be listed.
     pub(crate) async fn prometheuses(&self) -> Lookup<Vec<Prometheus>> {
         let list = async |kind: &'static str, resource: &str| {
             let path = format!("/apis/monitoring.coreos.com/{resource}");
             let listed = self.http.pages(&path, Content::None, |body| Some(prometheus(kind, &body)));
             match self.http.once(&path, listed).await {
-                // These two CRDs are optional. Without that of Prometheus, another operator reads the rules.
+                // The ThanosRuler and PrometheusAgent CRDs are optional. If the Prometheus CRD is missing, a
+                // different operator reads the rules, and its selectors are unknown.
                 Err(Error::NotFound(_)) if kind != "Prometheus" => Ok(Vec::new()),
                 listed => listed,
             }

@@ -1,4 +1,4 @@
-//! The quotas of a namespace.
+//! Reads the ResourceQuotas of a namespace.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The API server's messages about an object, without the values that they quote.
+//! Redacts the values that the API server quotes in its errors and warnings.
 //!
 //! Validation, policies and webhooks quote what they object to, and some of them
 //! the whole object, including values that other tools set.
@@ -15,21 +15,20 @@ use serde_json::Value;
 use super::{content::Content, secret};
 use crate::value::object::NOT_SHOWN;
 
-/// This many bytes of a secret in a row are not a coincidence. A quotation can
-/// begin and end anywhere, and Go writes a line break as two characters.
+/// Any run of this many bytes from a secret is redacted. Matching only whole secrets is not enough, because a
+/// message can quote any part of one, and Go escapes line breaks.
 const RECOGNISED: usize = 12;
 
-/// Shorter values are words that can be in any message.
+/// Secrets shorter than this are not redacted, because they could occur in any message by chance.
 const SHORTEST: usize = 4;
 
-/// The server's message without objects, and without the values of a Secret that
-/// was sent.
+/// Redacts quoted objects from a server message. If the request contained a Secret, also redacts its values.
 pub fn without_values(text: &str, sent: &Content<'_>) -> String {
     without_secrets(&without_objects(text), &secrets(sent))
 }
 
-/// Leaves out what is between braces, if it contains a string. If the closing
-/// brace is cut off, everything up to the end is left out.
+/// Redacts the text between braces if it contains a string. If the closing brace was truncated, redacts the rest of
+/// the message.
 fn without_objects(text: &str) -> String {
     let mut shown = String::new();
     let mut rest = text;
@@ -47,8 +46,7 @@ fn without_objects(text: &str) -> String {
     shown
 }
 
-/// Where the brace that a text begins with is closed. Braces in quotation marks
-/// do not count.
+/// Returns the offset just past the brace that closes the one at the start of `text`. Ignores braces in strings.
 fn end_of_object(text: &str) -> Option<usize> {
     let (mut depth, mut in_text, mut escaped) = (0, false, false);
     for (at, char) in text.char_indices() {
@@ -83,7 +81,7 @@ fn secrets(sent: &Content<'_>) -> Vec<Vec<u8>> {
     encoded.map(|text| text.as_bytes().to_vec()).chain(secret::values(&body).into_values()).collect()
 }
 
-/// The fields that a patch sets.
+/// Builds an object from the fields that a JSON Patch sets.
 fn patched(patch: &Value) -> Value {
     let put = patch.as_array().into_iter().flatten();
     put.filter_map(|one| Some((one["path"].as_str()?.strip_prefix('/')?.to_owned(), one["value"].clone())))

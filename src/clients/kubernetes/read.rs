@@ -1,5 +1,5 @@
-//! Reads everything in parallel: one round trip for the stack, and one for its
-//! surroundings.
+//! Reads a stack's objects, and the permissions, nodes and other cluster state that changing them depends on.
+//! Requests are sent in parallel to save round trips.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,7 +23,7 @@ use crate::{
 };
 
 impl Reader {
-    /// Which cluster this is.
+    /// Identifies the Kubernetes cluster by the context name and the UID of the `kube-system` namespace.
     ///
     /// # Errors
     ///
@@ -34,7 +34,7 @@ impl Reader {
         Ok(Target { context: self.context.clone(), cluster_uid: lookup(found, uid)? })
     }
 
-    /// The pods of a stack, by their labels, sorted by name.
+    /// Lists a stack's pods by label, sorted by name.
     ///
     /// # Errors
     ///
@@ -48,8 +48,10 @@ impl Reader {
         })
     }
 
-    /// The same, and the pods of the first `members` that have lost the labels. Those are looked up by name, so
-    /// that a member which runs is never said to have no pod. A stack with all its pods costs no further request.
+    /// Like [`Reader::pods`], but also finds pods with an ordinal below `members` that have lost their labels.
+    ///
+    /// Missing pods are looked up by name, so that a running member is never reported as having no pod. If no pod
+    /// is missing, no extra request is sent.
     pub(crate) async fn pods_of_members(
         &self,
         names: &Names,
@@ -61,7 +63,7 @@ impl Reader {
         };
         let missing = (0..members).map(|ordinal| names.member(ordinal));
         let missing = missing.filter(|name| pods.iter().all(|pod| pod.name != *name));
-        // As lists of one, which need no additional permission.
+        // Listing with a field selector avoids the need for the `get` permission.
         let all = path::collection(Kind::Pod, Some(&names.namespace));
         let paths: Vec<String> =
             missing.map(|name| format!("{all}?fieldSelector=metadata.name%3D{name}")).collect();
@@ -79,8 +81,8 @@ impl Reader {
         Ok(Lookup::Found(pods))
     }
 
-    /// Reads what a stack consists of: objects, pods, claims, records. `pods`
-    /// comes from [`Reader::pods`], because asking the members needs it as well.
+    /// Reads a stack's objects, PVCs, journal and lock. The caller passes in `pods`, from [`Reader::pods`], because
+    /// it also needs them to query the members.
     ///
     /// If one object cannot be read, it is a [`Lookup::Failed`].
     ///
@@ -133,7 +135,7 @@ impl Reader {
         })
     }
 
-    /// What the Secret of another program contains; `None` if it does not exist.
+    /// Describes a certificate Secret that is managed outside the stack. Returns `None` if it does not exist.
     async fn provided(&self, names: &Names, key: &ObjectKey) -> Option<SecretFacts> {
         match self.certificate(names, key).await {
             Ok(body) => Some(secret::facts(&body?)),
@@ -144,7 +146,7 @@ impl Reader {
         }
     }
 
-    /// Those of the stack's kinds that this Kubernetes does not know.
+    /// Returns the kinds of the stack's monitoring objects that the API server does not serve.
     ///
     /// # Errors
     ///
@@ -156,14 +158,14 @@ impl Reader {
             Ok(body) => body["resources"].as_array().cloned().unwrap_or_default(),
             Err(Error::NotFound(_)) => Vec::new(),
             Err(error) if error.is_fatal() => return Err(error),
-            // Then reading the objects says what is wrong.
+            // The problem will be reported when the objects themselves are read.
             Err(_) => return Ok(BTreeSet::new()),
         };
         let is_known = |kind: &Kind| known.iter().any(|one| one["name"] == kind.plural());
         Ok(kinds.into_iter().filter(|kind| !is_known(kind)).collect())
     }
 
-    /// Reads the Secrets with passwords of etcd's users, without the passwords.
+    /// Describes the Secrets that hold the passwords of etcd's users. The passwords are not returned.
     ///
     /// # Errors
     ///
@@ -180,13 +182,13 @@ impl Reader {
         found.map(|(key, found)| Ok((key.name, lookup(found, |body| secret::password(&body).0)?))).collect()
     }
 
-    /// Reads one of them, with its password.
+    /// Reads one password Secret, including the password.
     pub async fn password(&self, key: &ObjectKey) -> Lookup<(Password, Option<String>)> {
         one(self.get(key).await, |body| secret::password(&body))
     }
 
-    /// Reads what a change of the stack depends on: permissions, classes, nodes,
-    /// quotas, earlier templates. A plan without changes does not need it.
+    /// Reads the permissions, StorageClasses, nodes, quotas, ControllerRevisions and Kubernetes version into
+    /// `live`. Only a plan with changes needs them.
     ///
     /// # Errors
     ///
@@ -196,7 +198,7 @@ impl Reader {
         Ok(())
     }
 
-    /// The same, to be noted later.
+    /// Like [`Reader::surroundings`], but returns a closure that stores the results in a [`Live`] later.
     pub(crate) async fn read_surroundings(
         &self,
         desired: &Desired,
@@ -229,7 +231,8 @@ impl Reader {
         self.list(Kind::Node, "nodes", parse::node).await
     }
 
-    /// Every user can read it, and little depends on it.
+    /// Reads the Kubernetes version as `MAJOR.MINOR`. Errors are ignored, because every user may read the version
+    /// and little depends on it.
     async fn minor_version(&self) -> Option<String> {
         let version = self.common("/version").await.ok()?;
         let number = |field: &str| version[field].as_str().map(|text| text.trim_end_matches('+').to_owned());
@@ -250,7 +253,7 @@ impl Reader {
         one(self.get(key).await, |body| secret::object(key, body, &Value::Null))
     }
 
-    /// Reads the pod of an ordinal.
+    /// Reads the pod of the member with this ordinal.
     pub async fn pod(&self, names: &Names, ordinal: usize) -> Lookup<Pod> {
         match self.get(&names.pod(ordinal)).await {
             Ok(Some(body)) => Lookup::Found(self.member_pod(names, body).await),
@@ -258,7 +261,7 @@ impl Reader {
         }
     }
 
-    /// Reads what holds the data of an ordinal.
+    /// Reads a member's PVC. If the stack keeps its data in pods, the result describes the pod instead.
     pub async fn claim(&self, names: &Names, ordinal: usize) -> Lookup<Claim> {
         if names.data_in_pods {
             return self.pod(names, ordinal).await.map(|pod| Claim::of_pod(&pod));
@@ -266,7 +269,7 @@ impl Reader {
         one(self.get(&names.claim(ordinal)).await, |body| parse::claim(&body))
     }
 
-    /// Reads a node, as a list of one: that needs no additional permission.
+    /// Reads a node. Uses a field selector, so that the `list` permission is enough.
     pub async fn node(&self, name: &str) -> Lookup<Node> {
         let path = format!("{}?fieldSelector=metadata.name%3D{name}", path::collection(Kind::Node, None));
         match self.http.get(&path).await {
@@ -278,8 +281,8 @@ impl Reader {
         }
     }
 
-    /// Whether nodes offer disk to pods, judging by a few. Almost all do, so that is assumed if they
-    /// cannot be read.
+    /// Whether nodes report allocatable ephemeral storage, based on a sample of up to ten. Almost all nodes do, so
+    /// this returns `true` if none can be read.
     pub async fn nodes_count_disk(&self) -> bool {
         let Ok(answer) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
         let nodes = answer.body["items"].as_array().cloned().unwrap_or_default();
@@ -301,12 +304,12 @@ impl Reader {
         }
     }
 
-    /// Reads what is the same for many stacks.
+    /// Reads a path that many stacks need, reusing the response if this connection shares responses.
     async fn common(&self, path: &str) -> Result<Value, Error> {
         self.http.once(path, async { Ok(self.http.get(path).await?.body) }).await
     }
 
-    /// Lists a kind of the whole cluster, if that is possible.
+    /// Lists a cluster-scoped kind. `what` names the objects in error messages.
     async fn list<T>(&self, kind: Kind, what: &str, parse: fn(&Value) -> T) -> Result<Lookup<Vec<T>>, Error>
     where
         T: Clone + Send + Sync + 'static,
@@ -315,8 +318,7 @@ impl Reader {
         self.http.once(&path, self.http.optional(&path, what, |item| Some(parse(item)))).await
     }
 
-    /// Lists the pod templates that the StatefulSet's controller keeps, if that
-    /// is allowed.
+    /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if that is allowed.
     pub(crate) async fn revisions(&self, desired: &Desired) -> Result<Lookup<Vec<Revision>>, Error> {
         let names = &desired.names;
         let path = format!(
@@ -331,8 +333,10 @@ impl Reader {
         Ok(list.map(|all| all.into_iter().filter_map(revision).collect()))
     }
 
-    /// Claims by name, not by label: a claim that another tool left under such a
-    /// name would be mounted as well.
+    /// Returns the stack's PVCs, and how many PVCs with data each other stack in the namespace has.
+    ///
+    /// The stack's PVCs are matched by name instead of by label, because the StatefulSet would also mount a PVC
+    /// that another tool left under the same name.
     async fn claims(&self, names: &Names) -> Result<(Lookup<Vec<Claim>>, BTreeMap<String, usize>), Error> {
         let path = path::collection(Kind::PersistentVolumeClaim, Some(&names.namespace));
         let wanted: Vec<String> =
@@ -350,7 +354,7 @@ impl Reader {
     }
 }
 
-/// A claim, and the stack that its label names.
+/// A PVC and the value of its stack label.
 struct OwnedClaim {
     claim: Claim,
     stack: Option<String>,
@@ -363,15 +367,15 @@ pub(super) fn pods_of(names: &Names) -> String {
     path::pods_with(&names.namespace, labels)
 }
 
-/// Whether a pod with a member's name is that member's, and not another program's: it reads the stack's bootstrap
-/// list, or still has some of the labels that came with an adopted cluster.
+/// Whether a pod with a member's name really belongs to the stack. It does if it references the bootstrap
+/// ConfigMap, or if it has no owner and still has one of the adopted cluster's labels.
 fn is_from_our_template(names: &Names, pod: &Value) -> bool {
     let has = |(name, value): (&String, &String)| pod["metadata"]["labels"][name] == *value;
     references::of_pod(&pod["spec"]).contains(&format!("ConfigMap/{}", names.bootstrap().name))
         || names.inherited.labels.iter().any(has) && parse::owners(pod).next().is_none()
 }
 
-/// The number of claims with data of each other stack.
+/// Counts the PVCs that hold data, for each other stack.
 fn other_stacks(names: &Names, claims: &[OwnedClaim]) -> BTreeMap<String, usize> {
     let mut stacks = BTreeMap::new();
     for OwnedClaim { stack, .. } in claims.iter().filter(|one| one.claim.cluster_id.is_some()) {
@@ -382,14 +386,14 @@ fn other_stacks(names: &Names, claims: &[OwnedClaim]) -> BTreeMap<String, usize>
     stacks
 }
 
-/// Objects that earlier runs applied and that have not been read yet. The stack
-/// cannot own an object that no run can create, even if it is recorded.
+/// Returns the objects in the journal's inventory that have not been read yet. Entries that no run could have
+/// created are ignored, because the stack cannot own them.
 fn left_over(names: &Names, journal: &Lookup<Journal>, asked: &[ObjectKey]) -> Vec<ObjectKey> {
     let known = journal.found().into_iter().flat_map(|journal| journal.inventory.keys());
     known.filter(|key| names.may_make(key) && !asked.contains(key)).cloned().collect()
 }
 
-/// What was found; an error only if every request would fail.
+/// Converts the result of a read into a [`Lookup`]. Returns an error only if every other request would fail too.
 pub(super) fn lookup<B, T>(
     found: Result<Option<B>, Error>,
     parse: impl FnOnce(B) -> T,

@@ -1,5 +1,7 @@
-//! Why a Job of the Helm chart has failed. A rollback deletes the Job with its log, and a stack that was refused
-//! may have neither a journal nor a lock, so this is a ConfigMap of its own.
+//! Records why a Job of the Helm chart failed.
+//!
+//! The reason is stored in a separate ConfigMap, because a Helm rollback deletes the Job and its log, and a stack
+//! that was refused may have neither a journal nor a lock.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +17,12 @@ use crate::{
     },
 };
 
-/// Its value is the name of the stack.
+/// The label that identifies these ConfigMaps. Its value is the stack's name.
 const LABEL: &str = "etcdctl-stack/refused";
 
 impl Reader {
-    /// The refusals in a namespace, or that of one stack. They only add to a status, so errors count as none.
+    /// Returns the recorded reasons for one stack, or for every stack in the namespace. They only add detail to a
+    /// status report, so errors give an empty list.
     pub(crate) async fn refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
         let reason = |body: Value| {
             body["metadata"]["labels"].get(LABEL)?;
@@ -57,7 +60,7 @@ impl Writer {
         self.http.send(Method::PATCH, &path::patch(&key), Content::Apply(&body)).await.map(drop)
     }
 
-    /// Deletes the refusal, if `is_over` says so of the hash of its file.
+    /// Deletes the recorded refusal if `is_over` returns true for the hash of the refused stack file.
     pub(crate) async fn forget_refusal(
         &self,
         namespace: &str,

@@ -29,11 +29,11 @@ impl Writer {
     }
 }
 
-/// The patch; `None` if the tool does not manage the object.
+/// Builds the merge patch that removes our labels and field ownership. Returns `None` if the object has neither.
 fn patch(object: &Object) -> Option<Value> {
     let entries = items(&object.body["metadata"]["managedFields"]);
     let (ours, others): (Vec<_>, Vec<_>) = entries.partition(|entry| entry["manager"] == FIELD_MANAGER);
-    // A claim has its labels from the StatefulSet's template.
+    // A PVC keeps its labels, because they come from the StatefulSet's template.
     let labels = [STACK_LABEL, MANAGED_BY].into_iter();
     let labels = labels
         .filter(|label| object.key.kind != Kind::PersistentVolumeClaim && object.label(label).is_some());

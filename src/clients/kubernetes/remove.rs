@@ -14,8 +14,7 @@ impl Writer {
     ///
     /// # Errors
     ///
-    /// [`Error::Stale`] if the object was recreated or modified, and those of
-    /// every request.
+    /// [`Error::Stale`] if the object was recreated or modified, or any other request error.
     pub async fn remove_at(
         &self,
         key: &ObjectKey,
@@ -30,7 +29,8 @@ impl Writer {
         ]);
         match self.http.send(Method::PATCH, &path::patch(key), Content::JsonPatch(&patch)).await {
             Ok(_) => Ok(()),
-            // A failed test has the same error as any other mistake.
+            // A failed `test` operation gives the same error as any invalid patch, so read the object to tell them
+            // apart.
             Err(error @ Error::Invalid { .. }) => {
                 let live = self.http.get(&path::object(key)).await.map_err(Error::or_gone)?.body;
                 let metadata = &live["metadata"];

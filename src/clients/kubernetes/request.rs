@@ -1,4 +1,4 @@
-//! One request and its answer, as JSON.
+//! Sends JSON requests to the API server, with timeouts and retries.
 
 use std::{
     sync::Arc,
@@ -18,15 +18,16 @@ use crate::{
     value::limit,
 };
 
-/// How long an answer can take. The API server itself gives up after a minute.
+/// The timeout for one request. The API server itself gives up after a minute.
 pub const DEADLINE: Duration = Duration::from_secs(20);
-/// How often a read is attempted if the connection fails or the server is busy.
+/// The maximum number of attempts at a read after connection failures or server errors.
 const ATTEMPTS: u32 = 3;
-/// For how long a read is repeated after 429.
+/// How long a read is retried while the server responds with 429.
 const READ_PATIENCE: Duration = Duration::from_secs(20);
-/// The same for a write. It is short, because a run checks its lock only before the first attempt.
+/// How long a write is retried while the server responds with 429. This is short, because a run checks its lock
+/// only before the first attempt.
 const WRITE_PATIENCE: Duration = Duration::from_secs(10);
-/// The longest `Retry-After` that is respected: a run has to renew its lock in between.
+/// The longest delay before a retry, even if `Retry-After` asks for more. A run has to renew its lock in between.
 const LONGEST_WAIT: Duration = Duration::from_secs(5);
 
 /// Sends requests to one API server.
@@ -38,23 +39,23 @@ pub struct Http {
     pub(super) plugin: Option<String>,
     /// Called with the server's time.
     pub(super) heard: Option<Heard>,
-    /// Follows the server's time.
+    /// A clock to correct with the `Date` header of each response.
     pub(super) clock: Option<super::Clock>,
-    /// What is not asked again.
+    /// A cache of the responses that several stacks share.
     pub(super) answers: Option<super::Answers>,
 }
 
-/// Called with the date of each answer, and the time since the request.
+/// A callback that receives the `Date` header and the round-trip time of each response.
 pub type Heard = fn(Timestamp, Duration);
 
-/// A successful answer.
+/// A successful response.
 #[derive(Debug)]
 pub struct Answer {
     /// 200, or 201 if an object was created.
     pub code: u16,
     /// The texts of `Warning` headers.
     pub warnings: Vec<String>,
-    /// The object.
+    /// The parsed body, or a string if the body is not JSON.
     pub body: Value,
 }
 
@@ -68,12 +69,12 @@ impl Http {
         Http { session, server, plugin: None, heard: None, clock: None, answers: None }
     }
 
-    /// Reads.
+    /// Sends a GET request, with retries.
     pub async fn get(&self, path: &str) -> Result<Answer, Error> {
         self.ask(Method::GET, path, Content::None).await
     }
 
-    /// Reads a body; `None` if the server says that there is none.
+    /// Sends a GET request and returns the body, or `None` on 404.
     pub async fn find(&self, path: &str) -> Result<Option<Value>, Error> {
         match self.get(path).await {
             Err(Error::NotFound(_)) => Ok(None),
@@ -92,7 +93,8 @@ impl Http {
             };
             match (&error, again) {
                 _ if attempt == ATTEMPTS => return Err(error),
-                // It may not be the server that is slow: a person may have to log in.
+                // The request may have timed out while the user was logging in. If so, wait for the login and
+                // retry.
                 (Error::Timeout { .. }, _) => self.session.logging_in().await.ok_or(error)??,
                 (Error::Server(_) | Error::Unreachable { .. }, Again::IfHarmless(wait)) => {
                     tokio::time::sleep(pause(attempt, wait)).await;
@@ -108,8 +110,8 @@ impl Http {
         self.admitted(&method, path, &content, WRITE_PATIENCE).await.map_err(|failed| failed.error)
     }
 
-    /// Repeats a request while the server turns it away with 429. It waits before it gives up too,
-    /// so that a caller who tries again at once does not come too early.
+    /// Retries a request while the server responds with 429. Also waits after the last attempt, so that a caller
+    /// who retries immediately still backs off.
     /// <https://kubernetes.io/docs/concepts/cluster-administration/flow-control/>
     async fn admitted(
         &self,
@@ -130,7 +132,8 @@ impl Http {
         }
     }
 
-    /// Waits for the first bytes of an answer that may take any time; `false` if it ends or fails without.
+    /// Waits for the first bytes of a response body, without a timeout. Returns `false` if the request fails or the
+    /// body is empty.
     pub async fn sends_anything(&self, path: &str) -> bool {
         let Ok(request) = request(&Method::GET, path, &Content::None) else { return false };
         match self.session.send(request).await {
@@ -141,8 +144,8 @@ impl Http {
         }
     }
 
-    /// A client for requests that upgrade their connection. It limits the replies that kube reads by
-    /// itself: those that refuse an upgrade.
+    /// Returns a client for requests that upgrade their connection. It limits the size of response bodies, because
+    /// kube reads the body itself when an upgrade is rejected.
     pub fn upgrades(&self) -> kube::Client {
         let session = self.session.clone();
         let service = tower::service_fn(move |request| {
@@ -190,8 +193,8 @@ impl Http {
         tokio::time::timeout(DEADLINE, exchange).await.unwrap_or(Err(timeout.into()))
     }
 
-    /// Why there was no answer: the innermost reason, because the outer ones only
-    /// say that something failed.
+    /// Converts the error of a request that got no complete response. Uses the innermost cause, because the outer
+    /// errors only say that something failed.
     fn broken(&self, error: &(dyn std::error::Error + 'static)) -> Error {
         let mut innermost = error;
         loop {
@@ -211,7 +214,7 @@ impl Http {
     }
 }
 
-/// If a connection ends, the TLS library adds a link to its manual.
+/// Shortens the TLS library's message for a closed connection, which includes a link to its manual.
 fn broken(reason: String) -> String {
     match reason.contains("close_notify") {
         true => "the connection was closed".to_owned(),
@@ -219,13 +222,13 @@ fn broken(reason: String) -> String {
     }
 }
 
-/// How long to wait after an attempt: what the server asks for, within limits.
+/// Returns the exponential backoff or the server's `Retry-After`, whichever is longer, up to [`LONGEST_WAIT`].
 fn pause(attempt: u32, retry_after: Duration) -> Duration {
     let own = Duration::from_millis(100) * 3u32.saturating_pow(attempt);
     own.max(retry_after).min(LONGEST_WAIT)
 }
 
-/// A failed exchange.
+/// The error of one attempt, and whether the request can be retried.
 struct Failed {
     error: Error,
     again: Again,
@@ -234,11 +237,11 @@ struct Failed {
 /// Whether a request can be sent again, and how long the server wants us to wait before that.
 #[derive(Clone, Copy)]
 enum Again {
-    /// Another attempt would end the same way.
+    /// Another attempt would fail in the same way.
     Never,
-    /// It may have been processed.
+    /// The server may have processed the request, so it can only be retried if it changes nothing.
     IfHarmless(Duration),
-    /// It has not been processed.
+    /// The server rejected the request with 429 without processing it, so even a write can be retried.
     Throttled(Duration),
 }
 
@@ -286,19 +289,19 @@ fn warnings(headers: &HeaderMap) -> Vec<String> {
     values.filter_map(|value| warning(std::str::from_utf8(value.as_bytes()).ok()?)).collect()
 }
 
-/// The text of `299 - "text"`.
+/// Extracts the text from a `Warning` header such as `299 - "text"`.
 fn warning(header: &str) -> Option<String> {
     let text = header.split_once('"')?.1;
     Some(text.strip_suffix('"').unwrap_or(text).replace("\\\"", "\"").replace("\\\\", "\\"))
 }
 
-/// When the server began to answer, in whole seconds.
+/// Parses the `Date` header, which has a resolution of one second.
 fn date(headers: &HeaderMap) -> Option<Timestamp> {
     let text = headers.get(header::DATE)?.to_str().ok()?;
     Some(rfc2822::parse(text).ok()?.timestamp())
 }
 
-/// In seconds: the API server writes no dates there.
+/// Parses `Retry-After` as seconds. HTTP also allows a date, but the API server never sends one.
 fn retry_after(headers: &HeaderMap) -> Duration {
     let seconds = headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
     Duration::from_secs(seconds.unwrap_or(0))
@@ -320,8 +323,7 @@ mod tests {
 
     use super::*;
 
-    /// A server that returns these answers one after another, and the number of
-    /// requests that it got.
+    /// Returns a client whose mock server sends these responses in order, and a request counter.
     fn server(answers: Vec<Response<&'static str>>) -> (Http, Arc<AtomicUsize>) {
         let asked = Arc::new(AtomicUsize::new(0));
         let (count, answers) = (asked.clone(), Arc::new(answers));

@@ -1,4 +1,4 @@
-//! Keeps secret values in this module: callers only get facts about them.
+//! Decodes and describes Secrets, and redacts sensitive values from objects before they leave the client.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,13 +25,13 @@ pub fn values(body: &Value) -> BTreeMap<String, Vec<u8>> {
     decoded.into_iter().map(|(key, value)| (key, value.0)).collect()
 }
 
-/// Values, encoded as in `data`.
+/// Encodes values in base64 for a Secret's `data`.
 pub fn encoded(values: BTreeMap<String, Vec<u8>>) -> Value {
     json!(values.into_iter().map(|(key, value)| (key, ByteString(value))).collect::<BTreeMap<_, _>>())
 }
 
-/// A Secret of another program as one of ours: under the same keys, with the authorities
-/// from the object that has them.
+/// Converts an externally managed Secret to our keys: `ca.crt`, `tls.crt` and `tls.key`. If `trust` is given, the
+/// CA certificates come from that ConfigMap or Secret instead.
 pub fn as_ours(body: &Value, [ca, certificate, key]: &[String; 3], trust: Option<&Value>) -> Value {
     let mut of_theirs = values(body);
     let authorities = match trust {
@@ -48,7 +48,7 @@ pub fn as_ours(body: &Value, [ca, certificate, key]: &[String; 3], trust: Option
     json!({ "data": encoded(all.collect()) })
 }
 
-/// The facts about a Secret.
+/// Describes a Secret's keys and certificates, without any secret values.
 pub fn facts(body: &Value) -> SecretFacts {
     let values = values(body);
     let authority = values.get("ca.crt").map(Vec::as_slice);
@@ -59,7 +59,7 @@ pub fn facts(body: &Value) -> SecretFacts {
         .map(|certificate| pki::facts(certificate, key, authority).map_err(|error| error.to_string()));
     SecretFacts {
         keys: values.keys().cloned().collect(),
-        // One that is imported need not name itself.
+        // An imported CA need not include its own certificate in `ca.crt`.
         trusts: match &certificate {
             Some(Ok(facts)) if facts.usage == Usage::Authority => trusted_by(&values, trusts),
             _ => trusts,
@@ -69,14 +69,14 @@ pub fn facts(body: &Value) -> SecretFacts {
     }
 }
 
-/// What an authority trusts, itself first.
+/// Returns the CAs that a CA's Secret trusts, starting with that CA itself.
 fn trusted_by(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
     let own = values.get("tls.crt").and_then(|pem| pki::authorities(pem).into_iter().next());
     let others = trusts.into_iter().filter(|one| own.as_ref() != Some(one)).collect::<Vec<_>>();
     own.into_iter().chain(others).collect()
 }
 
-/// The authority that is about to replace the one in a Secret, if it can sign.
+/// Returns the CA in `next.crt`, which is about to replace the current CA, if `next.key` matches it.
 fn next(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
     let [certificate, key] = ["next.crt", "next.key"].map(|key| values.get(key).map(Vec::as_slice));
     let facts = pki::facts(certificate?, key, None).ok()?;
@@ -95,7 +95,7 @@ pub fn credentials(body: &Value) -> Option<Credentials> {
     })
 }
 
-/// The certificate and key in an authority's Secret. Some have no `ca.crt`.
+/// Returns the certificate and key in a CA's Secret, where `ca.crt` is optional.
 pub fn authority(body: &Value) -> Option<Credentials> {
     let mut values = values(body);
     let mut text = |key: &str| String::from_utf8(values.remove(key)?).ok();
@@ -105,7 +105,7 @@ pub fn authority(body: &Value) -> Option<Credentials> {
     Some(Credentials { ca_pem, certificate_pem: text("tls.crt")?, key_pem: text("tls.key")?, next })
 }
 
-/// The password of one of etcd's users, and the facts about its Secret.
+/// Returns a description of an etcd user's password Secret, and the password if one is set.
 pub fn password(body: &Value) -> (Password, Option<String>) {
     let metadata = |field: &str| body["metadata"][field].as_str().unwrap_or_default().to_owned();
     let password = values(body).remove("password").and_then(|password| String::from_utf8(password).ok());
@@ -115,8 +115,8 @@ pub fn password(body: &Value) -> (Password, Option<String>) {
     (Password { secret, is_set: password.is_some(), is_too_long }, password)
 }
 
-/// The body of an apply that only succeeds at this version of the live object. A
-/// Secret keeps its values: server-side apply deletes what its manager leaves out.
+/// Builds the body of an apply that only succeeds at the UID and version of `live`. A Secret's current values are
+/// included, because server-side apply deletes the fields that their manager omits.
 pub fn apply_body(wanted: &Object, live: &Value) -> Value {
     let mut body = wanted.body.clone();
     if wanted.key.kind == Kind::Secret
@@ -130,9 +130,8 @@ pub fn apply_body(wanted: &Object, live: &Value) -> Value {
     body
 }
 
-/// An object that is safe to show: without the values of a Secret, and without
-/// those of annotations and environment variables that are not known to be
-/// harmless. `sent` is the object that the stack wants, if any.
+/// Returns an object that is safe to show. Removes a Secret's values, and redacts the annotations and environment
+/// variables that are not known to be harmless. `sent` is the desired object, or null.
 pub fn object(key: &ObjectKey, mut body: Value, sent: &Value) -> Object {
     strip(&mut body);
     hide(&mut body, sent);
@@ -155,7 +154,7 @@ pub fn hide(body: &mut Value, sent: &Value) {
     }
 }
 
-/// Hides passwords in every command line below a value: of containers, probes and hooks.
+/// Recursively redacts passwords in the command lines of containers, probes and hooks, and all HTTP header values.
 fn hide_passwords(value: &mut Value) {
     match value {
         Value::Array(words) if !words.is_empty() && words.iter().all(Value::is_string) => {
@@ -177,14 +176,15 @@ fn hide_passwords(value: &mut Value) {
     }
 }
 
-/// Whether a flag or a variable gives a login with this value. Shells have a `-u` too.
+/// Whether this flag or variable passes credentials. Shells also have a `-u` flag, so that only counts if its value
+/// looks like `user:password`.
 fn is_login(name: &str, value: &str) -> bool {
     let name = name.trim_matches(['"', '\'']);
     ["--user", "--password", "ETCDCTL_USER", "ETCDCTL_PASSWORD"].contains(&name)
         || name == "-u" && value.contains(':')
 }
 
-/// A command line, with what follows `--user` and `--password` hidden.
+/// Redacts etcdctl credentials, such as the values of `--user` and `--password`, from a command line.
 pub fn without_passwords(command: &str) -> String {
     let (mut shown, mut before) = (String::new(), "");
     for piece in command.split_inclusive(char::is_whitespace) {
@@ -201,10 +201,9 @@ pub fn without_passwords(command: &str) -> String {
     shown
 }
 
-/// Annotations that are never secret, and why. Any other may contain a copy of
-/// the object, like those of kubectl and kapp, or of a Secret that it uses.
-/// Annotations from the stack file need no entry: the file is meant for a
-/// repository.
+/// Annotations that are never secret, each with the reason. Any other annotation may contain a copy of the object,
+/// as those of kubectl and kapp do, or of a Secret that the object uses. Annotations from the stack file need no
+/// entry, because that file is meant to be committed.
 const HARMLESS: [(&str, &str); 9] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
@@ -217,10 +216,11 @@ const HARMLESS: [(&str, &str); 9] = [
     ("argocd.argoproj.io/tracking-id", "the names of an application and this object"),
 ];
 
-/// The fields that earlier applies of the stack have set. After an adoption we
-/// own everything that was in the object, until an apply adds the label and
-/// removes the rest. A backup restores the label too, so it proves nothing about
-/// a Secret.
+/// Returns JSON pointers to the fields that earlier applies of the stack have set.
+///
+/// Field ownership only counts if the object has the stack label. After an adoption we own every field, until an
+/// apply adds the label and removes the fields that we did not set. Ownership never counts for a Secret, because
+/// restoring one from a backup restores the label too.
 fn ours(body: &Value) -> BTreeSet<String> {
     let is_labelled = body["kind"] != "Secret"
         && body.pointer("/metadata/labels").is_some_and(|labels| labels[STACK_LABEL].is_string());
@@ -231,7 +231,8 @@ fn ours(body: &Value) -> BTreeSet<String> {
 
 fn hide_annotations(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, place: &str) {
     let wanted = sent.pointer(place);
-    // Otherwise a pull request could reveal a copy of the object, just by naming its annotation.
+    // On these kinds the value must match too. Otherwise a pull request could reveal an annotation that holds a
+    // copy of the object, just by adding its name to the stack file.
     let has_secrets = ["Secret", "StatefulSet", "CronJob"].iter().any(|kind| body["kind"] == *kind);
     let must_match = has_secrets && place == "/metadata/annotations";
     let all = body.pointer_mut(place).and_then(Value::as_object_mut);
@@ -270,8 +271,8 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
     }
 }
 
-/// Removes the values of a Secret, and the copy of the object that
-/// `kubectl apply` keeps to know what it set: no user added that field.
+/// Removes a Secret's values and kubectl's `last-applied-configuration` annotation. That annotation is a copy of
+/// the object, not a field that a user added.
 fn strip(body: &mut Value) {
     if let Some(annotations) = body.pointer_mut("/metadata/annotations").and_then(Value::as_object_mut) {
         annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
@@ -370,11 +371,10 @@ mod tests {
             [value(0), value(1), value(2), value(3)],
             [Some(&json!("a")), Some(&json!("b")), Some(&json!(NOT_SHOWN)), None]
         );
-        // Without knowing what is wanted, only the stack's own values are shown.
+        // Without a desired object, only the values that the stack owns are shown.
         let seen = object(&key, live.clone(), &Value::Null).body.to_string();
         assert!(!seen.contains("hunter2") && seen.contains("\"b\""), "{seen}");
-        // Without the label, it is adopted but not applied yet: all values are
-        // foreign.
+        // An object without the label has been adopted but not yet applied, so all its values are foreign.
         live["metadata"]["labels"] = Value::Null;
         let seen = object(&key, live, &Value::Null).body.to_string();
         assert!(!seen.contains("\"b\""), "{seen}");

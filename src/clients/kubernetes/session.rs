@@ -1,4 +1,4 @@
-//! Keeps a connection usable while credentials come and go.
+//! Renews the credentials for a connection to the API server.
 //!
 //! A client certificate is part of the TLS handshake, so new credentials mean new clients. They are
 //! made shortly before the old credentials expire, and when the server answers 401. This module
@@ -30,14 +30,14 @@ pub struct Clients {
     requests: kube::Client,
     /// For requests that upgrade their connection.
     upgrades: kube::Client,
-    /// Connections for those, unless there is a proxy.
+    /// Connections opened in advance for `upgrades`. `None` if a proxy is used.
     spares: Option<Spares>,
     renew_at: Option<Timestamp>,
 }
 
 impl Clients {
-    /// Credentials that are new, but already within the margin, are used to their end: asking again
-    /// would only return the same ones from a cache.
+    /// Schedules the renewal for [`MARGIN`] before `expiry`. If that time has already passed, the credentials are
+    /// used until they expire, because logging in again would only return the same cached credentials.
     pub fn new(
         requests: kube::Client,
         upgrades: kube::Client,
@@ -77,26 +77,26 @@ impl Clients {
 /// Why new credentials are needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// There are none, or they are about to expire.
+    /// There are no credentials, or they are about to expire.
     Due,
-    /// The server has rejected the last ones.
+    /// The server rejected the current credentials.
     Rejected,
 }
 
-/// The outcome of one login, which everyone who needs it shares.
+/// The result of one login, shared by all requests that wait for it.
 type Login = Shared<BoxFuture<'static, Result<Arc<Clients>, Error>>>;
 
 /// Sends requests with the current credentials.
 pub struct Session {
     log_in: Box<dyn Fn(Need) -> BoxFuture<'static, Result<Clients, Error>> + Send + Sync>,
-    /// The latest login, and how many came before it.
+    /// The latest login and its generation, which increases with each login.
     latest: Mutex<(Login, u64)>,
-    /// Wakes those who wait whenever a request has got its connection.
+    /// Notified whenever a request obtains a connection.
     pub connected: Notify,
 }
 
 impl Session {
-    /// Starts with these clients. `log_in` makes the later ones.
+    /// Creates a session that uses `first`, and calls `log_in` whenever it needs new credentials.
     pub fn new(
         first: Clients,
         log_in: impl Fn(Need) -> BoxFuture<'static, Result<Clients, Error>> + Send + Sync + 'static,
@@ -105,8 +105,8 @@ impl Session {
         Session { log_in: Box::new(log_in), latest, connected: Notify::new() }
     }
 
-    /// Sends a request, and once more with new credentials after a 401. That is safe for a write
-    /// too: the server has not looked at it.
+    /// Sends a request, and retries it once with new credentials after a 401. That is safe even for a write,
+    /// because the server has not processed it.
     pub async fn send(&self, request: Request<Body>) -> Result<Response<Body>, BoxError> {
         let (head, body) = request.into_parts();
         let body = body.collect_bytes().await?;
@@ -119,7 +119,7 @@ impl Session {
         Ok(self.after(number).await?.send(request(), &self.connected).await?)
     }
 
-    /// Opens connections for so many upgrades, if the current credentials will be used for them.
+    /// Opens `count` connections in advance for upgrade requests. Does nothing while credentials are being renewed.
     pub fn expect_upgrades(&self, count: usize) {
         if let Some(Ok(clients)) = self.current().0.now_or_never()
             && let Some(spares) = &clients.spares
@@ -143,7 +143,7 @@ impl Session {
         latest.clone()
     }
 
-    /// The login that replaces a rejected one. Another request may have started it.
+    /// Returns the login that replaces generation `rejected`, and starts it unless another request already has.
     fn after(&self, rejected: u64) -> Login {
         let mut latest = self.latest();
         if latest.1 == rejected {
@@ -152,8 +152,8 @@ impl Session {
         latest.0.clone()
     }
 
-    /// A login is a task of its own, so that it outlives a request that times out: a person may be
-    /// typing a password, or a refresh token may be spent and its successor not saved yet.
+    /// Spawns a login as a separate task, so that it outlives a request that times out. The user may be typing a
+    /// password, or a refresh token may have been used while its replacement is not yet saved.
     fn start(&self, need: Need) -> Login {
         let task = tokio::spawn((self.log_in)(need));
         let ended = |error| Error::Plugin(format!("the credentials were not renewed: {error}"));
@@ -165,7 +165,7 @@ impl Session {
     }
 }
 
-/// The time by which credentials expire.
+/// Returns this machine's current time, for comparison with the expiry of credentials.
 #[expect(clippy::disallowed_methods, reason = "a plugin sets the expiry by this machine's clock")]
 pub fn now() -> Timestamp {
     Timestamp::now()

@@ -1,7 +1,7 @@
 //! Connections to the API server that are opened before they are needed.
 //!
-//! Each port-forward takes a connection of its own, which costs two round trips. Those can pass while
-//! the pods are still being read.
+//! Each port-forward needs its own connection, which takes two round trips to open. Opening it early overlaps those
+//! round trips with reading the pods.
 
 use std::{
     collections::VecDeque,
@@ -17,16 +17,17 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use tokio::task::JoinHandle;
 use tower::{BoxError, Service, ServiceExt as _};
 
-/// How long a spare is used. Servers and load balancers close a connection that sends no request.
+/// How long a spare connection stays usable. Servers and load balancers close idle connections.
 const FRESH: Duration = Duration::from_secs(3);
-/// How many spares there can be. A folder of stacks that do not exist yet uses none of them.
+/// The maximum number of spare connections. They may all go unused, as for a directory of stacks that do not exist
+/// yet.
 const MOST: usize = 16;
 
 type Https = HttpsConnector<HttpConnector>;
 type Connection = <Https as Service<Uri>>::Response;
 type Waiting = VecDeque<(Instant, JoinHandle<Result<Connection, BoxError>>)>;
 
-/// A connector that hands out its spares first. Clones share them.
+/// A connector that uses spare connections before it opens new ones. Clones share the same pool.
 #[derive(Clone)]
 pub struct Spares {
     https: Https,
@@ -35,12 +36,12 @@ pub struct Spares {
 }
 
 impl Spares {
-    /// Starts without any.
+    /// Creates an empty pool.
     pub fn new(https: Https, server: Uri) -> Self {
         Spares { https, server, waiting: Arc::default() }
     }
 
-    /// Begins to open so many more.
+    /// Starts opening up to `count` more connections in the background.
     pub fn open(&self, count: usize) {
         let mut waiting = self.fresh();
         for _ in 0..count.min(MOST - waiting.len()) {

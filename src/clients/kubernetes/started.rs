@@ -1,13 +1,13 @@
-//! Finds out which options a member of another tool runs with. The first of these that works counts:
+//! Finds the options of a running etcd member that another tool deployed. Uses the first source that works:
 //!
-//! 1. Its process, read by a shell in its container or in a debug container. This sees through every
-//!    start script, and an image that runs one has a shell.
-//! 2. The beginning of its log, where etcd 3.5 and later list their arguments and variables.
-//! 3. Its pod, if that runs etcd directly, with the ConfigMaps and Secrets that certainly have not
-//!    changed since it started.
+//! 1. The process, read by a shell in the etcd container or in a debug container. This shows the effect of any
+//!    start script, and an image that runs such a script has a shell.
+//! 2. The beginning of the log, where etcd 3.5 and later list their arguments and environment variables.
+//! 3. The pod spec, if it runs etcd directly and the ConfigMaps and Secrets that it uses are known to be
+//!    unchanged since the container started.
 //!
-//! Each gives arguments and variables, which may name a configuration file. They contain passwords,
-//! so they stay in this module.
+//! Each source gives arguments and environment variables, which may name a configuration file. They can contain
+//! passwords, so the raw values never leave this module.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -38,40 +38,41 @@ mod tests;
 use process::Process;
 use sources::Sources;
 
-/// How much of a log is read. etcd lists its options in its first lines, after those of a script.
+/// How much of a log is read. etcd logs its options first, but a start script's output may precede them.
 const LOG_BYTES: usize = 1 << 20;
 
-/// How long a failure is remembered at least. A run reads pods several times a second.
+/// The minimum time for which a failure is cached. A run reads pods several times a second.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
-/// What containers were started with, by their IDs, and when a failure is forgotten.
+/// Maps a container ID to the result of inspecting it and an expiry time. Only failures expire.
 type Asked = BTreeMap<String, (Result<Started, Unseen>, Instant)>;
 static ASKED: Mutex<Asked> = Mutex::new(BTreeMap::new());
 
-/// A running container with etcd.
+/// A running etcd container.
 struct Member<'a> {
     key: ObjectKey,
     pod: &'a Value,
     etcd: &'a Value,
-    /// RFC 3339 in UTC, which sorts as text.
+    /// When the container started, as RFC 3339 in UTC, which can be compared as text.
     since: &'a str,
 }
 
 /// A shell that can see etcd's process.
 struct Shell<'a> {
     container: &'a str,
-    /// The folder of that process in `/proc`.
+    /// The etcd process's directory in `/proc`.
     folder: String,
 }
 
 impl Reader {
-    /// What etcd was started with in each of these pods.
+    /// Returns the options that etcd was started with in each pod.
     pub(super) async fn starts(&self, pods: &[Value]) -> Starts {
         let asked = pods.iter().map(async |pod| (key(pod).name, self.started(pod).await));
         join_all(asked).await.into_iter().collect()
     }
 
-    /// A pod of a stack. If another tool made it, only its member can say how it listens.
+    /// Parses one of a stack's pods. If another tool created the pod, its spec may not show how etcd listens, so
+    /// the options are read from the running member.
     pub(super) async fn member_pod(&self, names: &Names, mut pod: Value) -> Pod {
         let is_theirs = !names.inherited.is_nothing() && pod["metadata"]["labels"][STACK_LABEL].is_null();
         let mut peer_urls = None;
@@ -97,7 +98,7 @@ impl Reader {
             return answer;
         }
         let answer = self.ask_member(&member).await;
-        // A node that does not answer must not take up most of a run.
+        // Cache slow failures for longer, so that a run does not spend most of its time on an unresponsive node.
         let until = now + RETRY_AFTER.max(now.elapsed() * 10);
         asked().insert(id.to_owned(), (answer.clone(), until));
         answer
@@ -119,7 +120,7 @@ impl Reader {
         let mut secrets =
             sources.secrets(&process).map_err(|(source, reason)| member.unasked(source, reason))?;
         let mut options = process.options();
-        // etcd then ignores all other arguments and variables.
+        // With a configuration file, etcd ignores all other arguments and variables.
         if let Some(path) = options.get("config-file").cloned() {
             let is_secret;
             (options, is_secret) = self.config_file(member, &path, shell).await?;
@@ -136,7 +137,8 @@ impl Reader {
         })
     }
 
-    /// etcd's process, or why no shell can read it.
+    /// Reads etcd's process from `/proc`, trying each container that can see it. Returns the last error if all
+    /// fail.
     async fn process<'a>(&self, member: &Member<'a>) -> Result<(Process, Shell<'a>), String> {
         let mut reason = String::new();
         for container in member.shells() {
@@ -150,7 +152,7 @@ impl Reader {
         Err(reason)
     }
 
-    /// etcd's process as its log describes it.
+    /// Reconstructs etcd's arguments and variables from its log.
     async fn logged(&self, member: &Member<'_>) -> Result<Process, String> {
         let query = format!("container={}&limitBytes={LOG_BYTES}", member.container());
         let log = match self.http.get(&format!("{}/log?{query}", path::object(&member.key))).await {
@@ -161,7 +163,7 @@ impl Reader {
         Process::logged(log.as_str().unwrap_or_default()).ok_or("its log does not show its start".to_owned())
     }
 
-    /// The options in a configuration file, and whether it is in a Secret.
+    /// Returns the options in etcd's configuration file, and whether the file may come from a Secret.
     async fn config_file(
         &self,
         member: &Member<'_>,
@@ -201,7 +203,7 @@ impl Reader {
 }
 
 impl<'a> Member<'a> {
-    /// The member in a pod and the ID of its container, if that runs.
+    /// Returns the pod's etcd container and its container ID, or `None` if it is not running.
     fn of(pod: &'a Value) -> Option<(Self, &'a str)> {
         let etcd = etcd_container(pod, "/spec/containers")?;
         let status = items(&pod["status"]["containerStatuses"]).find(|one| one["name"] == etcd["name"])?;
@@ -213,7 +215,8 @@ impl<'a> Member<'a> {
         self.etcd["name"].as_str().unwrap_or_default()
     }
 
-    /// The containers that see its process: its own, and those that `kubectl debug` has added.
+    /// Lists the containers that can see etcd's process: the etcd container, then any running `kubectl debug`
+    /// containers that target it.
     fn shells(&self) -> Vec<&'a str> {
         let runs = |name: &&str| {
             let mut all = items(&self.pod["status"]["ephemeralContainerStatuses"]);
@@ -237,7 +240,7 @@ fn key(pod: &Value) -> ObjectKey {
     ObjectKey::new(Kind::Pod, text("namespace"), text("name"))
 }
 
-/// Why a script did not run, without the many words of the container runtime.
+/// Explains why a script did not run, shortening the container runtime's verbose errors.
 fn no_shell(error: &Error) -> String {
     match error.to_string() {
         text if text.contains("/bin/sh") && text.contains("no such file") => {
@@ -250,9 +253,9 @@ fn no_shell(error: &Error) -> String {
     }
 }
 
-/// The options with etcd's own addresses where none are set, and without the values of Secrets.
+/// Redacts the options that contain values from Secrets, and adds etcd's default listen URLs where none are set.
 fn shown(mut options: BTreeMap<String, String>, secrets: &[String]) -> BTreeMap<String, String> {
-    // A shorter one would be found in other values by chance.
+    // A short secret must match the whole value, because it could occur in other values by chance.
     let is_in = |value: &str, secret: &String| value == secret || secret.len() >= 6 && value.contains(secret);
     for (name, value) in &mut options {
         if !NEVER_SECRET.contains(&name.as_str()) && secrets.iter().any(|secret| is_in(value, secret)) {

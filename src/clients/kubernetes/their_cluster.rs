@@ -1,4 +1,4 @@
-//! What a cluster of another tool consists of: read once, to write its stack file.
+//! Reads an etcd cluster that another tool deployed, in order to generate its stack file.
 
 use serde_json::Value;
 
@@ -11,24 +11,24 @@ use crate::{
     world::observed::{Claim, Lookup, Pod},
 };
 
-/// A StatefulSet, and what belongs to it.
+/// A StatefulSet and its related objects.
 pub struct TheirCluster {
     /// The StatefulSet.
     pub stateful_set: Object,
-    /// The Services of its namespace.
+    /// All Services in the StatefulSet's namespace.
     pub services: Vec<Object>,
-    /// Its pods.
+    /// The pods that the StatefulSet owns.
     pub pods: Vec<Pod>,
-    /// The claims of its pods.
+    /// The PVCs named after the StatefulSet's claim template.
     pub claims: Vec<Claim>,
 }
 
 impl Reader {
-    /// Reads it; `None` if there is no such StatefulSet.
+    /// Reads a StatefulSet and its related objects. Returns `None` if the StatefulSet does not exist.
     ///
     /// # Errors
     ///
-    /// If anything about it cannot be read.
+    /// If any of these objects cannot be read.
     pub async fn their_cluster(&self, key: &ObjectKey) -> Result<Option<TheirCluster>, Error> {
         let Some(body) = self.get(key).await? else { return Ok(None) };
         let stateful_set = Object { key: key.clone(), body };

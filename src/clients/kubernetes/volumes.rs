@@ -1,4 +1,4 @@
-//! Volumes that must exist before a claim can be bound.
+//! Lists the PersistentVolumes that a stack's PVCs are bound to, or can bind to.
 
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -19,8 +19,10 @@ const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const VOLUMES: &str = "/api/v1/persistentvolumes";
 
 impl Reader {
-    /// Lists the volumes of the class that a stack's claims have. If they are created on demand,
-    /// only those that are bound in its namespace, and absent if there are none.
+    /// Lists the PersistentVolumes of the stack's StorageClass.
+    ///
+    /// With dynamic provisioning, lists the volumes of any class that are bound in the stack's namespace instead,
+    /// and returns [`Lookup::Absent`] if there are none.
     ///
     /// # Errors
     ///
@@ -79,7 +81,7 @@ impl Reader {
     }
 }
 
-/// A volume, its class, and the namespace of its claim.
+/// A PersistentVolume with the fields used to filter it. `namespace` is the namespace of its PVC.
 struct Listed {
     volume: Volume,
     class: String,

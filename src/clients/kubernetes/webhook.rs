@@ -1,5 +1,5 @@
-//! Names webhooks that do not answer, or that do not support a dry-run, and the
-//! configuration object that they belong to.
+//! Explains errors from admission webhooks that are unresponsive or do not support dry runs, naming the webhook and
+//! its configuration object.
 //!
 //! The server reports these with a 500 or a 400, as if the server or the object
 //! were at fault. Neither is, and a retry does not help.
@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::Reader;
 use crate::{value::object::ObjectKey, world::observed::Proposal};
 
-/// Whether the server's message is about a webhook that did not respond.
+/// Whether the server's message says that a webhook could not be called or does not support dry runs.
 pub fn is_silent(message: &str) -> bool {
     message.contains("failed calling webhook") || message.contains("does not support dry run")
 }
@@ -23,7 +23,7 @@ fn name(message: &str) -> Option<&str> {
 }
 
 impl Reader {
-    /// Names the webhook in each answer that failed because of one.
+    /// Adds the webhook's name and a suggested fix to each dry-run result that failed because of such a webhook.
     pub(super) async fn name_webhooks(&self, answers: &mut BTreeMap<ObjectKey, Proposal>) {
         let failed = answers.values_mut().filter_map(|answer| match answer {
             Proposal::Failed(reason) if is_silent(reason) => Some(reason),
@@ -40,7 +40,7 @@ impl Reader {
         }
     }
 
-    /// The configuration object of each webhook, if we are allowed to list them.
+    /// Maps webhook names to their configuration objects. Omits configurations that cannot be listed.
     async fn configured_webhooks(&self) -> BTreeMap<String, String> {
         let mut all = BTreeMap::new();
         for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {

@@ -1,6 +1,5 @@
-//! The few writes: create, apply, fill a Secret, delete. Only
-//! [`Writer::apply_taking`] uses force, and only for fields that the user has
-//! named.
+//! Creates, applies, patches and deletes objects. Only [`Writer::apply_taking`] and [`Writer::put_secret`] force an
+//! apply, and only for fields that the user has named.
 
 use std::collections::BTreeMap;
 
@@ -23,21 +22,20 @@ use crate::{
 pub struct Claimed {
     uid: String,
     resource_version: String,
-    /// Whether it has a certificate already.
+    /// Whether the Secret already contains `tls.crt`.
     pub holds_a_certificate: bool,
 }
 
-/// What an object must be when it is written.
+/// The precondition for writing an object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Expect {
-    /// Not there.
+    /// The object must not exist.
     Absent,
-    /// The one that was read.
+    /// The object must be the one that was read earlier.
     Present {
-        /// Its UID: unlike a resource version, it keeps an apply from recreating
-        /// an object that was deleted.
+        /// The object's UID. Unlike a resource version, it stops an apply from recreating a deleted object.
         uid: String,
-        /// Its version, if it must not have changed in the meantime.
+        /// The object's resource version, if the object must also be unchanged.
         resource_version: Option<String>,
     },
 }
@@ -47,7 +45,7 @@ impl Writer {
     ///
     /// # Errors
     ///
-    /// [`Error::AlreadyExists`], and those of every request.
+    /// [`Error::AlreadyExists`] if the object exists, or any other request error.
     pub async fn create(&self, object: &Object) -> Result<Object, Error> {
         let key = &object.key;
         let path = format!(
@@ -81,13 +79,11 @@ impl Writer {
         self.send_apply(&object.key, body, expect).await
     }
 
-    /// Applies our fields of an existing object, and takes the fields in `take`
-    /// from the managers named there, both as users write them: `spec.replicas`
-    /// and `kubectl`.
+    /// Applies our fields of an existing object, and takes the fields in `take` from their managers. Fields and
+    /// managers are written as users write them, for example `spec.replicas` and `kubectl`.
     ///
-    /// Force takes every conflicting field. So it is only used after a dry-run of
-    /// the same body, at the same version of the object, that has no other
-    /// conflicts.
+    /// A forced apply takes every conflicting field. It is therefore only sent after a dry run, with the same body
+    /// and resource version, has shown that there are no other conflicts.
     ///
     /// # Errors
     ///
@@ -112,8 +108,8 @@ impl Writer {
         self.send_taking(&object.key, secret::apply_body(object, &live), take).await
     }
 
-    /// Applies a body that names UID and version, with force only if a dry-run
-    /// conflicts in no other fields than these.
+    /// Applies `body`, which must include the UID and resource version. Forces the apply only if a dry run reports
+    /// conflicts and all of them are in `take`.
     async fn send_taking(&self, key: &ObjectKey, body: Value, take: &[Conflict]) -> Result<Object, Error> {
         let force = match self.http.ask(Method::PATCH, &path::dry_run(key), Content::Apply(&body)).await {
             Ok(_) => "",
@@ -132,12 +128,12 @@ impl Writer {
     ///
     /// # Errors
     ///
-    /// Those of every request.
+    /// If the request fails.
     pub async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Error> {
         self.delete_within(key, uid, None).await
     }
 
-    /// The same with a grace period of this many seconds.
+    /// Like [`Writer::delete`], but `seconds` overrides the object's grace period.
     pub(crate) async fn delete_within(
         &self,
         key: &ObjectKey,
@@ -155,8 +151,8 @@ impl Writer {
         }
     }
 
-    /// Deletes the object only if it has not changed since it was read, and what
-    /// it owns after it. Does nothing if it is already deleted.
+    /// Deletes the object only if it has not changed since it was read. Its dependents are deleted in the
+    /// background. Does nothing if the object is already deleted.
     ///
     /// # Errors
     ///
@@ -167,8 +163,8 @@ impl Writer {
         self.send_delete(&object.key, options).await
     }
 
-    /// Deletes the object with this UID and version, but not what it owns: a
-    /// StatefulSet without its pods. Does nothing if it is already deleted.
+    /// Deletes the object with this UID and version but keeps its dependents, such as a StatefulSet's pods. Does
+    /// nothing if the object is already deleted.
     ///
     /// # Errors
     ///
@@ -186,9 +182,8 @@ impl Writer {
         }
     }
 
-    /// Requests a larger volume for the claim with this UID and version. This is
-    /// not an apply, because the next apply of the claim's annotation would drop
-    /// the size.
+    /// Requests more storage for the PVC with this UID and version. Uses a merge patch, because an applied size
+    /// would be dropped by the next apply of the PVC's annotations.
     ///
     /// # Errors
     ///
@@ -217,7 +212,7 @@ impl Writer {
         self.patch_metadata(key, uid, json!({ "annotations": annotations })).await
     }
 
-    /// The same with any merge patch for the object's metadata.
+    /// Sends a merge patch for the metadata of the object with this UID.
     pub(crate) async fn patch_metadata(
         &self,
         key: &ObjectKey,
@@ -230,8 +225,7 @@ impl Writer {
         annotated.map(drop).map_err(Error::or_gone)
     }
 
-    /// Makes sure that a Secret exists: the one with this UID, or a new one
-    /// without values if there is no UID.
+    /// Checks that the Secret with this UID still exists, or creates an empty Secret if `uid` is `None`.
     ///
     /// An apply creates a missing object and changes an existing one, and no
     /// precondition can require that it does not exist. So values are only
@@ -258,8 +252,8 @@ impl Writer {
         Ok(Claimed { uid: text("uid"), resource_version: text("resourceVersion"), holds_a_certificate })
     }
 
-    /// Applies these values to a Secret that was claimed, and takes the fields in
-    /// `take` like [`Writer::apply_taking`].
+    /// Writes `values` to a Secret that [`Writer::claim_secret`] has checked or created. Takes the fields in
+    /// `take`, as [`Writer::apply_taking`] does.
     ///
     /// # Errors
     ///
@@ -272,7 +266,7 @@ impl Writer {
         take: &[Conflict],
     ) -> Result<Object, Error> {
         if crate::value::binding::copy_of(object).as_ref() == Some(&object.key) {
-            // An application reads its address and password from this very Secret.
+            // This Secret also holds the address and password that an application reads, so keep its other keys.
             values = secret::values(&self.find(&object.key).await?.unwrap_or_default())
                 .into_iter()
                 .chain(values)
@@ -292,7 +286,7 @@ impl Writer {
         self.send_apply(&object.key, body, &expect).await
     }
 
-    /// The certificate and key in an authority's Secret.
+    /// Reads the certificate and key from a CA's Secret.
     pub async fn pair(&self, key: &ObjectKey) -> Lookup<Credentials> {
         match self.http.get(&path::object(key)).await {
             Ok(answer) => match secret::authority(&answer.body) {
@@ -306,10 +300,9 @@ impl Writer {
 
     async fn send_apply(&self, key: &ObjectKey, mut body: Value, expect: &Expect) -> Result<Object, Error> {
         match expect {
-            // No precondition can require that an object does not exist. So we
-            // check first, and see afterwards whether it was created in the
-            // meantime. Nothing is lost then: without force, foreign fields are a
-            // conflict.
+            // No precondition can require that an object does not exist. So we check first, and use the status code
+            // to detect a concurrent creation. That race overwrites nothing, because an apply without force
+            // conflicts with foreign fields.
             Expect::Absent => {
                 if self.find(key).await?.is_some() {
                     return Err(Error::AlreadyExists(format!("`{key}` already exists")));
@@ -336,8 +329,8 @@ impl Writer {
     }
 }
 
-/// A Secret with nothing but the labels that identify it: a later apply cannot
-/// remove what was set at creation.
+/// Builds an empty Secret with only its identifying labels, because a later apply cannot remove fields that were
+/// set at creation.
 fn bare(object: &Object) -> Value {
     let labels = [STACK_LABEL, MANAGED_BY].map(|label| (label, object.label(label)));
     json!({

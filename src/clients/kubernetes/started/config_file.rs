@@ -1,4 +1,4 @@
-//! etcd's configuration file, as the flags that mean the same.
+//! Translates etcd's configuration file into the equivalent flags.
 //! <https://etcd.io/docs/v3.6/op-guide/configuration/#configuration-file>
 
 use std::collections::BTreeMap;
@@ -7,7 +7,8 @@ use serde_json::Value;
 
 use crate::value::object::words;
 
-/// The options that a file sets; `None` if it is not YAML. The parser's reason would quote the file.
+/// Returns the options that a file sets, or `None` if it is not valid YAML. The parser's error is dropped because
+/// it would quote the file, which may contain secrets.
 pub fn options(text: &str) -> Option<BTreeMap<String, String>> {
     let file: Value = serde_saphyr::from_str(text).ok()?;
     let mut options = BTreeMap::new();
@@ -38,7 +39,7 @@ fn as_flag(key: &str, value: &Value) -> String {
     match value {
         Value::Null => String::new(),
         Value::Array(all) => all.iter().map(words).collect::<Vec<_>>().join(","),
-        // A flag needs the unit.
+        // The file gives durations in nanoseconds, but a flag needs an explicit unit.
         Value::Number(number) if is_duration && !is_in_milliseconds => format!("{number}ns"),
         other => words(other),
     }

@@ -1,7 +1,7 @@
-//! Where a running etcd really writes its data.
+//! Finds the data directory of a running etcd.
 //!
-//! Its options need not say. Without `--data-dir` it uses `NAME.etcd`, and a relative path depends on a working
-//! folder that the image or a script may have chosen.
+//! The options are not always enough. Without `--data-dir`, etcd uses `NAME.etcd`, and a relative path depends on a
+//! working directory that the image or a script may have chosen.
 //! <https://etcd.io/docs/v3.6/op-guide/configuration/#member>
 
 use std::{
@@ -16,13 +16,14 @@ use crate::value::{
     options::{is_below, runs_etcd_directly},
 };
 
-/// The database, below the folder with the data.
+/// The path of the database file within the data directory.
 const DATABASE: &str = "/member/snap/db";
 
-/// The folder with the data. It is a relative path if the working folder is unknown.
+/// Returns the data directory. A relative path stays relative if the working directory is unknown or the path
+/// contains `..`.
 ///
-/// `links` is what `ls -l` has printed for the working folder and the open files of the process, and its table of
-/// mounts, if a shell could list them. `etcd` is its container.
+/// `links` holds the `ls -l` output for the process's working directory and open files, followed by its mount
+/// table. It is empty if no shell was available. `etcd` is the container's spec.
 pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> String {
     let targets = || links.lines().filter_map(|line| line.split_once(" -> "));
     if let Some(folder) = targets().find_map(|(_, target)| target.strip_suffix(DATABASE)) {
@@ -31,7 +32,7 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
     let name = options.get("name").map_or("default", String::as_str);
     let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
     let listed = targets().find(|(link, _)| link.ends_with("/cwd")).map(|(_, target)| target);
-    // A script may have changed to another folder.
+    // `workingDir` is only reliable without a start script, which may have changed directory.
     let declared = etcd["workingDir"].as_str().filter(|_| runs_etcd_directly(etcd));
     match listed.or(declared) {
         Some(working) if !path.starts_with('/') && !path.contains("..") => {
@@ -42,8 +43,10 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
     }
 }
 
-/// The same folder below a `mountPath` that leads through a symbolic link, as `/var/run/etcd` does in most images.
-/// The kernel only has resolved paths, so such a mount is in its table under a path that the pod does not declare.
+/// Translates a path that the kernel reports into the equivalent path under one of the container's `mountPath`s.
+///
+/// The two differ if the `mountPath` goes through a symbolic link, as `/var/run/etcd` does in most images, because
+/// the kernel only reports resolved paths. Returns `None` unless exactly one such mount matches.
 fn as_declared(folder: &str, links: &str, etcd: &Value) -> Option<String> {
     let mounted: Vec<&Path> =
         links.lines().filter(|line| !line.contains(" -> ")).filter_map(mount_point).collect();
@@ -58,12 +61,12 @@ fn as_declared(folder: &str, links: &str, etcd: &Value) -> Option<String> {
     (!declared.contains(&innermost)).then(|| path.display().to_string())
 }
 
-/// The second word in a line of `/proc/PID/mounts`.
+/// Returns the mount point in a line of `/proc/PID/mounts`.
 fn mount_point(line: &str) -> Option<&Path> {
     line.split(' ').nth(1).map(Path::new)
 }
 
-/// The mounts of a container that this path is in.
+/// Returns the container's volume mounts that contain `path`.
 pub fn mounts(etcd: &Value, path: &str) -> Vec<Value> {
     let kept = |mount: &Value| {
         let fields = ["name", "mountPath", "subPath", "subPathExpr"].into_iter();

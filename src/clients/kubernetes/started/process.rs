@@ -6,9 +6,11 @@ use serde_json::Value;
 
 use crate::value::{object::items, options::option_of_variable};
 
-/// Prints the folder, the arguments, the variables and the links of each process that may be etcd, each
-/// after a [`SEPARATOR`]. With `own`, it leaves out other containers, which a pod can let it see. It
-/// changes nothing, and needs no program but `cat`. Without `ls`, there are no links.
+/// Prints four sections for each process that may be etcd, each after a [`SEPARATOR`]: its `/proc` directory, its
+/// arguments, its environment, and its links, mounts and status.
+///
+/// The argument `own` skips other containers' processes, which are visible if the pod shares its PID namespace. The
+/// script changes nothing and only requires `cat`. If `ls` is missing, the links are omitted.
 pub const SCRIPT: &str = r#"for process in /proc/[0-9]*; do
   { read -r name < "$process/comm"; } 2> /dev/null || continue
   case $name in etcd | etcd[-_.]*) ;; *) continue ;; esac
@@ -25,22 +27,23 @@ done"#;
 
 const SEPARATOR: &str = "\n-- etcdctl-stack --\n";
 
-/// What etcd was started with. It has no `Debug`, because it may hold passwords.
+/// The arguments and environment of an etcd process. Does not implement `Debug`, because it may hold passwords.
 #[derive(Default)]
 pub struct Process {
-    /// Its arguments, without the name of the program.
+    /// The arguments, without the program name.
     pub arguments: Vec<String>,
     pub variables: BTreeMap<String, String>,
-    /// Its working folder and its open files, as `ls -l` prints them, its mounts and its status. Empty if no
-    /// shell has listed them.
+    /// The `ls -l` output for the working directory and open files, followed by the `mounts` and `status` files
+    /// from `/proc`. Empty if no shell was available.
     pub links: String,
 }
 
 impl Process {
-    /// The process that [`SCRIPT`] found, and its folder in `/proc`.
+    /// Parses the output of [`SCRIPT`] into the etcd process and its `/proc` directory. Fails unless there is
+    /// exactly one etcd process.
     pub fn printed(text: &str) -> Result<(Process, String), String> {
         let parts: Vec<&str> = text.split(SEPARATOR).skip(1).collect();
-        // A script has its own name as a process, but its first argument is its shell.
+        // A start script's process name may also begin with `etcd`, but its `argv[0]` is the shell.
         let is_etcd = |[_, arguments, ..]: &&[&str; 4]| {
             let program = arguments.split('\0').next().and_then(|path| path.rsplit('/').next());
             program.is_some_and(|name| name.starts_with("etcd"))
@@ -55,7 +58,8 @@ impl Process {
         Ok((Process { arguments, variables, links: (*links).to_owned() }, (*folder).to_owned()))
     }
 
-    /// The last start in a log. etcd logs the variables that it uses, or the file, and then its arguments.
+    /// Parses the last startup in a log. etcd first logs the variables or configuration file that it uses, and then
+    /// its arguments.
     /// <https://github.com/etcd-io/etcd/blob/release-3.5/server/etcdmain/etcd.go>
     pub fn logged(log: &str) -> Option<Process> {
         let (mut variables, mut last) = (BTreeMap::new(), None);
@@ -88,14 +92,15 @@ impl Process {
         ids.split_whitespace().nth(1)?.parse().ok()
     }
 
-    /// The options that are set. Arguments come before variables, and the last one counts.
+    /// Returns the options that are set. Arguments override variables, and the last of a repeated flag wins.
     pub fn options(&self) -> BTreeMap<String, String> {
         let variables = self.variables.iter();
         let mut options: BTreeMap<String, String> =
             variables.filter_map(|(name, value)| Some((option_of_variable(name)?, value.clone()))).collect();
         let mut arguments = self.arguments.iter().peekable();
         while let Some(argument) = arguments.next() {
-            // Go takes one dash or two. etcd has no arguments but flags, so any other word is a value.
+            // Go flags start with one or two dashes. etcd has no positional arguments, so any other word is a
+            // flag's value.
             let flag = argument.trim_start_matches('-');
             let is_value = |next: &&String| !next.starts_with('-') || next.parse::<i64>().is_ok();
             let (name, value) = flag

@@ -1,8 +1,8 @@
-//! The ConfigMaps and Secrets that a container gets variables and files from.
+//! Resolves the environment variables and files that a container gets from ConfigMaps and Secrets.
 //!
-//! They show what the container would start with today. That is what it did start with only if they
-//! have not been written since, which their `managedFields` tell for each key. Removing a key leaves
-//! no trace there, so `envFrom` is only certain with an object that is `immutable`.
+//! These objects show what the container would get if it started now. That matches the running container only if
+//! they have not changed since it started, which the timestamps in `managedFields` show for each key. Removing a
+//! key leaves no trace there, so `envFrom` is only trusted if the object is `immutable`.
 //! <https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/>
 
 use std::collections::BTreeMap;
@@ -18,8 +18,8 @@ use crate::{
     },
 };
 
-/// Objects that a member's pod names: each with its body, `None` if it does not exist, or the reason
-/// why it cannot be read.
+/// The ConfigMaps and Secrets that a member's pod references. Each maps to its body, to `None` if it does not
+/// exist, or to the error from reading it.
 pub struct Sources<'a> {
     pub member: &'a Member<'a>,
     pub objects: BTreeMap<ObjectKey, Result<Option<Value>, String>>,
@@ -27,7 +27,7 @@ pub struct Sources<'a> {
 
 /// A variable that a pod sets.
 struct Variable {
-    /// `None` if only the kubelet knows it, or if its source is gone.
+    /// `None` if only the kubelet knows the value, or if its source is missing.
     value: Option<String>,
     is_secret: bool,
 }
@@ -50,7 +50,7 @@ fn env_source<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &
     Some((object, reference["key"].as_str()?))
 }
 
-/// The objects and keys that may hold a file; several if its volume is projected.
+/// Returns the objects and keys that may provide the file at `path`. A projected volume can give several.
 pub fn file_sources(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)> {
     let below = |mount: &Value| {
         let rest = path.strip_prefix(mount["mountPath"].as_str()?.trim_end_matches('/'))?;
@@ -73,7 +73,7 @@ pub fn file_sources(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)>
     sources.filter_map(place).collect()
 }
 
-/// The object that one of two references names, and that reference.
+/// Returns the object named by whichever of the two references is set, along with that reference.
 fn named<'a>(
     member: &Member<'_>,
     config_map: &'a Value,
@@ -86,7 +86,8 @@ fn named<'a>(
 }
 
 impl Sources<'_> {
-    /// The process as the pod describes it, or what may have set other options.
+    /// Reconstructs etcd's arguments and variables from the pod spec. If the spec cannot be trusted, the error
+    /// names the cause: a start script, or an object that may have changed.
     pub fn process(&self) -> Result<Process, String> {
         let Member { etcd, .. } = self.member;
         if !runs_etcd_directly(etcd) {
@@ -107,8 +108,9 @@ impl Sources<'_> {
         Ok(Process { arguments, variables: variables.collect(), links: String::new() })
     }
 
-    /// The values that Secrets give its variables, today and when it started. Otherwise a Secret that
-    /// may have set any variable, and why it cannot be read.
+    /// Returns the values of all variables that come from Secrets, both now and when the process started.
+    ///
+    /// Fails if a Secret in `envFrom` cannot be read, because any variable could have come from it.
     pub fn secrets(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
         let whole = items(&self.member.etcd["envFrom"]).filter_map(|one| env_from_source(self.member, one));
         for object in whole.filter(|object| object.kind == Kind::Secret) {
@@ -126,7 +128,8 @@ impl Sources<'_> {
             .collect())
     }
 
-    /// The variables that matter besides etcd's own, if the pod sets them and not the image.
+    /// Returns the Go runtime and `preStop` hook variables that the pod spec sets, except those from Secrets.
+    /// Variables that only the image sets are omitted.
     pub fn other_variables(&self, process: &Process) -> BTreeMap<String, String> {
         let matters = |name: &str| OF_GO.contains(&name) || OF_STOP_HOOKS.contains(&name);
         let all = self.variables().into_iter().filter(|(name, one)| matters(name) && !one.is_secret);
@@ -136,7 +139,8 @@ impl Sources<'_> {
         all.filter_map(|(name, one)| Some((name.clone(), value(&name, one)?))).collect()
     }
 
-    /// The text of the file in one of these places; `None` if it is in none that can be read.
+    /// Returns a file's contents from the last of `places` that has it, or `None` if no readable object does. Fails
+    /// if the file may have changed since the container started.
     pub fn file(&self, places: &[(ObjectKey, String)]) -> Result<Option<String>, Unseen> {
         let found =
             places.iter().rev().find_map(|(object, key)| Some((object, key, self.data(object).remove(key)?)));
@@ -148,8 +152,8 @@ impl Sources<'_> {
         }
     }
 
-    /// The variables as the kubelet would set them today: `env` comes after `envFrom`, and the last
-    /// one counts.
+    /// Resolves the variables as the kubelet would now: `env` overrides `envFrom`, and later entries override
+    /// earlier ones.
     fn variables(&self) -> BTreeMap<String, Variable> {
         let Member { etcd, pod, .. } = self.member;
         let mut all = BTreeMap::new();
@@ -190,7 +194,7 @@ impl Sources<'_> {
         }
     }
 
-    /// Whether a key certainly has the value that it had when the container started.
+    /// Whether a key's value is known to be unchanged since the container started.
     fn is_unchanged(&self, object: &ObjectKey, key: &str) -> bool {
         let key = format!("f:{key}");
         self.is_older(object, |fields| {
@@ -198,13 +202,13 @@ impl Sources<'_> {
         })
     }
 
-    /// Whether an object certainly has the keys and values that it had when the container started.
+    /// Whether an object has been immutable since the container started.
     fn is_frozen(&self, object: &ObjectKey) -> bool {
         self.body(object).is_some_and(|body| body["immutable"] == true)
             && self.is_older(object, |fields| fields["f:immutable"].is_object())
     }
 
-    /// Whether a field is set, and all who set it last wrote before the container started.
+    /// Whether a field has at least one manager, and none of its managers has written since the container started.
     fn is_older(&self, object: &ObjectKey, has_field: impl Fn(&Value) -> bool) -> bool {
         let managers =
             self.body(object).into_iter().flat_map(|body| items(&body["metadata"]["managedFields"]));
@@ -218,7 +222,7 @@ fn short(object: &ObjectKey) -> String {
     format!("{}/{}", object.kind, object.name)
 }
 
-/// A text with `$(NAME)` filled in as the kubelet does it: `$$` is one `$`, and an unknown name stays.
+/// Expands `$(NAME)` as the kubelet does: `$$` becomes `$`, and unknown names are left as they are.
 fn expanded(text: &str, variables: &BTreeMap<String, Variable>) -> String {
     let (mut done, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once('$') {

@@ -17,7 +17,7 @@ fn pod(etcd: Value) -> Value {
     pod
 }
 
-/// An immutable object with these values, as it was last written at that time.
+/// Builds an immutable ConfigMap or Secret that was last written at `time`.
 fn object(kind: Kind, name: &str, time: &str, values: &[(&str, &str)]) -> (ObjectKey, Value) {
     let keys: BTreeMap<_, _> = values.iter().map(|(key, _)| (format!("f:{key}"), json!({}))).collect();
     let data = match kind {
