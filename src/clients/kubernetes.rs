@@ -1,8 +1,8 @@
-//! The Kubernetes API server: reads, and the few writes.
+//! The client for the Kubernetes API server.
 //!
-//! A [`Reader`] never writes: a dry-run apply is a question. Planning has no
-//! [`Writer`]. Callers only get facts about a Secret and the names of its keys. They get
-//! its values only as `Credentials`: to connect to a member, or to sign a certificate.
+//! A [`Reader`] only sends reads and dry runs, and planning never gets a [`Writer`]. Callers see a Secret's key
+//! names and facts about its contents. Private keys are only returned as `Credentials`, to connect to a member or
+//! sign a certificate.
 //!
 //! Only this module uses `kube` and `k8s-openapi`: `kube` for kubeconfigs,
 //! authentication and port-forwards. Requests and responses are plain JSON,
@@ -77,7 +77,7 @@ pub struct Cluster {
     context: String,
 }
 
-/// Reads, and never writes. Cheap to clone.
+/// A read-only client. Cheap to clone.
 #[derive(Clone)]
 pub struct Reader {
     http: Http,
@@ -85,7 +85,7 @@ pub struct Reader {
     is_beside_pods: bool,
 }
 
-/// Writes.
+/// A client that can modify objects.
 #[derive(Clone)]
 pub struct Writer {
     http: Http,
@@ -93,31 +93,30 @@ pub struct Writer {
 }
 
 impl Cluster {
-    /// Connects as kubectl would: no request is sent yet.
+    /// Sets up the connection as kubectl would, without sending an API request.
     ///
     /// # Errors
     ///
-    /// [`Error::Kubeconfig`] if there is none or it cannot be read;
-    /// [`Error::Context`] if it does not have the context; [`Error::Plugin`] if its credential plugin
-    /// returns no credentials.
+    /// [`Error::Kubeconfig`] if the kubeconfig is missing or unreadable, [`Error::Context`] if the context is
+    /// missing or unusable, and [`Error::Plugin`] if the credential plugin returns no credentials.
     pub async fn connect(options: &Connect) -> Result<Self, Error> {
         let (http, context) = connect::connect(options).await?;
         Ok(Cluster { http, context })
     }
 
-    /// The same connection, whose answers correct this clock from now on.
+    /// Keeps `clock` in sync with the dates in the API server's responses.
     pub(crate) fn correcting(mut self, clock: &Clock) -> Self {
         self.http.clock = Some(clock.clone());
         self
     }
 
-    /// The same connection, which asks only once what stacks have in common.
+    /// Caches responses in `answers`, so that data shared by several stacks is fetched only once.
     pub(crate) fn sharing(mut self, answers: &Answers) -> Self {
         self.http.answers = Some(answers.clone());
         self
     }
 
-    /// The context's name; `in-cluster` for a service account.
+    /// Returns the context's name, or `in-cluster` when using a pod's service account.
     pub fn context(&self) -> &str {
         &self.context
     }
@@ -134,7 +133,7 @@ impl Cluster {
 }
 
 impl Reader {
-    /// The same reader for a program in a pod, which reaches other pods without the API server.
+    /// Declares that this process runs in a pod, so it can reach other pods without port-forwards.
     pub(crate) fn beside_pods(self) -> Self {
         Reader { is_beside_pods: true, ..self }
     }
@@ -143,15 +142,15 @@ impl Reader {
         self.is_beside_pods
     }
 
-    /// Opens connections for so many port-forwards that are likely to follow.
+    /// Opens connections in advance for `count` expected port-forwards.
     pub(crate) fn expect_forwards(&self, count: usize) {
         if !self.is_beside_pods {
             self.http.session.expect_upgrades(count);
         }
     }
 
-    /// Begins `rest` as soon as `first` has a connection to share. Sooner, each of its requests would
-    /// open one of its own.
+    /// Runs both futures concurrently, but delays `rest` until `first` has opened a connection to share. Otherwise
+    /// every request in `rest` would open its own.
     pub(crate) async fn on_one_connection<A, B>(
         &self,
         first: impl Future<Output = Result<A, Error>>,
@@ -167,7 +166,7 @@ impl Reader {
         tokio::try_join!(first, rest)
     }
 
-    /// A time of this machine as the API server has it, if this connection corrects a clock.
+    /// Converts local time to the API server's time. Returns `time` unchanged if the connection has no [`Clock`].
     pub(crate) fn corrected(&self, time: Timestamp) -> Timestamp {
         self.http.clock.as_ref().map_or(time, |clock| time + clock.correction())
     }

@@ -1,11 +1,10 @@
-//! Adopting an object that another tool made, and asking what the result would
-//! be.
+//! Adopts objects that another tool created, and previews the adoption with dry runs.
 //!
-//! This takes two writes. The first transfers the other managers' fields to us,
-//! which changes no value. The second is a normal apply without force, which
-//! removes the fields that we do not set. A dry-run of the first says nothing
-//! about the second, so we compute the final object and send it as an update in a
-//! dry-run, which fills in defaults and runs validation and admission.
+//! Adoption takes two writes. The first transfers the other managers' fields to us without changing their values.
+//! The second is a normal apply without force, which removes the fields that we do not set.
+//!
+//! Dry runs cannot be chained, so for a preview we compute the final object ourselves and dry-run an update to it.
+//! The server then fills in defaults and runs validation and admission.
 //! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#transferring-ownership>
 
 use std::collections::BTreeMap;
@@ -34,12 +33,11 @@ use crate::{
     world::observed::{Conflict, Proposal},
 };
 
-/// How often a question is repeated if the object was written between the read
-/// and the question.
+/// How many times to retry a dry run if the object changed after we read it.
 const ATTEMPTS: u32 = 5;
 
 impl Reader {
-    /// Asks what adopting these objects would change, in parallel.
+    /// Dry-runs the adoption of these objects concurrently.
     pub async fn ask_adopting(&self, wanted: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
         let answers = wanted.iter().map(async |object| {
             let mut attempt = 0;
@@ -75,7 +73,7 @@ impl Reader {
         })
     }
 
-    /// Conflicts that remain once the predecessors' fields are ours.
+    /// Returns the conflicts that would remain after we take the previous managers' fields.
     async fn left_conflicts(
         &self,
         wanted: &Object,
@@ -95,13 +93,12 @@ impl Reader {
 }
 
 impl Writer {
-    /// Transfers the fields of whoever made this object to us, if it has this UID
-    /// and version. Does nothing if they are ours already. No value changes
-    /// except the annotations by which kubectl and Helm recognize their objects.
+    /// Transfers the previous managers' fields to us, and removes the annotations by which kubectl and Helm
+    /// recognize their objects. No other value changes. Does nothing if the object is already adopted.
     ///
     /// # Errors
     ///
-    /// [`Error::Stale`] if the object is not as expected.
+    /// [`Error::Stale`] if the object no longer exists or does not match `uid` and `version`.
     pub async fn adopt(&self, wanted: &Object, uid: &str, version: Option<&str>) -> Result<(), Error> {
         let key = &wanted.key;
         let live = self.http.get(&path::object(key)).await.map_err(Error::or_gone)?.body;
@@ -122,14 +119,13 @@ impl Writer {
     }
 }
 
-/// The result of a forced apply, which is only ever a dry-run.
+/// Returns the object that a forced apply would store.
 async fn forced(http: &Http, wanted: &Object, live: &Value) -> Result<Value, Error> {
     let path = format!("{}&force=true", path::dry_run(&wanted.key));
     Ok(http.ask(Method::PATCH, &path, Content::Apply(&secret::apply_body(wanted, live))).await?.body)
 }
 
-/// A patch that turns the object into `after`. It needs no other permissions than
-/// an apply.
+/// Builds a JSON patch that turns `live` into `after`. Unlike a PUT, it needs only the permissions of an apply.
 fn update(live: &Value, after: &Value) -> Value {
     let fields = |body: &Value| body.as_object().cloned().unwrap_or_default();
     let put =
@@ -139,8 +135,8 @@ fn update(live: &Value, after: &Value) -> Value {
     fields(after).into_iter().map(put).chain(remove).collect()
 }
 
-/// The patch sets the UID and version that the object already has: the server
-/// rejects all of it if they have changed.
+/// Builds a JSON patch that replaces `managedFields` and removes `annotations`. The patch repeats the object's UID
+/// and resource version, so that the server rejects it if either has changed.
 fn patch(live: &Value, managers: &Value, annotations: &[String]) -> Value {
     let put = |field: &str, value: &Value| json!({ "op": "add", "path": format!("/metadata/{field}"), "value": value });
     let fixed = ["uid", "resourceVersion"].map(|field| put(field, &live["metadata"][field]));

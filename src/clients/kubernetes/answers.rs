@@ -1,4 +1,4 @@
-//! Asks once what the stacks of a cluster have in common: nodes, classes, namespaces, permissions.
+//! Caches the responses that stacks in one Kubernetes cluster share: nodes, classes, namespaces and permissions.
 
 use std::{
     any::Any,
@@ -10,8 +10,9 @@ use tokio::sync::OnceCell;
 
 use super::request::Http;
 
-/// What one API server has answered, failures included. Answers never expire, so use new ones
-/// for each look at the stacks, and none for a run. Clones share them.
+/// A cache of one API server's responses, including errors. Clones share the cache.
+///
+/// Entries never expire, so create a new cache for each pass over the stacks, and never use one during a run.
 #[derive(Clone, Default)]
 pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
 
@@ -31,13 +32,13 @@ impl Answers {
 }
 
 impl Http {
-    /// The answer that an earlier caller got to this question, if answers are shared.
+    /// Returns the cached response for the key. Runs the request on a miss, or if the connection has no cache.
     pub(super) fn once<T: Clone + Send + Sync + 'static>(
         &self,
         question: impl Into<String>,
         ask: impl Future<Output = T>,
     ) -> impl Future<Output = T> {
-        // Outside the future, or each of its callers would have room for the request on its stack.
+        // Box the request outside the async block, so that it does not add to the size of every caller's future.
         let (question, ask) = (question.into(), Box::pin(ask));
         async move {
             match &self.answers {

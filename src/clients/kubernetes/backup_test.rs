@@ -1,5 +1,5 @@
-//! The last test of a backup, if it has failed: an annotation on the lock. In the journal, it would shut out
-//! the guard of an earlier release.
+//! Stores the failure of the latest backup test in an annotation on the Lease. A new journal field would make the
+//! journal unreadable to a guard from an earlier release.
 
 use serde_json::{Value, json};
 
@@ -13,7 +13,7 @@ pub(super) fn read(lease: &Value) -> Option<FailedTest> {
 }
 
 impl Writer {
-    /// For the run that holds the lock.
+    /// Stores the failure, or clears it if `failed` is `None`. The caller must hold the lock.
     pub(crate) async fn record_backup_test(
         &self,
         names: &Names,

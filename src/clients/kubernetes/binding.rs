@@ -1,5 +1,5 @@
-//! Reads and writes the Secrets that applications mount. For a copy that exists, `get` and `patch` on its name
-//! are enough.
+//! Reads and writes the Secrets that applications mount. If a copied Secret already exists, `get` and `patch`
+//! permissions on its name are enough.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ use crate::{
 type Values = BTreeMap<String, Vec<u8>>;
 
 impl Reader {
-    /// What such a Secret has, and whether it could be written.
+    /// Compares a binding Secret with its desired contents. For a copied Secret, also dry-runs a write.
     pub(crate) async fn bound(&self, binding: &Binding) -> Result<Bound, Error> {
         let key = &binding.object.key;
         let (found, wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
@@ -43,7 +43,7 @@ impl Reader {
 }
 
 impl Writer {
-    /// Writes it, or says why that must not be done.
+    /// Performs the write that `binds` selects. The inner error explains why we refused to write.
     pub(crate) async fn bind(&self, binding: &Binding, binds: Binds) -> Result<Result<(), String>, Error> {
         let key = &binding.object.key;
         let (found, mut wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
@@ -69,7 +69,7 @@ impl Writer {
             }
             Binds::Values | Binds::Renewal => body["data"] = secret::encoded(wanted),
         }
-        // Force undoes edits, but only in the very Secret that was judged.
+        // Force overwrites manual edits. The resource version limits it to the Secret that we just checked.
         let mut path = path::patch(key);
         if bound.exists {
             body["metadata"]["resourceVersion"] = found["metadata"]["resourceVersion"].clone();
@@ -78,7 +78,8 @@ impl Writer {
         self.http.send(Method::PATCH, &path, Content::Apply(&body)).await.map(|_| Ok(()))
     }
 
-    /// It is created once and never changed, because another version of that Secret means another password.
+    /// Creates the password Secret if it is missing. The Secret is never updated, because a new resource version is
+    /// taken to mean a new password.
     async fn store_password(
         &self,
         binding: &Binding,
@@ -102,12 +103,12 @@ impl Writer {
     }
 }
 
-/// Null if it does not exist.
+/// Reads an object. Returns `Value::Null` if it does not exist.
 async fn find(http: &Http, key: &ObjectKey) -> Result<Value, Error> {
     Ok(http.find(&path::object(key)).await?.unwrap_or_default())
 }
 
-/// All that belongs into it, and nothing else of the Secrets that it comes from.
+/// Collects the binding Secret's data, taking only the required keys from the source Secrets.
 async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
     let mut all = secret::values(&find(http, &binding.original).await?);
     all.retain(|name, _| OF_CERTIFICATE.contains(&name.as_str()));
@@ -126,7 +127,7 @@ fn compare(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
     let has_all = |field: &str| {
         ours[field].as_object().into_iter().flatten().all(|(name, value)| metadata[field][name] == *value)
     };
-    // A Secret that an earlier release has written gets the full name with its next write.
+    // Earlier releases did not write `FULL_HOST` and `FULL_URI`. Adding them can wait for the next write.
     let is_as_wanted = |(name, value): (&String, &Vec<u8>)| {
         has.get(name).map_or([FULL_HOST, FULL_URI].contains(&name.as_str()), |found| found == value)
     };

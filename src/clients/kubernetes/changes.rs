@@ -1,5 +1,5 @@
-//! Waits until a stack's pods, its StatefulSet or its journal change. What has changed is not read, and
-//! nothing is cached: this only says when to look again.
+//! Waits until a stack's pods, StatefulSet or journal change. The watch events are neither parsed nor cached: they
+//! only tell the caller when to read the stack again.
 //! <https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection-of-changes>
 
 use std::time::Duration;
@@ -13,16 +13,16 @@ use crate::{desired::Names, value::object::ObjectKey};
 /// How long the server keeps a watch open. It is longer than any caller waits.
 const SECONDS: u32 = 3600;
 
-/// The least time between two watches of the same thing, so that a server that ends each one at once is
-/// not flooded.
+/// The minimum wait after starting a watch that closes without an event. This avoids flooding a server that closes
+/// every watch immediately.
 const REST: Duration = Duration::from_secs(30);
 
-/// The state of a stack at one moment, as the URLs that report every later change.
+/// The watch URLs that report every change to a stack after a point in time.
 #[derive(Debug, Default)]
 pub struct Since(Vec<String>);
 
 impl Reader {
-    /// Notes the state that [`Reader::changed`] compares with.
+    /// Captures the current resource versions as the starting point for [`Reader::changed`].
     pub(crate) async fn since_now(&self, names: &Names) -> Result<Since, Error> {
         let named = |key: ObjectKey| {
             let all = path::collection(key.kind, key.namespace.as_deref());
@@ -37,7 +37,7 @@ impl Reader {
         try_join_all(lists.map(watch)).await.map(Since)
     }
 
-    /// Returns once something has changed, or may have. Without a state to compare with, it never does.
+    /// Waits until something may have changed. Never returns for `Since::default()`.
     pub(crate) async fn changed(&self, Since(watches): &Since) {
         let one = async |url: &String| {
             let rested = tokio::time::sleep(REST);

@@ -1,8 +1,7 @@
-//! The current time: the API server's, once it has answered.
+//! A clock that follows the API server's time.
 //!
-//! Certificates, the lock and the journal are read by nodes and by other runs,
-//! so a wrong clock on this machine must not date them. Each answer of the API
-//! server carries its time, and this clock follows.
+//! Nodes and other runs read the timestamps in certificates, the lock and the journal, so these must be right even
+//! if the local clock is wrong. Every API response carries a date, which we use to correct the local time.
 
 use std::{
     sync::{
@@ -20,24 +19,23 @@ use crate::value::certificate::BACKDATED;
 #[derive(Clone, Debug)]
 pub struct Clock {
     machine: fn() -> Timestamp,
-    /// What is added to this machine's clock, in milliseconds.
+    /// The offset to add to the local time, in milliseconds.
     correction: Arc<AtomicI64>,
 }
 
 impl Clock {
-    /// A clock that no server has corrected yet.
+    /// Creates a clock with no correction yet.
     pub fn new(machine: fn() -> Timestamp) -> Self {
         Clock { machine, correction: Arc::default() }
     }
 
-    /// The time.
+    /// Returns the corrected time.
     pub fn now(&self) -> Timestamp {
         (self.machine)() + self.correction()
     }
 
-    /// What is wrong with this machine's clock, with both times, if it differs so much
-    /// from the API server's that the correction is not enough: this tool and
-    /// `etcdctl` check the members' certificates by the clock of this machine.
+    /// Returns a message with both times if the local clock is too far from the API server's. The correction cannot
+    /// help then, because this tool and `etcdctl` validate the members' certificates against the local clock.
     pub fn is_wrong(&self) -> Option<String> {
         let (says, is) = ((self.machine)(), self.now());
         let shown = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
@@ -46,12 +44,12 @@ impl Clock {
         })
     }
 
-    /// This machine's own clock.
+    /// Returns the uncorrected local clock.
     pub(crate) fn machine(&self) -> fn() -> Timestamp {
         self.machine
     }
 
-    /// Follows the date in a server's response, which took this long to arrive.
+    /// Updates the correction from a response's date and round-trip time.
     pub(super) fn follow(&self, date: Timestamp, took: Duration) {
         let corrected = corrected(self.correction(), (self.machine)(), date, took);
         self.correction.store(i64::try_from(corrected.as_millis()).unwrap_or_default(), Ordering::Relaxed);
@@ -62,9 +60,10 @@ impl Clock {
     }
 }
 
-/// The smallest change of the correction that agrees with a response. Its date was
-/// written between the request and now, and has no fraction of a second: a clock that
-/// is right is left alone, however slow the response was.
+/// Adjusts the correction as little as needed to agree with a response.
+///
+/// The server wrote `date` at some point during the round trip and truncated it to whole seconds. We accept any
+/// time in that range, so an accurate clock is left alone however slow the response was.
 fn corrected(before: SignedDuration, now: Timestamp, date: Timestamp, took: Duration) -> SignedDuration {
     let least = date.duration_since(now);
     let took = SignedDuration::try_from(took).unwrap_or_default();
@@ -77,8 +76,8 @@ mod tests {
 
     const DATE: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
-    /// The correction after an answer that took three seconds, to a machine
-    /// whose clock is so far ahead of the date in it.
+    /// Returns the correction after a three-second round trip, if the local clock is `ahead` of the response's
+    /// date. All values are in milliseconds.
     fn after(before: i64, ahead: i64) -> i64 {
         let now = DATE + SignedDuration::from_millis(ahead);
         corrected(SignedDuration::from_millis(before), now, DATE, Duration::from_secs(3)).as_millis() as i64

@@ -1,7 +1,8 @@
-//! From a kubeconfig to a connection, built by hand: kube's own client opens one
-//! for each concurrent request, keeps Nagle's algorithm on, which costs 40 ms per
-//! call through a port-forward, retries for minutes, and refuses a certificate
-//! of X.509 version 1.
+//! Builds the HTTP clients from a kubeconfig.
+//!
+//! We avoid kube's default client because it opens a connection per concurrent request, retries for minutes, and
+//! rejects X.509 version 1 certificates. It also leaves Nagle's algorithm on, which adds 40 ms to each call through
+//! a port-forward.
 
 mod files;
 mod kubeconfig;
@@ -37,46 +38,48 @@ use super::{
 use crate::clients::new_pod::until_admitted;
 use login::Login;
 
-/// How often a connection is probed, and how long the answer can take.
+/// The interval and the timeout of HTTP/2 keep-alive pings.
 const KEEP_ALIVE: Duration = Duration::from_secs(5);
 
-/// How long a credential plugin can take: a person may have to log in.
+/// The timeout for a credential plugin. It leaves time for an interactive login.
 const PLUGIN_DEADLINE: Duration = Duration::from_secs(60);
 
 /// Which cluster to connect to.
 #[derive(Clone, Debug, Default)]
 pub struct Connect {
-    /// The context; the kubeconfig's current one if `None`.
+    /// The context to use. `None` selects the kubeconfig's current context.
     pub context: Option<String>,
-    /// The kubeconfig; found like kubectl finds it if `None`.
+    /// The path of the kubeconfig. `None` searches the same places as kubectl.
     pub kubeconfig: Option<PathBuf>,
     /// Called with the server's time.
     pub heard: Option<Heard>,
 }
 
 impl Connect {
-    /// Whether there is no kubeconfig and this is a pod: every context then means the pod's own cluster.
+    /// Whether we run in a pod without a kubeconfig. Every context then refers to the pod's own cluster.
     pub(crate) fn is_in_cluster(&self) -> bool {
         kubeconfig::is_in_cluster(self)
     }
 
-    /// The users whose new OIDC refresh token could not be saved in the kubeconfig, since this process began.
+    /// Returns the users whose new OIDC refresh token this process could not save in the kubeconfig.
     pub(crate) fn users_with_unsaved_tokens() -> impl Iterator<Item = String> {
         oidc::unsaved().into_iter()
     }
 
-    /// The name of the context, without connecting. `None` if the kubeconfig has no such context, or is missing.
+    /// Resolves the context's name without connecting. `None` if the kubeconfig or the context is missing or
+    /// invalid.
     pub(crate) fn context_name(&self) -> Option<String> {
         kubeconfig::choose(&kubeconfig::read(self).ok()??, self.context.as_deref()).ok()
     }
 }
 
-/// The connection, and the name of the context.
+/// Returns the connection and the name of its context.
 pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     let mut login = Login::find(options).await?;
     let (server, context) = (login.config.cluster_url.to_string(), login.context.clone());
     let plugin = plugin_of(&login.config);
-    // As in the guard and in the chart's Jobs. In a CI runner's pod, the tool is not the first process.
+    // As PID 1 we are in a newly started pod, such as the guard or a Job of the chart. In a CI runner's pod, the
+    // tool is not the first process and need not wait.
     if options.is_in_cluster() && std::process::id() == 1 {
         await_admission(&login.config).await;
     }
@@ -95,7 +98,7 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     Ok((Http { session, server, plugin, heard, clock: None, answers: None }, context))
 }
 
-/// Waits until this pod, which is new, can reach the API server.
+/// Waits until NetworkPolicies let this new pod reach the API server.
 async fn await_admission(config: &Config) {
     let connect = async || {
         let mut tcp = tcp(config);
@@ -106,7 +109,7 @@ async fn await_admission(config: &Config) {
     until_admitted(connect, |_| {}).await;
 }
 
-/// Clients with new credentials.
+/// Gets fresh credentials and builds clients that use them.
 async fn open(login: &mut Login, need: Need) -> Result<Clients, Error> {
     let plugin = plugin_of(&login.config);
     let (mut config, expiry) = login.credentials(need).await?;
@@ -124,24 +127,25 @@ fn plugin_of(config: &Config) -> Option<String> {
     config.auth_info.exec.as_ref()?.command.clone()
 }
 
-/// The result of a blocking call, or `None` if it takes too long. Its thread is
-/// then abandoned, which would not be possible with a task of the runtime.
+/// Runs a blocking call, and returns `None` if it times out. The call gets its own thread because a thread can be
+/// abandoned, unlike a blocking task of the runtime.
 async fn in_time<T: Send + 'static>(limit: Duration, call: impl FnOnce() -> T + Send + 'static) -> Option<T> {
     let (tell, told) = tokio::sync::oneshot::channel();
     let runtime = tokio::runtime::Handle::current();
     std::thread::spawn(move || {
         let _entered = runtime.enter();
-        // After the timeout, nobody is listening.
+        // The receiver is gone after a timeout.
         drop(tell.send(call()));
     });
     tokio::time::timeout(limit, told).await.ok()?.ok()
 }
 
-/// One client for requests and one for upgrades, which HTTP/2 does not have.
-/// Requests share a connection over HTTP/2 where the server speaks it: sixty
-/// handshakes would take longer than the sixty answers.
+/// Builds one client for requests and one for connection upgrades, which HTTP/2 does not support.
+///
+/// Requests share one HTTP/2 connection if the server supports it, because sixty handshakes would take longer than
+/// the sixty requests. Through a proxy, a single HTTP/1 client does both jobs.
 fn clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
-    // Each of these two runs the command of an `auth-provider`, so both clients share them.
+    // Each of these calls runs the `auth-provider` command, so make them once for both clients.
     let (tls, auth) = (tls::of(&config)?, config.auth_layer()?);
     let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
     let name = name.map_err(|error| kube::Error::RustlsTls(RustlsTlsError::InvalidServerName(error)))?;

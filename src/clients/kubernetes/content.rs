@@ -1,24 +1,23 @@
-//! What a request carries.
+//! The body types of API requests.
 
 use serde_json::Value;
 
-/// What a request carries.
+/// A request's body, which also determines its headers.
 #[derive(Clone, Copy)]
 pub enum Content<'a> {
-    /// Nothing.
+    /// No body.
     None,
     /// A JSON object.
     Json(&'a Value),
-    /// The same on behalf of this user.
+    /// A JSON object, sent while impersonating the given user.
     JsonAs(&'a Value, &'a str),
     /// The body of a server-side apply.
     Apply(&'a Value),
-    /// A list of changes, all or none.
+    /// A JSON patch, which the server applies atomically.
     /// <https://www.rfc-editor.org/rfc/rfc6902>
     JsonPatch(&'a Value),
     /// A JSON merge patch.
     Merge(&'a Value),
-    /// Nothing. Only the metadata of objects is requested, so that no values of
-    /// Secrets are sent.
+    /// No body. Requests only the objects' metadata, so that the response contains no Secret values.
     Metadata,
 }

@@ -1,4 +1,4 @@
-//! Dry-runs: what the API server would store. They write nothing.
+//! Server-side dry runs, which show what the API server would store without writing anything.
 //! <https://kubernetes.io/docs/reference/using-api/api-concepts/#dry-run>
 
 use std::collections::BTreeMap;
@@ -14,7 +14,7 @@ use crate::{
 };
 
 impl Reader {
-    /// Asks all questions in parallel.
+    /// Dry-runs the creation or apply of each object concurrently.
     pub async fn ask(&self, questions: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
         let answers = questions.iter().map(async |object| (object.key.clone(), self.ask_one(object).await));
         let mut answers = join_all(answers).await.into_iter().collect();
@@ -33,7 +33,7 @@ impl Reader {
                 {
                     answer = self.ask_to_create(&Object { key: key.clone(), body }).await;
                 }
-                // A quota is checked before the name, so one that exists would count twice.
+                // The server checks quotas before name conflicts, so an existing object would count twice.
                 let is_over_quota =
                     answer.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
                 if is_over_quota && self.get(key).await.is_ok_and(|found| found.is_some()) {
@@ -56,8 +56,10 @@ impl Reader {
         proposal(object, answer)
     }
 
-    /// A policy may admit from an administrator what it refuses from the controller, as on OpenShift. So a member's
-    /// pod is sent in the controller's name, if the user may.
+    /// Dry-runs the creation of an object.
+    ///
+    /// A policy may admit a pod from an administrator but reject it from the StatefulSet controller, as on
+    /// OpenShift. For a member's pod we therefore impersonate the controller, if the user has permission.
     pub(super) async fn ask_to_create(&self, Object { key, body }: &Object) -> Result<Answer, Error> {
         const ACCOUNT: &str = "statefulset-controller";
         let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
@@ -73,7 +75,8 @@ impl Reader {
             .await
         {
             let user = format!("system:serviceaccount:kube-system:{ACCOUNT}");
-            // A proxy may forbid that, and the controller may have another name.
+            // Fall back to our own identity if a proxy forbids impersonation or the controller uses another
+            // account.
             let is_no_verdict =
                 |why: String| why.contains("mpersonat") || why.contains("cannot create resource");
             match self.http.ask(Method::POST, &path, Content::JsonAs(body, &user)).await {
@@ -84,8 +87,7 @@ impl Reader {
         self.http.ask(Method::POST, &path, Content::Json(body)).await
     }
 
-    /// Asks again if a Secret was written between the read and the question: its
-    /// values are sent as they were read.
+    /// Dry-runs an apply. The body of a Secret repeats its live values, so we retry if it changed after we read it.
     async fn ask_apply(&self, object: &Object, force: &str) -> Result<Answer, Error> {
         let path = format!("{}{force}", path::dry_run(&object.key));
         let mut attempt = 0;
@@ -98,8 +100,8 @@ impl Reader {
         }
     }
 
-    /// The apply of a Secret with its live values at this version, or with
-    /// placeholders if it does not exist.
+    /// Returns the body to apply. A Secret gets its live values and resource version, or placeholders if it does
+    /// not exist.
     async fn with_values(&self, object: &Object) -> Result<Value, Error> {
         let mut body = object.body.clone();
         if object.key.kind == Kind::Secret {
@@ -112,7 +114,7 @@ impl Reader {
     }
 }
 
-/// What an answer means for the object that the stack wants.
+/// Converts the response to a dry run of `wanted` into a [`Proposal`].
 pub(super) fn proposal(wanted: &Object, answer: Result<Answer, Error>) -> Proposal {
     match answer {
         Ok(Answer { body, warnings, code: _ }) => {

@@ -1,4 +1,4 @@
-//! What can go wrong with the API server, in words for a person.
+//! Classifies API server errors and describes them for the user.
 
 use serde_json::Value;
 use thiserror::Error;
@@ -9,7 +9,7 @@ use crate::{
     world::observed::{Conflict, guard::is_guard, journal::FORMAT_VERSION},
 };
 
-/// How the error begins if an OIDC provider gives no new token.
+/// The prefix of every error about a failed OIDC token refresh.
 pub const NOT_REFRESHED: &str = "cannot refresh the OIDC token";
 
 /// Why a request failed.
@@ -18,21 +18,21 @@ pub enum Error {
     /// No usable kubeconfig.
     #[error("{0}")]
     Kubeconfig(String),
-    /// The kubeconfig's context is not the one to use, or is incomplete.
+    /// The kubeconfig's context is wrong, missing or incomplete.
     #[error("{0}")]
     Context(String),
     /// The kubeconfig's credential plugin or OIDC provider returned no credentials.
     #[error("{0}")]
     Plugin(String),
-    /// No connection, or none that is trusted.
+    /// The connection failed, or the server's certificate is not trusted.
     #[error("cannot reach the API server at {server}: {reason}")]
     Unreachable {
-        /// Its URL.
+        /// The server's URL.
         server: String,
-        /// The connection's own words.
+        /// The underlying connection error.
         reason: String,
     },
-    /// No answer in time: whether a write took effect is unknown.
+    /// The request timed out. A write may still have taken effect.
     #[error("the API server did not answer within {seconds} s")]
     Timeout {
         /// How long we waited.
@@ -50,21 +50,21 @@ pub enum Error {
     /// 404.
     #[error("{0}")]
     NotFound(String),
-    /// 409 with field managers.
+    /// 409, because other field managers own some of the fields.
     #[error("fields are owned by other managers: {}", .0.iter().map(|one| format!("{} by {}", inert(&one.field), inert(&one.manager))).collect::<Vec<_>>().join(", "))]
     Conflict(Vec<Conflict>),
-    /// 409 without: the object is not the one that was read.
+    /// The object was modified, recreated or deleted after we read it. Usually a 409.
     #[error("the object has changed since it was read: {0}")]
     Stale(String),
     /// 409 on a create.
     #[error("{0}")]
     AlreadyExists(String),
-    /// 422, and other objections of the server, a quota or a policy to an object.
+    /// 422, or any other rejection of the object by validation, a quota or a policy.
     #[error("{message}")]
     Invalid {
-        /// The server's words.
+        /// The server's error message.
         message: String,
-        /// The fields that it names.
+        /// The fields that the server rejected.
         fields: Vec<String>,
     },
     /// 500 or 400, because a webhook did not respond: nothing was stored, and a
@@ -77,19 +77,19 @@ pub enum Error {
     /// Another run holds the lock.
     #[error("{} holds the lock: {holder}, until {until} unless it is renewed", if is_guard(holder) { "the guard" } else { "another run" })]
     Locked {
-        /// Who.
+        /// The holder's identity.
         holder: String,
-        /// Until when.
+        /// When the lock expires unless it is renewed.
         until: jiff::Timestamp,
     },
-    /// A run that may no longer be running holds the lock.
+    /// The lock is held, but its holder may have died.
     #[error(
         "{holder} holds the lock but may no longer be running: the lock expires if it is not renewed for {seconds} s"
     )]
     Unrenewed {
-        /// Who.
+        /// The holder's identity.
         holder: String,
-        /// How long it must go without a renewal.
+        /// How long the lock must go unrenewed before it expires.
         seconds: u32,
     },
     /// A newer version of the tool has written the journal, so this one must leave the stack alone.
@@ -130,7 +130,7 @@ impl Error {
         )
     }
 
-    /// Not found means stale for an object that was read before.
+    /// Converts `NotFound` to `Stale`, for requests about an object that we have already seen.
     pub(super) fn or_gone(self) -> Self {
         match self {
             Error::NotFound(message) => Error::Stale(message),
@@ -138,7 +138,7 @@ impl Error {
         }
     }
 
-    /// What the user can do about it.
+    /// Returns advice on how to fix the error.
     pub fn help(&self) -> Option<&'static str> {
         Some(match self {
             Error::Context(_) => {
@@ -180,7 +180,7 @@ impl Error {
     }
 }
 
-/// Reads a `Status` object.
+/// Classifies an error response by its HTTP status code and `Status` body.
 /// <https://kubernetes.io/docs/reference/using-api/api-concepts/#errors>
 pub fn from_status(code: u16, body: &Value) -> Error {
     let message = message(body);
@@ -211,7 +211,7 @@ pub fn from_status(code: u16, body: &Value) -> Error {
     }
 }
 
-/// The message of the server, or of whatever answered in its place.
+/// Extracts the error message from a `Status`, or from a plain-text body such as a proxy's.
 fn message(body: &Value) -> String {
     let text = body["message"].as_str().or_else(|| body.as_str()).map(str::trim).unwrap_or_default();
     if text.is_empty() {
@@ -221,7 +221,7 @@ fn message(body: &Value) -> String {
     }
 }
 
-/// Where this message is in a response.
+/// Returns the error message in a response body, so that the caller can edit it.
 pub fn words(body: &mut Value) -> Option<&mut String> {
     let words = if body.is_string() { Some(body) } else { body.get_mut("message") };
     match words {
@@ -237,11 +237,12 @@ fn is_missing_permission(message: &str) -> bool {
     message.contains("forbidden: User \"")
 }
 
-/// No conflict is left out, because a forced apply must only take fields that
-/// were named. A manager reads
-/// `"kubectl" with subresource "scale" using apps/v1`: its name comes first,
-/// quoted by Go. One with escapes is left as it is, and cannot be named by users.
-/// (`managedfields/internal/conflict.go` of `k8s.io/apimachinery`)
+/// Parses one cause of a field conflict. Even a malformed cause yields a conflict, because a forced apply must only
+/// take fields that the user named.
+///
+/// The manager's name comes first, in Go's quoting: `"kubectl" with subresource "scale" using apps/v1`. If the name
+/// contains escapes we keep the whole text, and users cannot refer to that manager. See
+/// `managedfields/internal/conflict.go` in `k8s.io/apimachinery`.
 fn conflict(cause: &Value) -> Conflict {
     let text = |key: &str| cause[key].as_str().unwrap_or_default();
     let (field, message) = (text("field"), text("message"));
@@ -251,7 +252,7 @@ fn conflict(cause: &Value) -> Conflict {
     Conflict { field: field.strip_prefix('.').unwrap_or(field).to_owned(), manager: manager.to_owned() }
 }
 
-/// The outer errors say only that something failed.
+/// Returns the message of the root cause. The errors that wrap it only say that something failed.
 pub(super) fn innermost(error: &(dyn std::error::Error + 'static)) -> String {
     std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error).to_string()
 }

@@ -1,4 +1,4 @@
-//! Events that this tool writes, which `kubectl describe` shows with their object.
+//! Creates Kubernetes Events, which `kubectl describe` shows with their object.
 
 use http::Method;
 use jiff::Timestamp;
@@ -7,11 +7,11 @@ use serde_json::json;
 use super::{Error, Writer, content::Content};
 use crate::{value::object::ObjectKey, world::observed::guard::GUARD_USER};
 
-/// Longer messages are refused by the API that most readers of Events use.
+/// The message limit, in bytes, of the API that most consumers of Events use.
 const LONGEST: usize = 1024;
 
 impl Writer {
-    /// Creates an Event of the guard. Without the object's UID, `kubectl describe` leaves it out.
+    /// Creates an Event on behalf of the guard. `kubectl describe` only shows it if `uid` is set.
     pub(crate) async fn event(
         &self,
         (key, uid): (&ObjectKey, Option<&str>),
@@ -23,7 +23,7 @@ impl Writer {
         let body = json!({
             "apiVersion": "v1",
             "kind": "Event",
-            // Lists are sorted by name.
+            // Events are listed by name, so the timestamp suffix keeps them in order.
             "metadata": { "name": format!("{}.{:x}", key.name, now.as_nanosecond()), "namespace": namespace },
             "involvedObject": {
                 "apiVersion": key.kind.api_version(), "kind": key.kind.api_kind(),

@@ -1,6 +1,6 @@
-//! Reads what is reported about members that do not serve: Events, the state of their pods, and logs.
+//! Collects evidence about unavailable members from Events, pod statuses and logs.
 //!
-//! All of it is text from outside, so it passes through [`shown`].
+//! All of this text is untrusted, so it passes through [`cleaned`] or [`shown`].
 
 use std::collections::BTreeMap;
 
@@ -21,22 +21,23 @@ use crate::{
     world::observed::{Event, Evidence, Lookup, Pod},
 };
 
-/// The end of the log of a member that does not serve, however old that is.
+/// Selects the tail of an unavailable member's log, however old it is.
 const OWN_LOG: &str = "timestamps=true&tailLines=600";
-/// Long enough for a peer to have repeated each complaint.
+/// Selects enough of a peer's log for each recurring warning to appear.
 const PEER_LOG: &str = "timestamps=true&sinceSeconds=20&tailLines=1500";
 
-/// The current lines and the text of each member's log, or why they were not read, by name.
+/// Each member's log, as parsed lines and raw text, keyed by member name.
 type Logs = BTreeMap<String, Result<(Vec<Line>, String), Error>>;
 
 impl Reader {
-    /// The latest problems of an object since it was created, newest first and
-    /// without duplicates.
+    /// Returns the three latest distinct Events that report a problem with an object, newest first. Empty if the
+    /// Events cannot be read.
     pub async fn events(&self, key: &ObjectKey, uid: &str) -> Vec<Event> {
         self.events_since(key, uid, "").await.unwrap_or_default().into_iter().take(3).collect()
     }
 
-    /// The same since a time as Kubernetes writes it, which sorts as text.
+    /// Returns an object's distinct problem Events, newest first. `since` is a Kubernetes timestamp, which we
+    /// compare as text, so an empty string selects all Events.
     async fn events_since(&self, key: &ObjectKey, uid: &str, since: &str) -> Result<Vec<Event>, Error> {
         let namespace = key.namespace.as_deref().unwrap_or_default();
         let path = format!("/api/v1/namespaces/{namespace}/events?fieldSelector=involvedObject.uid%3D{uid}");
@@ -44,7 +45,7 @@ impl Reader {
         let mut events: Vec<&Value> = items(&body["items"])
             .filter(|event| reports_trouble(event) && last_seen(event) >= since)
             .collect();
-        // The list is sorted by name, which only says when an event first happened.
+        // The server sorts by name, which only reflects when an Event first occurred.
         events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
         let event = |event: &Value| {
             let (reason, message) = (shown(event["reason"].as_str()?), cleaned(event["message"].as_str()?));
@@ -59,14 +60,14 @@ impl Reader {
         Ok(told)
     }
 
-    /// Why the StatefulSet last failed to create this pod: a quota, a policy, a webhook.
+    /// Returns the Events that say why the StatefulSet failed to create `pod`, such as a quota, policy or webhook.
     pub(crate) async fn events_of_no_pod(&self, set: &Object, pod: &str) -> Result<Vec<Event>, Error> {
         let mut events = self.events_since(&set.key, set.uid().unwrap_or_default(), "").await?;
         events.retain(|event| event.message.contains(pod));
         Ok(events)
     }
 
-    /// The current warnings about a member's pod, then about its claim; none if they cannot be read.
+    /// Returns the current warnings about a member's pod, then about its PVC. Empty if they cannot be read.
     pub(crate) async fn member_events(&self, names: &Names, ordinal: usize) -> Vec<Event> {
         let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Vec::new() };
         self.current_events(names, ordinal, pod.as_ref()).await.unwrap_or_default()
@@ -80,14 +81,14 @@ impl Reader {
     ) -> Result<Vec<Event>, Error> {
         let key = names.pod(ordinal);
         let mut told = match pod {
-            // What kept the container from starting is over once it has started.
+            // Warnings from before the container last started no longer apply.
             Some(pod) => self.events_since(&key, parse::metadata(pod, "uid"), last_start(pod)).await?,
             None => match self.object(&names.stateful_set()).await.found() {
                 Some(set) => self.events_of_no_pod(set, &key.name).await?,
                 None => Vec::new(),
             },
         };
-        // The newest failed probe stands for the others, which may be from before the process was up.
+        // Keep only the newest probe failure. Older ones may date from before the process was up.
         let mut probes = 0..;
         told.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
         if let Lookup::Found(claim) = self.claim(names, ordinal).await
@@ -99,7 +100,7 @@ impl Reader {
         Ok(told)
     }
 
-    /// What is reported about the members with these ordinals and IDs, by name.
+    /// Collects evidence about the members with the given ordinals and IDs. The result is keyed by member name.
     pub(crate) async fn evidence(
         &self,
         names: &Names,
@@ -122,7 +123,8 @@ impl Reader {
             let name = names.member(*ordinal);
             match logs.get(&name) {
                 Some(Ok((lines, log))) => {
-                    // etcd logs each probe that fails, and it takes several until a pod is not Ready.
+                    // etcd logs every failed probe, and a pod only becomes unready after several. A log that ends
+                    // before then shows that etcd has stopped logging.
                     let unready = pods
                         .iter()
                         .find(|pod| pod.name == name && pod.runs())
@@ -145,7 +147,7 @@ impl Reader {
         about.iter().zip(states).map(whole).collect()
     }
 
-    /// What Kubernetes says about a member.
+    /// Collects the evidence from a member's pod status and Events.
     async fn pod_evidence(&self, names: &Names, ordinal: usize) -> Evidence {
         let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Evidence::default() };
         let mut evidence = Evidence { pod: pod.iter().flat_map(hindrances).collect(), ..Evidence::default() };
@@ -157,7 +159,8 @@ impl Reader {
     }
 }
 
-/// What the members that run have logged about another one that runs. They also miss one that does not.
+/// Returns the warnings that running peers have logged about a member. Empty if the member is not running, since
+/// warnings about it are then expected.
 fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String, Line)> {
     let running = || pods.iter().filter(|pod| pod.runs());
     let Some(pod) = running().find(|pod| pod.name == name) else { return Vec::new() };
@@ -166,7 +169,8 @@ fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String
     let mut all: Vec<(String, Line)> = Vec::new();
     for peer in running().filter(|peer| peer.name != name) {
         let Some(Ok((lines, _))) = logs.get(&peer.name) else { continue };
-        // etcd repeats what still holds. The rest may be about an earlier pod, or this one's start.
+        // etcd repeats a warning while the problem persists, so keep only the latest. Older lines may concern a
+        // previous pod or this pod's startup.
         let about_it =
             || lines.iter().filter(|line| line.is_about(name, &aliases) && Some(line.at) >= pod.created);
         let last = about_it().map(|line| line.at).max().unwrap_or_default();
@@ -193,7 +197,7 @@ fn unread(what: &str, error: &Error, names: &Names, command: &str) -> String {
     format!("{what} ({why}): `kubectl -n {} {command}`", names.namespace)
 }
 
-/// What keeps a pod from being Ready besides etcd's own state, and how etcd last ended if it runs again.
+/// Lists what keeps a pod from being Ready, other than etcd itself. If etcd has restarted, adds how it last exited.
 fn hindrances(pod: &Value) -> Vec<String> {
     let (status, text) = (&pod["status"], |value: &Value| value.as_str().unwrap_or_default().to_owned());
     let others = items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
@@ -201,7 +205,7 @@ fn hindrances(pod: &Value) -> Vec<String> {
     let others = others.filter_map(|one| {
         let (state, details) = one["state"].as_object()?.iter().next()?;
         let ended = one.pointer("/lastState/terminated").unwrap_or(details);
-        // What another program has printed may hold its secrets.
+        // Show only the exit code, because another container's termination message may contain secrets.
         let code = ended["exitCode"].as_i64().map(|code| format!("(exit code {code})")).unwrap_or_default();
         Some(format!(
             "container {} is {state} and not ready {} {code}",
@@ -209,7 +213,7 @@ fn hindrances(pod: &Value) -> Vec<String> {
             text(&details["reason"])
         ))
     });
-    // The rest only repeat the state of the containers.
+    // Conditions with these reasons add nothing to the reported state of the pod and its containers.
     let usual =
         ["ContainersNotReady", "ContainersNotInitialized", "Unschedulable", "PodFailed", "PodCompleted"];
     let conditions = items(&status["conditions"]).filter(|one| {
@@ -224,7 +228,7 @@ fn hindrances(pod: &Value) -> Vec<String> {
         let (at, reason) = (text(&ended["finishedAt"]), text(&ended["reason"]));
         format!("etcd last ended at {at} ({reason}, exit code {}){said}", ended["exitCode"])
     });
-    // The scheduler does not say which labels no node has.
+    // The scheduler's message does not include the labels that it failed to match.
     let selector = pod["spec"]["nodeSelector"].as_object().filter(|_| pod["spec"]["nodeName"].is_null());
     let selector = selector.map(|labels| {
         let labels = labels.iter().map(|(key, value)| format!("{key}={}", text(value)));
@@ -233,21 +237,22 @@ fn hindrances(pod: &Value) -> Vec<String> {
     others.take(2).chain(conditions.take(2)).chain(selector).chain(ended).map(|text| shown(&text)).collect()
 }
 
-/// When a pod's etcd container last started; empty if it never has.
+/// Returns when a pod's etcd container last started, or an empty string if it never has.
 fn last_start(pod: &Value) -> &str {
     let places = ["/state/running", "/state/terminated", "/lastState/terminated"];
     let state = etcd_container(pod, parse::STATES);
     places.iter().find_map(|place| state?.pointer(place)?["startedAt"].as_str()).unwrap_or_default()
 }
 
-/// Warnings, and why a claim has no volume, which Kubernetes reports as normal.
+/// Matches warnings, and the Events that explain an unbound PVC, which have the type `Normal`.
 fn reports_trouble(event: &Value) -> bool {
     event["type"] == "Warning"
         || event["reason"] == "FailedBinding"
         || event["reason"] == "ExternalProvisioning"
 }
 
-/// A text from outside on one line, without quoted objects and passwords. Kubernetes limits an Event to 1 KiB.
+/// Redacts quoted objects, passwords and PEM blocks from untrusted text and joins its lines. The result is limited
+/// to 1024 characters, since Kubernetes limits an Event to 1 KiB.
 pub(super) fn cleaned(text: &str) -> String {
     let text = secret::without_passwords(&quoted::without_values(text, &Content::None));
     let text =
@@ -263,7 +268,7 @@ pub(super) fn cleaned(text: &str) -> String {
     inert(&text.split_whitespace().map(word).collect::<Vec<_>>().join(" ")).chars().take(1024).collect()
 }
 
-/// The same in about two lines of a terminal.
+/// Applies [`cleaned`] and shortens the result to about two terminal lines.
 pub(super) fn shown(text: &str) -> String {
     crash_log::shortened(&cleaned(text))
 }

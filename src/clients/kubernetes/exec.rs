@@ -20,7 +20,7 @@ impl Writer {
     ///
     /// # Errors
     ///
-    /// If it cannot be started, or fails: with what it printed.
+    /// If the script cannot be started or fails. The error includes the script's standard error.
     pub async fn run_in(&self, pod: &ObjectKey, container: &str, script: &str) -> Result<(), Error> {
         let failed = |reason| Error::Server(format!("no command can be run in `{pod}`: {reason}"));
         run(&self.http, pod, container, script, &[]).await.map(drop).map_err(|error| match error {
@@ -30,8 +30,7 @@ impl Writer {
     }
 }
 
-/// Runs a shell script with these arguments, and returns its standard output. An error only quotes
-/// its standard error.
+/// Runs a shell script and returns its standard output. Errors quote only standard error.
 pub(super) async fn run(
     http: &Http,
     pod: &ObjectKey,

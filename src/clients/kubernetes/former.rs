@@ -1,5 +1,5 @@
-//! What another tool still has around a cluster: its Helm release, its application, budgets, and the
-//! options that it gave the members.
+//! Reads what a cluster's previous tool has set up: its Helm release, GitOps application, PodDisruptionBudgets and
+//! the members' etcd options.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::{
 };
 
 impl Reader {
-    /// What another tool still has around the cluster of this StatefulSet.
+    /// Reads what the previous tool has set up around this StatefulSet.
     pub async fn former(&self, names: &Names, stateful_set: &Object) -> Lookup<Former> {
         match Box::pin(self.read_former(names, stateful_set)).await {
             Ok(former) => Lookup::Found(former),
@@ -87,7 +87,7 @@ impl Reader {
         Ok(Some(needed))
     }
 
-    /// Other budgets that select the members' pods.
+    /// Lists the PodDisruptionBudgets that select the members' pods, except the stack's own.
     async fn budgets(&self, names: &Names) -> Result<BTreeSet<String>, Error> {
         let labels: BTreeMap<String, String> = names.selector();
         let is_for_them = |budget: &&Value| selects(&budget["spec"]["selector"]["matchLabels"], &labels);

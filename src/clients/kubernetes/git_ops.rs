@@ -1,4 +1,4 @@
-//! Asks Argo CD or Flux whether it still applies a StatefulSet.
+//! Checks whether Argo CD or Flux still manages a StatefulSet.
 
 use serde_json::Value;
 
@@ -12,7 +12,8 @@ use crate::{
 };
 
 impl Reader {
-    /// Its answer, and the namespace in which Flux stores a Helm release. `None` without a mark.
+    /// Returns the StatefulSet's GitOps state, and the namespace where Flux may store its Helm release. `None` if
+    /// the StatefulSet has no tracking label or annotation.
     pub(super) async fn git_ops(&self, set: &Object) -> Option<(GitOps, Option<String>)> {
         let mark = Mark::of(set)?;
         let (versions, plural): (&[&str], _) = match mark.applier {

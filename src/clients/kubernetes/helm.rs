@@ -1,7 +1,6 @@
-//! The Helm release that lists a cluster, and how Helm is made to let go of it.
+//! Finds the Helm release that contains a cluster, and stops Helm from managing that cluster.
 //!
-//! A release holds its values and every Secret that it has rendered, so only the names of objects leave
-//! this module.
+//! A release contains its values and every Secret that it rendered, so this module only returns names.
 
 use std::collections::BTreeSet;
 
@@ -24,8 +23,8 @@ use manifest::Manifest;
 use stored::{OWNER, revisions};
 
 impl Reader {
-    /// The release that the StatefulSet's annotations name. Flux may store it in another namespace.
-    /// Also returns its chart, such as `apisix-2.14.0`.
+    /// Returns the release named in the StatefulSet's annotations, and its chart, such as `apisix-2.14.0`. If the
+    /// release is not in its own namespace, tries the namespace where Flux may store it.
     pub(super) async fn helm_release(
         &self,
         names: &Names,
@@ -63,12 +62,12 @@ impl Reader {
 }
 
 impl Writer {
-    /// Sets a release aside: Helm no longer finds it, and so cannot delete what it lists. Its
-    /// revisions stay, so that the label can be restored.
+    /// Hides a release from Helm by removing its `owner` label, so that Helm cannot delete its objects. The
+    /// revisions are kept, and restoring the label undoes this.
     ///
     /// # Errors
     ///
-    /// Those of every request.
+    /// If a request fails.
     pub async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Error> {
         for revision in revisions(&self.http, namespace, release, Content::Metadata).await? {
             let without = json!({ "metadata": { "labels": { OWNER: null } } });
@@ -77,7 +76,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Removes these objects of a stack from the manifest of each revision, and the hooks of etcd's chart.
+    /// Removes `objects` and the hooks of etcd's chart from every revision that contains etcd.
     pub(crate) async fn take_out(
         &self,
         names: &Names,
@@ -86,7 +85,7 @@ impl Writer {
         objects: &BTreeSet<String>,
     ) -> Result<(), Error> {
         let all = revisions(&self.http, namespace, release, Content::None).await?;
-        // Helm would write that revision again as it has it in memory.
+        // Helm would overwrite our edit of a pending revision with the version that it has in memory.
         if all.last().is_some_and(stored::Revision::is_pending) {
             return Err(Error::Server(format!(
                 "Helm is changing release `{release}`: wait for that, or end it with `helm rollback`"

@@ -1,9 +1,8 @@
-//! The journal: JSON in a ConfigMap, which is only replaced if it has not changed
-//! since it was read.
+//! Reads and writes the journal, and reads the stack's credentials. The journal is JSON in a ConfigMap, and is only
+//! replaced if it has not changed since it was read.
 //!
-//! The format version is a key of the ConfigMap, beside the JSON. Releases without a
-//! version refuse a field of the JSON that they do not know, but ignore other keys, so
-//! they can still share a stack with this one.
+//! The format version has its own ConfigMap key. Releases that predate format versions reject unknown JSON fields
+//! but ignore other keys, so they can still share a stack with this release.
 
 use std::collections::BTreeMap;
 
@@ -23,11 +22,11 @@ use crate::{
     },
 };
 
-/// The formats that this version reads. A journal without a version has the first.
+/// The formats that this release can read. A journal without a format version is in the first format.
 const KNOWN_FORMATS: [&str; 6] =
     [FIRST_FORMAT, SECOND_FORMAT, THIRD_FORMAT, FOURTH_FORMAT, FIFTH_FORMAT, FORMAT_VERSION];
 
-/// Which state of the journal was read: its resource version.
+/// The resource version of the journal's ConfigMap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Version(String);
 
@@ -36,12 +35,12 @@ impl Reader {
     ///
     /// # Errors
     ///
-    /// [`Error::NewerJournal`], or if every request would fail.
+    /// [`Error::NewerJournal`], or a [fatal](Error::is_fatal) error.
     pub async fn journal(&self, names: &Names) -> Result<Lookup<(Journal, Version)>, Error> {
         self.journal_in(&names.journal()).await
     }
 
-    /// The namespace and the name of each stack in one namespace, or in all.
+    /// Lists stacks as `(namespace, name)`. `None` searches all namespaces.
     pub(crate) async fn stacks(&self, namespace: Option<&str>) -> Result<Vec<(String, String)>, Error> {
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::ConfigMap, namespace));
         let named = |item: Value| {
@@ -76,7 +75,7 @@ impl Reader {
     ///
     /// # Errors
     ///
-    /// If it is not there.
+    /// If the Secret cannot be read or does not contain the password.
     pub async fn root_password(&self, names: &Names) -> Result<Option<String>, String> {
         let Some((secret, key)) = names.root_password() else { return Ok(None) };
         let body = self.get(&secret).await.map_err(|error| error.to_string())?;
@@ -104,7 +103,7 @@ impl Reader {
         self.get(&ObjectKey::new(Kind::Secret, &names.namespace, name)).await
     }
 
-    /// Which keys were looked for in the Secret of another program, and which it has.
+    /// Builds an error suffix that lists the expected and actual keys of a `tls.existing` Secret.
     async fn other_keys(&self, names: &Names, key: &ObjectKey) -> Option<String> {
         let provided = names.provided().get(key).copied()?;
         let has =
@@ -117,7 +116,7 @@ impl Reader {
         ))
     }
 
-    /// Reads the Secret of a certificate. One of another program looks like ours.
+    /// Reads a certificate's Secret. A `tls.existing` Secret is converted to the layout of our own Secrets.
     pub(super) async fn certificate(&self, names: &Names, key: &ObjectKey) -> Result<Option<Value>, Error> {
         let Some(provided) = names.provided().get(key).copied() else { return self.get(key).await };
         let Some(theirs) = &self.secret_of(names, &provided.secret).await? else { return Ok(None) };
@@ -125,15 +124,15 @@ impl Reader {
             Some(trust) => self.get(&ObjectKey::new(trust.kind, &names.namespace, &trust.name)).await?,
             None => None,
         };
-        // Without the object, there are no authorities.
+        // If the configured trust bundle is missing, report no CAs instead of using those in the Secret.
         let trust = trust.or_else(|| provided.trust.as_ref().map(|_| Value::Null));
         Ok(Some(secret::as_ours(theirs, &provided.keys, trust.as_ref())))
     }
 }
 
 impl Writer {
-    /// Fails if a newer version of the tool has written the journal. Any other problem with it is
-    /// left to whoever needs its contents.
+    /// Fails if a newer version of the tool has written the journal. Other problems with the journal are reported
+    /// by the code that reads its contents.
     pub(super) async fn knows_journal_format(&self, names: &Names) -> Result<(), Error> {
         match self.http.get(&path::object(&names.journal())).await {
             Ok(answer) => has_known_format(&names.journal(), &answer.body),
@@ -192,8 +191,8 @@ fn has_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
     }
 }
 
-/// Deleting it helps: the next apply records the members that answer, like those
-/// of any cluster without a journal.
+/// Describes a corrupt journal. The message suggests deleting it, because the next apply then records the
+/// responsive members, as for any cluster without a journal.
 fn unreadable(key: &ObjectKey, reason: &str) -> String {
     format!(
         "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \

@@ -1,10 +1,9 @@
 //! The lock: a Lease that its holder renews, and that any other run can take once
 //! it has expired. <https://kubernetes.io/docs/concepts/architecture/leases/>
 //!
-//! The times in it come from the holder's clock, which may be wrong by years, and
-//! so may ours. We therefore take a lock only if its holder is known to be dead,
-//! or if we have watched it for its full duration without seeing a renewal. The
-//! clocks only determine what we say in the meantime.
+//! The Lease's timestamps come from the holder's clock, and either that clock or ours may be wrong by years. We
+//! therefore take a held lock only if its holder is known to be dead, or if we have watched it for its full
+//! duration without seeing a renewal. The timestamps only determine which error we report while waiting.
 //!
 //! ```text
 //! renewed 10 s ago                    another run holds the lock
@@ -32,7 +31,7 @@ use crate::{
     world::observed::{LeaseHolder, Lookup},
 };
 
-/// A lock that is held.
+/// A lock that this run holds.
 #[derive(Clone, Debug)]
 pub struct Lock {
     key: ObjectKey,
@@ -40,34 +39,32 @@ pub struct Lock {
     seconds: u32,
 }
 
-/// Who holds the lock, as it is shown before it is broken.
+/// The lock's holder, as shown to the user before the lock is broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Held {
-    /// The run that holds it.
+    /// The identity of the run that holds the lock.
     pub identity: String,
-    /// Since when.
+    /// When the lock was acquired.
     pub since: Option<Timestamp>,
-    /// When it expires unless renewed.
+    /// When the lock expires unless it is renewed.
     pub until: Timestamp,
-    /// Which Lease it was, and when it was taken, as recorded there. This shows
-    /// later whether another run has taken it.
+    /// The Lease's UID and `acquireTime`, used to detect that another run has since taken the lock.
     taken: [Value; 2],
 }
 
-/// What a writer has seen of a lock that another run holds.
+/// Tracks the renewals of another run's lock across attempts to take it.
 #[derive(Clone, Default)]
 pub struct Watch(Arc<Mutex<Option<Seen>>>);
 
 struct Seen {
     version: Value,
     since: Instant,
-    /// Whether an earlier version was seen: the holder is alive.
+    /// Whether we have seen the version change, which suggests that the holder is alive.
     renewed: bool,
 }
 
 impl Watch {
-    /// How long this version has been there, and whether there was an earlier
-    /// one.
+    /// Notes the Lease's resource version. Returns how long it has been unchanged, and whether it ever changed.
     fn look(&self, version: &Value) -> (Duration, bool) {
         let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_new = seen.as_ref().is_none_or(|seen| seen.version != *version);
@@ -79,7 +76,7 @@ impl Watch {
 }
 
 impl Reader {
-    /// Who holds the lock and since when; `None` if nobody does.
+    /// Returns who holds the lock and since when, or `None` if the lock is free.
     ///
     /// # Errors
     ///
@@ -90,13 +87,13 @@ impl Reader {
         Ok(held(&body))
     }
 
-    /// Who holds the lock, according to the Lease.
+    /// Reads the lock's holder, without checking that the Lease belongs to the stack.
     pub async fn lease(&self, names: &Names) -> Lookup<LeaseHolder> {
         holder_in(&self.get(&names.lease()).await)
     }
 }
 
-/// Who holds the lock, according to the answer to a request for its Lease.
+/// Extracts the lock's holder from the result of reading the Lease.
 pub(super) fn holder_in(answer: &Result<Option<Value>, Error>) -> Lookup<LeaseHolder> {
     match answer {
         Ok(lease) => lease.as_ref().and_then(holder).map_or(Lookup::Absent, Lookup::Found),
@@ -105,15 +102,13 @@ pub(super) fn holder_in(answer: &Result<Option<Value>, Error>) -> Lookup<LeaseHo
 }
 
 impl Writer {
-    /// Takes the lock for this many seconds. `is_dead` says whether a holder is
-    /// known to be no longer running, so that its lock need not expire first.
+    /// Takes the lock for `seconds`. If `is_dead` returns true for the holder, takes it without waiting for expiry.
     ///
     /// # Errors
     ///
-    /// [`Error::Locked`] while another run holds it. [`Error::Unrenewed`] if that
-    /// run seems to have died: call this repeatedly, and it takes the lock once
-    /// that has not been renewed for its full duration. [`Error::NewerJournal`]
-    /// before anything is written.
+    /// [`Error::Locked`] while another run holds the lock, or [`Error::Unrenewed`] if that run seems to have died.
+    /// Repeated calls succeed once the lock has gone unrenewed for its full duration. [`Error::NewerJournal`] is
+    /// returned before anything is written.
     pub async fn lock(
         &self,
         names: &Names,
@@ -123,7 +118,7 @@ impl Writer {
         is_dead: impl Fn(&str) -> bool,
     ) -> Result<Lock, Error> {
         match self.take(names, identity, now, seconds, &is_dead).await {
-            // Another run was faster: the second attempt says which.
+            // Another run won the race. Try again, so that the error names that run.
             Err(error) if error.is_stale() => self.take(names, identity, now, seconds, &is_dead).await,
             taken => taken,
         }
@@ -151,14 +146,15 @@ impl Writer {
             }
             Err(error) => return Err(error),
         };
-        // After the Lease was read: a run that writes the journal later makes our write stale.
+        // Check this after reading the Lease. A run that writes the journal later must first take the lock, which
+        // makes our write fail as stale.
         self.knows_journal_format(names).await?;
         acquire(&mut body, identity, now, seconds);
         let answer = self.http.send(method, &path, Content::Json(&body)).await?;
         Ok(Lock { key, body: answer.body, seconds })
     }
 
-    /// Whether a lock has not been renewed for its full duration.
+    /// Fails unless we have watched the lock go unrenewed for its full duration.
     fn is_given_up(
         &self,
         body: &Value,
@@ -172,7 +168,7 @@ impl Writer {
         let seconds = u32::try_from(promised).unwrap_or_default().max(seconds);
         let length = Duration::from_secs(u64::from(seconds));
         let Some(left) = length.checked_sub(quiet).filter(|left| !left.is_zero()) else { return Ok(()) };
-        // Two clocks rarely agree to the second.
+        // Allow for some clock skew when deciding whether the expiry time is plausible.
         let latest = now.saturating_add(2 * length).unwrap_or(Timestamp::MAX);
         match (now < until && until <= latest, renewed) {
             (true, _) => Err(Error::Locked { holder, until }),
@@ -183,14 +179,13 @@ impl Writer {
         }
     }
 
-    /// Takes the lock from the run that was seen to hold it, for this many
-    /// seconds. If that run is still alive, it notices at its next renewal and
-    /// stops; until then, no other run can take the lock.
+    /// Takes the lock from the holder in `seen`, for `seconds`. If that run is still alive, it notices at its next
+    /// renewal and stops. Until then, no other run can take the lock.
     ///
     /// # Errors
     ///
-    /// [`Error::Stale`] if it was released or taken by another run in the
-    /// meantime. [`Error::NewerJournal`] before anything is written.
+    /// [`Error::Stale`] if the lock has since been released or taken by another run. [`Error::NewerJournal`] is
+    /// returned before anything is written.
     pub async fn break_lock(
         &self,
         names: &Names,
@@ -229,8 +224,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Changes a Lease that is still ours. It may have another version all the same: the response to the
-    /// last renewal was lost, or someone has paused the guard.
+    /// Updates the Lease, retrying conflicts as long as we still hold the lock. The resource version can differ
+    /// from ours if the response to the last renewal was lost, or if someone has paused the guard.
     async fn change(&self, lock: &Lock, change: impl Fn(&mut Value)) -> Result<Value, Error> {
         let (mut body, mut attempt) = (lock.body.clone(), 0);
         loop {
@@ -265,7 +260,7 @@ impl Writer {
     }
 }
 
-/// A Lease without the stack's label is never touched.
+/// Fails if the Lease lacks the stack's label. Such a Lease must never be modified.
 pub(super) fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
     if body.pointer(&format!("/metadata/labels/{}", label())) == Some(&json!(names.stack)) {
         return Ok(());
@@ -277,7 +272,7 @@ pub(super) fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
     )))
 }
 
-/// The label's name in a JSON pointer.
+/// Escapes the stack label for use in a JSON pointer.
 fn label() -> String {
     STACK_LABEL.replace('/', "~1")
 }
@@ -304,12 +299,12 @@ fn hold(body: &mut Value, now: Timestamp, seconds: u32) {
     body["spec"]["leaseDurationSeconds"] = json!(seconds);
 }
 
-/// A `MicroTime`: always six digits.
+/// Formats a Kubernetes `MicroTime`, which always has six fractional digits.
 fn micro(time: Timestamp) -> String {
     format!("{time:.6}")
 }
 
-/// Who holds it. client-go releases a lease by setting an empty name.
+/// Parses the Lease's holder. An empty identity means none, since that is how client-go releases a Lease.
 fn holder(body: &Value) -> Option<LeaseHolder> {
     let spec = body.get("spec")?;
     let identity = spec.get("holderIdentity")?.as_str().filter(|identity| !identity.is_empty())?;
@@ -340,7 +335,7 @@ mod tests {
 
     const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
-    /// A Lease that can only be replaced once per version.
+    /// A fake API server that stores one Lease and rejects stale updates.
     #[derive(Clone, Default)]
     struct Store(Arc<Mutex<Option<Value>>>);
 
@@ -402,8 +397,7 @@ mod tests {
                 assert_eq!(error, seems_dead);
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
-            // Another run that watched just as long but was slower does not get
-            // it.
+            // A run that arrives later finds the lock taken.
             assert!(matches!(lock(&store.writer(), "late", NOW).await, Err(Error::Locked { .. })));
         }
     }

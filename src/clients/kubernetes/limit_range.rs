@@ -1,4 +1,4 @@
-//! Reads the LimitRanges of a namespace, and creates short-lived pods so that they admit them.
+//! Reads a namespace's LimitRanges, and adjusts short-lived pods to satisfy them.
 
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ use crate::{
 };
 
 impl Reader {
-    /// Lists the entries of the `spec.limits` of all LimitRanges in a namespace, if that is allowed.
+    /// Lists the `spec.limits` entries of all LimitRanges in a namespace. The permission for this is optional.
     pub(crate) async fn limit_ranges(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         self.http.limit_ranges(namespace).await
     }

@@ -1,4 +1,4 @@
-//! Lists, page by page: each page has its own deadline, and costs the server little.
+//! Paginated lists. Each page has its own deadline and puts little load on the server.
 //! <https://kubernetes.io/docs/reference/using-api/api-concepts/#retrieving-large-results-sets-in-chunks>
 
 use std::collections::BTreeMap;
@@ -15,11 +15,11 @@ use crate::{
     world::observed::Lookup,
 };
 
-/// How many items are asked for at once, as in kubectl.
+/// The number of items per page, as in kubectl.
 const PAGE: usize = 500;
 
 impl Reader {
-    /// A pod with these labels that runs, and is not being deleted.
+    /// Finds a running pod with these labels that is not being deleted.
     pub(crate) async fn running_pod(
         &self,
         namespace: &str,
@@ -35,8 +35,8 @@ impl Reader {
 }
 
 impl Http {
-    /// What `keep` makes of the items of a list, which is never a part of it only. No more than one
-    /// page is held as JSON.
+    /// Fetches all pages of a list and filter-maps the items through `keep`. Never returns a partial list, and
+    /// buffers only one page of JSON at a time.
     pub async fn pages<T>(
         &self,
         path: &str,
@@ -59,13 +59,13 @@ impl Http {
         Err(Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")))
     }
 
-    /// The items of a list; an error only if every request would fail.
+    /// Fetches all items of a list. Errors that are not [fatal](Error::is_fatal) are reported in the `Lookup`.
     pub async fn items(&self, path: &str) -> Result<Lookup<Vec<Value>>, Error> {
         lookup(self.pages(path, Content::None, Some).await.map(Some), |all| all)
     }
 
-    /// A list that a plan can do without. In a large cluster it may time out although everything
-    /// else is answered.
+    /// Fetches a list that planning can do without. A timeout is not fatal here, because in a large cluster one
+    /// list may time out while all other requests succeed.
     pub async fn optional<T>(
         &self,
         path: &str,

@@ -1,5 +1,4 @@
-//! What Kubernetes knows about one member beyond its pod: its log, its evictions, and what admission
-//! would say about its next pod.
+//! Reads a member's log, evictions and free disk space, and dry-runs its next pod.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,16 +19,19 @@ use crate::{
     world::observed::{Eviction, Lookup, Proposal, SecretFacts},
 };
 
-/// More than a member logs in a few seconds, unless something else is wrong with it.
+/// The most bytes to read from a log. A healthy member logs less than this in a few seconds.
 const LOG_BYTES: u32 = 1 << 20;
-/// About as many lines. The kubelet sends the oldest first, so only a count of lines gets the end of a log.
+/// Roughly `LOG_BYTES` in lines. The kubelet sends the oldest lines first, so a byte limit alone would cut off the
+/// newest.
 const LOG_LINES: usize = 1500;
-/// How long a kubelet gets to send a log. The API server waits much longer for one that is cut off.
+/// How long we wait for a log. The API server would wait much longer for an unreachable kubelet.
 const KUBELET: Duration = Duration::from_secs(4);
 
 impl Reader {
-    /// Asks whether the pod that the StatefulSet would create for this member now is admitted. The
-    /// template is sent as it is, with values that no plan may hold, so the answer has no object.
+    /// Dry-runs the pod that the StatefulSet would now create for this member.
+    ///
+    /// The live template may contain values that must not appear in a plan, so success is reported as
+    /// `Proposal::Exists`, which carries no object.
     pub(crate) async fn ask_for_successor(&self, names: &Names, ordinal: usize) -> Proposal {
         let key = names.stateful_set();
         let set = match self.get(&key).await {
@@ -38,7 +40,7 @@ impl Reader {
             Err(error) => return Proposal::Failed(error.to_string()),
         };
         let mut pod = pod_from(&set, names, ordinal);
-        // Policies and the selectors of webhooks may depend on what the controller adds.
+        // Add the labels and owner that the controller would, since policies and webhook selectors may use them.
         let labels = &mut pod.body["metadata"]["labels"];
         labels["statefulset.kubernetes.io/pod-name"] = json!(pod.key.name);
         labels["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());
@@ -55,14 +57,14 @@ impl Reader {
         answers.into_values().next().unwrap_or(Proposal::Exists)
     }
 
-    /// The members that this one has just logged as unreachable; none if its log cannot be read.
+    /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.
     pub(crate) async fn unreached_by(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
         let log = self.log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
         vitals::unreached(&log.unwrap_or_default())
     }
 
-    /// Those of these peers about which a member has not warned lately; none if its log cannot be read. etcd logs
-    /// a lost connection at once, and again within 30 s.
+    /// Returns the `peers` that this member has not recently warned about. Empty if the log is unreadable or
+    /// truncated. etcd logs a lost connection immediately, and again within 30 s.
     pub(crate) async fn heard_by(&self, pod: &ObjectKey, mut peers: BTreeSet<Id>) -> BTreeSet<Id> {
         let log = self.log(pod, &format!("sinceSeconds=40&tailLines={LOG_LINES}")).await;
         let is_lost = |line: &str, id: &Id| {
@@ -76,21 +78,21 @@ impl Reader {
         peers
     }
 
-    /// What a member has logged about elections and its disk lately.
+    /// Summarizes what a member recently logged about elections and its disk.
     pub(crate) async fn recent(&self, pod: &ObjectKey) -> Option<Recent> {
         let log =
             self.log(pod, &format!("sinceSeconds={WINDOW_SECONDS}&tailLines={LOG_LINES}")).await.ok()?;
         Some(Recent { is_partial: is_cut_short(&log), ..Recent::of_log(&log) })
     }
 
-    /// The part of a member's log that this query selects.
+    /// Reads the part of a member's log that `query` selects.
     pub(crate) async fn log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
         let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
         let answer = tokio::time::timeout(KUBELET, self.http.get(&path)).await;
         Ok(log_text(answer.map_err(|_| Error::Timeout { seconds: KUBELET.as_secs() })??.body))
     }
 
-    /// The room on a member's volume, as its kubelet last measured it.
+    /// Returns the free space on a member's volume, as last measured by the kubelet.
     pub(crate) async fn free_bytes(&self, names: &Names, ordinal: usize) -> Result<u64, String> {
         let pod = self.pod(names, ordinal).await;
         let (uid, node) =
@@ -115,7 +117,8 @@ impl Reader {
             .ok_or_else(|| "the kubelet has not measured the volume".to_owned())
     }
 
-    /// The last eviction or preemption of a pod of this name. The pod itself is replaced within seconds.
+    /// Finds the last eviction or preemption of a pod with this name. We use Events because the evicted pod is
+    /// replaced within seconds.
     pub(crate) async fn last_eviction(&self, pod: &ObjectKey) -> Option<Eviction> {
         let (namespace, name) = (pod.namespace.as_deref()?, &pod.name);
         let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}");
@@ -129,7 +132,7 @@ impl Reader {
         items(&answer.ok()?.body["items"]).filter_map(eviction).max_by_key(|one| one.at)
     }
 
-    /// What a Secret with a certificate contains now.
+    /// Reads the current facts about a certificate's Secret.
     pub(crate) async fn secret_facts(&self, names: &Names, key: &ObjectKey) -> Lookup<SecretFacts> {
         read::one(self.certificate(names, key).await, |body| secret::facts(&body))
     }
@@ -139,7 +142,7 @@ fn is_cut_short(log: &str) -> bool {
     log.len() >= LOG_BYTES as usize || log.lines().count() >= LOG_LINES
 }
 
-/// A log, from the body of the answer that has it. A single line is read as JSON.
+/// Converts a response body to log text. A log with a single JSON line arrives parsed, so we serialise it again.
 pub(super) fn log_text(body: Value) -> String {
     match body {
         Value::String(log) => log,

@@ -1,5 +1,4 @@
-//! What else is in a stack's namespace: objects of every kind that the server
-//! has, by name only.
+//! Lists the names of the other objects in a stack's namespace, across all kinds that the server offers.
 
 use std::collections::BTreeSet;
 
@@ -22,14 +21,14 @@ use crate::{
 /// On any other kind, the labels may have been copied, so only the name counts.
 const DERIVED: [&str; 4] = ["Endpoints", "Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io"];
 
-/// How many requests are under way at once. A cluster can have hundreds of kinds, and would answer
-/// as many requests with 429.
+/// The limit on concurrent requests. A cluster can have hundreds of kinds, and listing them all at once would be
+/// throttled with 429.
 const AT_ONCE: usize = 8;
 
 /// A kind of object that a namespace can contain.
 struct Resource {
     kind: String,
-    /// Its name and group, whichever the version.
+    /// The plural name and API group, without the version.
     name: String,
     path: String,
 }
@@ -41,12 +40,12 @@ struct Ours<'a> {
 }
 
 impl Reader {
-    /// Everything in the namespace except these objects, the stack's records and
-    /// what is derived from them. Kinds that cannot be listed are named.
+    /// Lists everything in the namespace except `ours`, the journal, the Lease and objects derived from them. Kinds
+    /// that cannot be listed are reported in `unread`.
     ///
     /// # Errors
     ///
-    /// If the server's kinds cannot be listed.
+    /// If API discovery fails, or on a [fatal](Error::is_fatal) error.
     pub async fn neighbours(&self, names: &Names, ours: &[ObjectKey]) -> Result<Neighbours, Error> {
         let records = [names.journal(), names.lease()];
         let ours = Ours::of(names, ours.iter().chain(&records));
@@ -87,8 +86,7 @@ impl Reader {
         join_all(requests).await.into_iter().flatten().collect()
     }
 
-    /// The kinds that a namespace can contain, each once, and the groups whose
-    /// kinds cannot be listed.
+    /// Discovers the namespaced kinds, without duplicates. Also returns the API paths where discovery failed.
     async fn resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
         let groups = self.http.get("/apis").await?.body;
         let mut roots = vec!["/api/v1".to_owned()];
@@ -103,7 +101,7 @@ impl Reader {
                     let listed = listed(root, &list.body, namespace);
                     resources.extend(listed.into_iter().filter(|one| seen.insert(one.name.clone())));
                 }
-                // Its last kind was deleted a moment ago.
+                // The group's last kind was deleted after we listed the groups.
                 Err(Error::NotFound(_)) => {}
                 Err(_) => drop(unread.insert(root.clone())),
             }
@@ -112,8 +110,10 @@ impl Reader {
     }
 }
 
-/// The answers to these requests, in their order; an error if every request would fail. One kind may
-/// time out because of its own webhook or server, but not as many as are asked for at once.
+/// Runs requests with limited concurrency and returns their results in order. Stops at the first fatal error.
+///
+/// A single kind may time out because of its own webhook or API server, so timeouts only become fatal when their
+/// number reaches the concurrency limit.
 async fn in_turns<T>(
     requests: Vec<impl Future<Output = Result<T, Error>>>,
 ) -> Result<Vec<Result<T, Error>>, Error> {
@@ -189,9 +189,8 @@ fn neighbours_among(all: &[(&str, Value)], ours: &Ours<'_>) -> Neighbours {
     neighbours
 }
 
-/// An object that a controller derived from one that is `here` is left out,
-/// because its owner is listed. If the owner is outside the namespace, the
-/// derived object is all that can be seen of it.
+/// Whether to report an object as a neighbour. An object whose controller is in the namespace is omitted, because
+/// the controller stands for it. If the controller is elsewhere, the object is the only sign of it.
 fn is_foreign(kind: &str, item: &Value, ours: &Ours<'_>, here: &BTreeSet<&str>) -> bool {
     // Kubernetes creates these in every namespace, and recreates them.
     let everywhere = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];

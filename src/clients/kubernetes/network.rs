@@ -1,4 +1,4 @@
-//! Reads what lies between the applications and the members. Every permission for that is optional.
+//! Reads the network path from applications to members. All permissions for this are optional.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -19,11 +19,11 @@ use crate::{
 /// Five minutes of a member's log. A client that is rejected tries again at least every two minutes.
 const RECENT_LOG: &str = "timestamps=true&sinceSeconds=300&tailLines=500";
 
-/// For how many addresses a pod is looked up: each lookup makes the API server go through all pods.
+/// The most client addresses to resolve to pods. Each lookup makes the API server scan all pods.
 const LOOKUPS: usize = 5;
 
 impl Reader {
-    /// The EndpointSlices of both Services, whoever has made them.
+    /// Lists the EndpointSlices of the client and peer Services, regardless of who created them.
     pub(crate) async fn slices(&self, names: &Names) -> Result<Lookup<Vec<Value>>, Error> {
         let path = format!(
             "/apis/discovery.k8s.io/v1/namespaces/{}/endpointslices?labelSelector=kubernetes.io/service-name+in+({},{})",
@@ -34,7 +34,7 @@ impl Reader {
         self.http.optional(&path, "EndpointSlices", |slice| Some(slice.clone())).await
     }
 
-    /// The NetworkPolicies of a namespace.
+    /// Lists the NetworkPolicies in a namespace.
     pub(crate) async fn policies(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         let path = path::collection(Kind::NetworkPolicy, Some(namespace));
         self.http
@@ -42,7 +42,7 @@ impl Reader {
             .await
     }
 
-    /// The labels of those of these namespaces that can be read.
+    /// Returns the labels of each namespace, skipping namespaces that cannot be read.
     pub(crate) async fn namespace_labels(&self, namespaces: BTreeSet<&str>) -> BTreeMap<String, Value> {
         let asked = namespaces.into_iter().map(async |name| {
             let mut body = self.get(&ObjectKey::cluster_wide(Kind::Namespace, name)).await.ok()??;
@@ -51,7 +51,8 @@ impl Reader {
         join_all(asked).await.into_iter().flatten().collect()
     }
 
-    /// The clients that running members have rejected lately, the newest first. Failed if no log could be read.
+    /// Returns the clients that running members recently rejected, newest first. `Lookup::Failed` if every log
+    /// request failed.
     pub(crate) async fn rejections(&self, desired: &Desired, pods: &[Pod]) -> Lookup<Vec<Rejection>> {
         let names = &desired.names;
         let ordinals = pods.iter().filter(|pod| pod.runs()).filter_map(|pod| names.ordinal_named(&pod.name));
@@ -84,8 +85,9 @@ impl Reader {
         Lookup::Found(rejections)
     }
 
-    /// The running pod that had this address of its own at that time, as `NAMESPACE/NAME`. Without the permission
-    /// to list all pods, only the namespaces of the stack and its applications are searched.
+    /// Finds the running pod that has `address` and already existed at time `at`, as `NAMESPACE/NAME`. Pods on the
+    /// host network share their address and are ignored. If listing all pods fails, searches only the namespaces of
+    /// the stack and its applications.
     async fn pod_at(&self, desired: &Desired, address: IpAddr, at: Timestamp) -> Option<String> {
         let named = |pod: Value| {
             let existed = parse::metadata(&pod, "creationTimestamp")
@@ -96,7 +98,7 @@ impl Reader {
         };
         let known = desired.application_namespaces().into_iter().chain([desired.names.namespace.as_str()]);
         for namespace in [None].into_iter().chain(known.map(Some)) {
-            // Version 0 is answered from the server's cache.
+            // `resourceVersion=0` lets the server respond from its cache.
             let path = format!(
                 "{}?resourceVersion=0&fieldSelector=status.phase%3DRunning%2Cstatus.podIP%3D{address}",
                 path::collection(Kind::Pod, namespace)

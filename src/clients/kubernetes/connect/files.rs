@@ -1,4 +1,4 @@
-//! The files that a kubeconfig names. kube reads them without a limit, so they are checked first.
+//! Checks the size of the files that a kubeconfig refers to, because kube reads them without a limit.
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use kube::config::Kubeconfig;
@@ -6,8 +6,8 @@ use kube::config::Kubeconfig;
 use super::Error;
 use crate::{clients::input, value::limit};
 
-/// Checks the files of a context. A pipe has to be read for that, so its content is put into the
-/// kubeconfig. Returns whether there was one.
+/// Checks the size of a context's credential files, and returns whether any of them is a pipe. Checking a pipe
+/// consumes it, so its content is inlined into `kubeconfig`.
 pub fn screen(kubeconfig: &mut Kubeconfig, context: &str) -> Result<bool, Error> {
     let context = kubeconfig.contexts.iter().find(|one| one.name == context);
     let Some(context) = context.and_then(|one| one.context.as_ref()) else { return Ok(false) };
@@ -27,7 +27,7 @@ pub fn screen(kubeconfig: &mut Kubeconfig, context: &str) -> Result<bool, Error>
     Ok(has_pipe)
 }
 
-/// A file is only read if the kubeconfig does not have its content.
+/// Checks one file, unless `content` is already set. If the file is a pipe, fills `content` and returns `true`.
 fn inline<T: From<String>>(
     path: &Option<String>,
     content: &mut Option<T>,

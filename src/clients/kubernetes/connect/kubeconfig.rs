@@ -1,7 +1,6 @@
 //! Finds kubeconfigs as kubectl does, reads them, and chooses a context.
 //!
-//! A kubeconfig contains tokens and keys. Errors name the file, the place and the
-//! reason, but never quote the file.
+//! A kubeconfig contains tokens and keys, so errors give the path, position and reason but never quote the file.
 
 use std::{
     collections::BTreeMap,
@@ -29,7 +28,7 @@ fn origin(options: &Connect) -> Option<Origin> {
     options.kubeconfig.clone().map(Origin::File).or_else(list).or_else(|| home().map(Origin::File))
 }
 
-/// The kubeconfig; `None` if there is no file and this is a pod.
+/// Reads the kubeconfig. Returns `None` in a pod that has no kubeconfig.
 pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
     match origin(options) {
         Some(Origin::File(path)) => file(&path).map(Some).map_err(|error| broken(&path, &error)),
@@ -39,12 +38,12 @@ pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
     }
 }
 
-/// Whether there is no kubeconfig and this is a pod.
+/// Whether we run in a pod without a kubeconfig.
 pub fn is_in_cluster(options: &Connect) -> bool {
     origin(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
-/// The files of the kubeconfig; none if one of them is a pipe, which can be read only once.
+/// Returns the kubeconfig files to reload later. Empty if any of them is a pipe, which can be read only once.
 pub fn files(options: &Connect) -> Vec<PathBuf> {
     let all: Vec<PathBuf> = match origin(options) {
         Some(Origin::File(path)) => vec![path],
@@ -54,13 +53,13 @@ pub fn files(options: &Connect) -> Vec<PathBuf> {
     if all.iter().all(|path| path.is_file()) { all } else { Vec::new() }
 }
 
-/// What these files say now; `None` if there are none, or one is broken.
+/// Reloads and merges `files`. Returns `None` if the list is empty or a file cannot be loaded.
 pub fn read_again(files: &[PathBuf]) -> Option<Kubeconfig> {
     let (first, rest) = files.split_first()?;
     rest.iter().try_fold(file(first).ok()?, |merged, path| merged.merge(file(path).ok()?).ok())
 }
 
-/// What was read from pipes: each context needs it, and a pipe can be read only once.
+/// Caches kubeconfigs read from pipes. Each context loads the kubeconfig, but a pipe can be read only once.
 static PIPED: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
 
 /// Reads one file, or a pipe.
@@ -85,8 +84,7 @@ pub fn nothing_found() -> Error {
     )
 }
 
-/// Merges the files of a list. If several set the same thing, the first one wins;
-/// files that do not exist are skipped.
+/// Merges the files listed in KUBECONFIG, skipping missing ones. The first file to set a value wins.
 /// <https://kubernetes.io/docs/concepts/configuration/organize-cluster-access-kubeconfig/>
 fn merged(list: &OsStr) -> Result<Kubeconfig, Error> {
     let (mut merged, mut found) = (Kubeconfig::default(), false);
@@ -105,8 +103,8 @@ fn merged(list: &OsStr) -> Result<Kubeconfig, Error> {
     Err(Error::Kubeconfig(format!("none of the files in KUBECONFIG exists: `{list}`")))
 }
 
-/// The context to use: the requested one, or the current one. Its cluster and
-/// user must exist: without the user, every request would be anonymous.
+/// Returns the requested context, or else the current one. Fails if it refers to an unknown cluster or user, since
+/// an unknown user would make every request anonymous.
 pub fn choose(kubeconfig: &Kubeconfig, wanted: Option<&str>) -> Result<String, Error> {
     let failed = |what: String| Err(Error::Context(what));
     let names = kubeconfig.contexts.iter().map(|context| &context.name);
@@ -151,7 +149,7 @@ fn broken(path: &Path, error: &KubeconfigError) -> Error {
     Error::Kubeconfig(format!("the kubeconfig `{}` cannot be read: {}", path.display(), reason(error)))
 }
 
-/// The reason, without quoting the file.
+/// Describes the error without quoting the file.
 pub fn reason(error: &KubeconfigError) -> String {
     match error {
         KubeconfigError::ReadConfig(error, _) => error.to_string(),
@@ -166,7 +164,7 @@ pub fn reason(error: &KubeconfigError) -> String {
     }
 }
 
-/// A parser's message, up to where it may start to quote.
+/// Truncates a parser error at the first point where it could start quoting the file.
 fn unquoted(words: &str) -> &str {
     let end = words.find([':', '"', '\'', '`', '[']).or_else(|| words.find(" at line "));
     words[..end.unwrap_or(words.len())].trim()

@@ -1,5 +1,4 @@
-//! Gets credentials, at the start and whenever they are renewed: from the kubeconfig as it is by
-//! then, from its credential plugin, or from its OIDC provider.
+//! Gets and renews credentials from the kubeconfig, its credential plugin or its OIDC provider.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -17,16 +16,16 @@ use crate::clients::kubernetes::{
     session::{Need, now},
 };
 
-/// How far the server's clock may be ahead of a plugin's for its cache to be waited out.
+/// The longest we wait for rejected credentials to expire from a plugin's cache.
 const SKEW: Duration = Duration::from_secs(10);
 
 /// Where the credentials of a context come from.
 pub struct Login {
     /// The context's name; `in-cluster` for a service account.
     pub context: String,
-    /// What the kubeconfig says, without what a plugin or a provider has issued.
+    /// The kubeconfig's settings, without any credentials issued by a plugin or provider.
     pub config: Config,
-    /// The files of the kubeconfig. Empty if it cannot be read twice, as with a pipe.
+    /// The kubeconfig files to reload. Empty if reloading is impossible, as with a pipe.
     files: Vec<PathBuf>,
     oidc: Oidc,
 }
@@ -61,9 +60,8 @@ impl Login {
         Ok(Login { context, config, files, oidc })
     }
 
-    /// Takes the credentials that the kubeconfig has now: `oc login` and `tsh login` replace them
-    /// there. A run never follows its context to another server, and keeps what it has if the file
-    /// is broken.
+    /// Reloads the credentials from the kubeconfig, where `oc login` and `tsh login` replace them. Keeps the old
+    /// credentials if the file is invalid or the context now points to another server.
     pub async fn read_again(&mut self) {
         let Some(kubeconfig) = kubeconfig::read_again(&self.files) else { return };
         let Ok(now) = Login::of(kubeconfig, Some(&self.context), Vec::new()).await else { return };
@@ -72,7 +70,7 @@ impl Login {
         }
     }
 
-    /// The configuration with credentials that are ready to use, and when they expire.
+    /// Returns the configuration with credentials filled in, and their expiry time.
     pub async fn credentials(&mut self, need: Need) -> Result<(Config, Option<Timestamp>), Error> {
         let mut config = self.config.clone();
         let user = &mut config.auth_info;
@@ -95,15 +93,17 @@ impl Login {
     }
 }
 
-/// kube panics on a token that no header can hold.
+/// Returns `None` if the token is not a valid header value, because kube would panic on it.
 fn set_token(user: &mut AuthInfo, token: String) -> Option<()> {
     HeaderValue::try_from(token.as_str()).ok()?;
     user.token = Some(token.into());
     Some(())
 }
 
-/// Runs a plugin. It serves credentials from its cache until they expire by this machine's clock,
-/// and a server whose clock is ahead rejects them earlier.
+/// Gets credentials from a plugin.
+///
+/// Plugins cache credentials until they expire by the local clock, but a server whose clock is ahead rejects them
+/// earlier. After a rejection, we wait for an imminent expiry and run the plugin again.
 async fn issue(plugin: &Plugin, need: Need) -> Result<Issued, Error> {
     let run = async || {
         let issued = tokio::time::timeout(PLUGIN_DEADLINE, plugin.run()).await;

@@ -1,7 +1,7 @@
-//! The ID token of `auth-provider: oidc`, refreshed as kubectl does it.
+//! Refreshes the ID token of `auth-provider: oidc` as kubectl does.
 //!
-//! Many providers accept a refresh token only once. kube's own refresh does not save its successor,
-//! which would log the user out of kubectl.
+//! Many providers accept a refresh token only once. kube's own refresh does not save the new refresh token, which
+//! would log the user out of kubectl.
 //! <https://openid.net/specs/openid-connect-core-1_0.html#RefreshTokens>
 
 mod provider;
@@ -23,10 +23,10 @@ use super::{Error, PLUGIN_DEADLINE};
 use crate::clients::kubernetes::{error::NOT_REFRESHED, session::now};
 use saved::Saved;
 
-/// A token that expires within this time is not used.
+/// A token that expires within this time is refreshed before use.
 const SOON: Duration = Duration::from_secs(10);
 
-/// What is under `config` in the kubeconfig.
+/// The `auth-provider.config` map of a kubeconfig user.
 type Settings = HashMap<String, String>;
 
 const ID_TOKEN: &str = "id-token";
@@ -35,7 +35,7 @@ const REFRESH_TOKEN: &str = "refresh-token";
 /// The users whose kubeconfig still has a refresh token that the provider has replaced.
 static UNSAVED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
-/// Those users, of all connections.
+/// Returns the users whose new refresh token could not be saved, across all connections.
 pub fn unsaved() -> BTreeSet<String> {
     UNSAVED.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
@@ -46,22 +46,22 @@ pub struct Oidc {
     user: String,
     /// The files of the kubeconfig.
     files: Vec<PathBuf>,
-    /// The ID token that was returned last. Whoever asks again wants another one.
+    /// The ID token that we last returned. A caller only asks again when it needs a different token.
     used: Option<String>,
-    /// The settings that the kubeconfig was left with, and those with the newest tokens. They
-    /// differ if it cannot be written.
+    /// The settings after the last refresh: first as stored in the kubeconfig, then with the newest tokens. They
+    /// differ if the kubeconfig could not be written.
     refreshed: Option<(Settings, Settings)>,
 }
 
 impl Oidc {
-    /// For the user of a context.
+    /// Creates the token state for the user of `context`.
     pub fn of(kubeconfig: &Kubeconfig, context: &str, files: &[PathBuf]) -> Self {
         let context = kubeconfig.contexts.iter().find(|one| one.name == context);
         let user = context.and_then(|one| one.context.as_ref()?.user.clone()).unwrap_or_default();
         Oidc { user, files: files.to_vec(), ..Oidc::default() }
     }
 
-    /// An ID token, and when to ask for the next one.
+    /// Returns an ID token, refreshing it if needed. Also returns its expiry time if there is a refresh token.
     pub async fn id_token(&mut self, settings: Settings) -> Result<(String, Option<Timestamp>), Error> {
         let settings = match self.needs_refresh(&settings) {
             true => tokio::time::timeout(PLUGIN_DEADLINE, self.refresh(settings))
@@ -89,7 +89,7 @@ impl Oidc {
 
     async fn refresh(&mut self, settings: Settings) -> Result<Settings, String> {
         let saved = Saved::lock(&self.files, &self.user).await;
-        // Another run may have refreshed it while this one waited for the lock.
+        // Another run may have refreshed the token while we waited for the lock.
         let stored = saved.as_ref().and_then(Saved::settings).unwrap_or(settings);
         if !self.needs_refresh(&stored) {
             return Ok(stored);
@@ -112,7 +112,7 @@ impl Oidc {
         tokens.id_token.map(|_| newest).ok_or_else(|| "the provider returned no `id_token`".to_owned())
     }
 
-    /// The error for this reason.
+    /// Builds the error for a failed refresh.
     pub fn failed(&self, why: &str) -> Error {
         Error::Plugin(format!("{NOT_REFRESHED} of user `{}`: {why}", self.user))
     }
@@ -122,7 +122,7 @@ fn setting<'a>(settings: &'a Settings, key: &str) -> Option<&'a str> {
     settings.get(key).map(String::as_str).filter(|value| !value.is_empty())
 }
 
-/// The claim `exp` of a JWT. Checking its signature is the API server's job.
+/// Reads the `exp` claim of a JWT. Verifying the signature is the API server's job.
 fn expiry(token: &str) -> Option<Timestamp> {
     let claims = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
     let claims: Value = serde_json::from_slice(&claims).ok()?;

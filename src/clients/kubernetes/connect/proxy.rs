@@ -1,5 +1,5 @@
-//! Which proxy leads to an API server, by kubectl's rules. kube compares `NO_PROXY` with the
-//! address of the proxy instead of that of the server.
+//! Chooses the proxy for an API server by kubectl's rules. We cannot leave this to kube, which matches `NO_PROXY`
+//! against the proxy's address instead of the server's.
 
 use std::net::IpAddr;
 
@@ -21,8 +21,8 @@ pub enum Connector {
     Socks(SocksV5<HttpConnector>),
 }
 
-/// For the proxy at this URL, which may have a user and a password. As with kubectl, an `https` proxy is checked
-/// like the API server.
+/// Builds a connector for the proxy at `url`, which may include a user and password. As in kubectl, an `https`
+/// proxy is verified with the API server's TLS settings.
 pub fn connector(
     url: &Uri,
     config: &Config,
@@ -50,14 +50,14 @@ pub fn connector(
     }
 }
 
-/// The `proxy-url` of a context's cluster. It applies whatever the environment says.
+/// Returns the `proxy-url` of a context's cluster, which takes precedence over the environment.
 pub fn configured(kubeconfig: &Kubeconfig, context: &str) -> Option<Uri> {
     let context = kubeconfig.contexts.iter().find(|one| one.name == context)?.context.as_ref()?;
     let cluster = kubeconfig.clusters.iter().find(|one| one.name == context.cluster)?.cluster.as_ref()?;
     cluster.proxy_url.as_ref()?.parse().ok()
 }
 
-/// The proxy that the environment names for a server.
+/// Returns `HTTPS_PROXY`, unless `server` is on loopback or matches `NO_PROXY`.
 pub fn proxy_from_environment(server: &Uri) -> Option<Uri> {
     let set = |names: [&str; 2]| names.into_iter().flat_map(std::env::var).find(|value| !value.is_empty());
     let exempt = set(["NO_PROXY", "no_proxy"]).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! TLS with the API server, also for a client certificate of X.509 version 1, as MicroK8s issues.
+//! Configures TLS for the API server, with support for the X.509 version 1 client certificates of MicroK8s.
 
 use std::sync::Arc;
 
@@ -14,7 +14,7 @@ use crate::{
     value::limit,
 };
 
-/// What kube makes of the kubeconfig. If it refuses the client's certificate, that is loaded here.
+/// Builds the TLS configuration with kube. If kube rejects the client certificate, we load it ourselves.
 pub fn of(config: &Config) -> Result<ClientConfig, kube::Error> {
     let refusal = match config.rustls_client_config() {
         Err(refusal @ kube::Error::RustlsTls(RustlsTlsError::InvalidPrivateKey(_))) => refusal,
@@ -22,7 +22,7 @@ pub fn of(config: &Config) -> Result<ClientConfig, kube::Error> {
     };
     let mut anonymous = config.clone();
     let user = &mut anonymous.auth_info;
-    // kube keeps the key from being printed, but serialises it as in a kubeconfig.
+    // kube wraps the key in a secret type, but exposes it when serialising.
     let key_data = serde_json::json!(user)["client-key-data"].as_str().map(str::to_owned);
     user.client_key_data = None;
     let certificate = content(user.client_certificate_data.take(), user.client_certificate.take());

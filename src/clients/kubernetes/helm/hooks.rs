@@ -7,20 +7,20 @@ use serde_json::Value;
 
 use crate::value::object::items;
 
-/// When Helm runs a hook that was rendered earlier. An upgrade renders its own.
+/// The events for which Helm runs stored hooks. An upgrade renders new hooks instead.
 const STORED: [&str; 4] = ["pre-delete", "post-delete", "pre-rollback", "post-rollback"];
 
 /// The hooks of a revision, as `Kind/name`.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Hooks {
-    /// Those of etcd's chart.
+    /// The hooks of etcd's chart.
     pub of_etcd: BTreeSet<String>,
-    /// Others that an uninstall or a rollback runs.
+    /// The other hooks that run on uninstall or rollback.
     pub others: BTreeSet<String>,
 }
 
 impl Hooks {
-    /// `chart` is the folder of etcd's own chart, if it has one.
+    /// Classifies a revision's hooks. `chart` is the path of the chart dedicated to etcd, if there is one.
     pub fn of(release: &Value, chart: Option<&str>) -> Self {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let mut hooks = Hooks::default();

@@ -1,4 +1,4 @@
-//! The objects that a revision of a Helm release lists, and which of them belong to etcd.
+//! Parses the manifest of a Helm revision and works out which objects belong to etcd.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use crate::{
     value::{object::items, references},
 };
 
-/// Kinds that run no program, and so need no upgrades of their own.
+/// Kinds that are not workloads, and so need no upgrades of their own.
 const PASSIVE: [&str; 18] = [
     "Certificate",
     "ClusterRole",
@@ -32,7 +32,7 @@ const PASSIVE: [&str; 18] = [
     "ServiceMonitor",
 ];
 
-/// Kinds that serve pods without being named by them.
+/// Kinds that support pods although the pod spec does not refer to them.
 const AROUND_PODS: [&str; 7] = [
     "Certificate",
     "Issuer",
@@ -43,7 +43,7 @@ const AROUND_PODS: [&str; 7] = [
     "Service",
 ];
 
-/// The manifest of a revision, seen from a stack.
+/// A revision's manifest, with the stack's names to identify etcd in it.
 pub struct Manifest<'a> {
     release: &'a Value,
     names: &'a Names,
@@ -51,9 +51,9 @@ pub struct Manifest<'a> {
 }
 
 struct Document<'a> {
-    /// With the separator before it.
+    /// The YAML source, including the leading `---`.
     text: &'a str,
-    /// `None` if it cannot be parsed.
+    /// `None` if the YAML is invalid, and `Value::Null` if the document is empty.
     body: Option<Value>,
 }
 
@@ -66,7 +66,7 @@ impl Document<'_> {
         format!("{}/{}", self.field("/kind"), self.field("/metadata/name"))
     }
 
-    /// The folder of the chart that it comes from. A post-renderer drops that comment.
+    /// Returns the chart's path from the `# Source:` comment. `None` if a post-renderer has dropped the comment.
     fn chart(&self) -> Option<&str> {
         let source = self.text.lines().find_map(|line| line.strip_prefix("# Source: "))?;
         Some(source.split_once("/templates/")?.0)
@@ -76,7 +76,7 @@ impl Document<'_> {
         self.body != Some(Value::Null) && !PASSIVE.contains(&self.field("/kind"))
     }
 
-    /// What its pods need.
+    /// Returns the objects that the pod template refers to.
     fn needs(&self) -> BTreeSet<String> {
         let places = ["/spec/template/spec", "/spec/jobTemplate/spec/template/spec"];
         let spec = places.iter().find_map(|place| self.body.as_ref()?.pointer(place));
@@ -91,7 +91,7 @@ impl<'a> Manifest<'a> {
         let cuts: Vec<usize> = [0].into_iter().chain(starts).chain([whole.len()]).collect();
         let document = |cut: &[usize]| {
             let text = &whole[cut[0]..cut[1]];
-            // Helm accepts a key twice, and charts do render that.
+            // Helm accepts duplicate keys, and some charts render them.
             let options = serde_saphyr::options! { duplicate_keys: DuplicateKeyPolicy::LastWins };
             let is_empty =
                 text.lines().map(str::trim).all(|line| ["", "---"].contains(&line) || line.starts_with('#'));
@@ -126,27 +126,27 @@ impl<'a> Manifest<'a> {
             .join("-")
     }
 
-    /// Whether it lists the StatefulSet.
+    /// Whether the manifest contains the stack's StatefulSet.
     pub fn lists_etcd(&self) -> bool {
         self.etcd().is_some()
     }
 
-    /// Whether the StatefulSet may be where it cannot be taken out: in a `List`, or in what was not parsed.
+    /// Whether the StatefulSet may be inside a `List` or an unparsable document, where we cannot remove it.
     pub fn may_hide_etcd(&self) -> bool {
         let is_opaque = |one: &&Document<'_>| one.body.is_none() || one.field("/kind").ends_with("List");
         !self.lists_etcd()
             && self.documents.iter().filter(is_opaque).any(|one| one.text.contains("StatefulSet"))
     }
 
-    /// The folder of etcd's chart, if another chart depends on it and it runs nothing else but jobs.
+    /// Returns the path of etcd's chart, if it is a subchart whose only other workloads are Jobs and CronJobs.
     pub fn subchart(&self) -> Option<&str> {
         let chart = self.etcd()?.chart().filter(|chart| chart.contains("/charts/"))?;
         let mut beside = self.others().filter(|one| one.chart() == Some(chart));
         beside.all(|one| one.field("/kind").ends_with("Job")).then_some(chart)
     }
 
-    /// The folder of a chart that is there only for etcd: such a subchart, or the chart of a release that
-    /// runs nothing else but jobs.
+    /// Returns the path of the chart dedicated to etcd. This is [`Self::subchart`], or etcd's chart if all other
+    /// workloads in the release are Jobs and CronJobs.
     pub fn own_chart(&self) -> Option<&str> {
         let is_alone = self.others().all(|one| one.field("/kind").ends_with("Job"));
         self.subchart().or_else(|| self.etcd()?.chart().filter(|_| is_alone))
@@ -156,26 +156,27 @@ impl<'a> Manifest<'a> {
         self.documents.iter().filter(|one| one.runs() && !self.is_etcd(one))
     }
 
-    /// What else runs something.
+    /// Returns the workloads other than etcd, as `Kind/name`.
     pub fn other_programs(&self) -> BTreeSet<String> {
         self.others().map(Document::name).collect()
     }
 
-    /// What etcd's pods need, but the release may go on rendering without etcd. If such an object were
-    /// taken out, the next upgrade would add it again, and a rollback from there would delete it.
+    /// Returns the objects that etcd's pods need but that the release may still render without etcd. If we removed
+    /// such an object, the next upgrade would add it again, and rolling that upgrade back would delete it.
     pub fn shared(&self) -> BTreeSet<String> {
         let (needed, taken) = (self.etcd().map(Document::needs).unwrap_or_default(), self.of_etcd());
         let listed = self.documents.iter().filter(|one| self.is_here(one)).map(Document::name);
         listed.filter(|name| needed.contains(name) && !taken.contains(name)).collect()
     }
 
-    /// The StatefulSet and what goes with it. Jobs of its chart stay, so that the next upgrade deletes them.
+    /// Returns the StatefulSet and its supporting objects. The chart's Jobs are left in the release, so that the
+    /// next upgrade deletes them.
     pub fn of_etcd(&self) -> BTreeSet<String> {
         let (names, subchart) = (self.names, self.subchart());
         let needed = self.etcd().map(Document::needs).unwrap_or_default();
         let services =
             [names.peer_service(), names.client_service()].map(|key| format!("Service/{}", key.name));
-        // Other programs may have objects about etcd, such as a ConfigMap with its address.
+        // The name alone is not enough: an application may own, say, a ConfigMap with etcd's address.
         let is_named_after_it = |one: &Document<'_>| {
             let name = one.field("/metadata/name");
             (name == names.stack || name.starts_with(&format!("{}-", names.stack)))
@@ -193,7 +194,7 @@ impl<'a> Manifest<'a> {
         all.filter(goes).map(Document::name).collect()
     }
 
-    /// The value that switches the subchart off. Helm stores a dependency under its alias.
+    /// Returns the name of the Helm value that disables the subchart. Helm stores a dependency under its alias.
     pub fn switch(&self) -> Option<String> {
         let name = self.subchart()?.split_once("/charts/")?.1;
         let mut all = items(&self.release["chart"]["metadata"]["dependencies"]);
@@ -201,8 +202,8 @@ impl<'a> Manifest<'a> {
         condition.split(',').next().map(|first| first.trim().to_owned())
     }
 
-    /// The text without these objects. `None` if it has no etcd: such a revision lists any of them for its
-    /// own sake.
+    /// Returns the manifest without `objects`. `None` if the revision does not contain etcd, since any of those
+    /// objects are then there for another purpose.
     pub fn without(&self, objects: &BTreeSet<String>) -> Option<String> {
         let stays = |one: &&Document<'_>| !self.is_here(one) || !objects.contains(&one.name());
         self.lists_etcd().then(|| self.documents.iter().filter(stays).map(|one| one.text).collect())

@@ -1,5 +1,5 @@
-//! How Helm 3 and 4 store a revision of a release: as JSON, compressed, in base64, under the key `release`
-//! of a Secret or a ConfigMap. (`pkg/storage/driver/util.go`)
+//! Reads and writes stored Helm revisions. Helm 3 and 4 keep each revision as gzipped, base64-encoded JSON under
+//! the key `release` of a Secret or ConfigMap. See Helm's `pkg/storage/driver/util.go`.
 
 use std::io::{self, Write};
 
@@ -21,13 +21,13 @@ use crate::{
 /// The label by which Helm finds its releases.
 pub const OWNER: &str = "owner";
 
-/// The object that holds a revision.
+/// The Secret or ConfigMap that stores a revision.
 pub struct Revision {
     pub key: ObjectKey,
     body: Value,
 }
 
-/// Those of a release, the oldest first. With [`Content::Metadata`], what they hold is not fetched.
+/// Lists a release's revisions, oldest first. With [`Content::Metadata`], their data is not fetched.
 pub async fn revisions(
     http: &Http,
     namespace: &str,
@@ -44,7 +44,7 @@ pub async fn revisions(
     };
     let mut all = list(Kind::Secret).await?;
     if all.is_empty() {
-        // Few store releases there. The plan warns of one that was not found.
+        // ConfigMap storage is rare, so tolerate a missing permission. The plan warns if the release is not found.
         all = match list(Kind::ConfigMap).await {
             Err(Error::Forbidden(_)) => Vec::new(),
             listed => listed?,
@@ -59,17 +59,17 @@ impl Revision {
         self.body["metadata"]["labels"][name].as_str().unwrap_or_default()
     }
 
-    /// Whether Helm is installing, upgrading or rolling back to it.
+    /// Whether Helm is still installing, upgrading or rolling back to this revision.
     pub fn is_pending(&self) -> bool {
         self.label("status").starts_with("pending")
     }
 
-    /// Kubernetes encodes the values of a Secret once more.
+    /// Counts the layers of base64. Kubernetes adds a second layer to the values of a Secret.
     fn layers(&self) -> usize {
         if self.key.kind == Kind::Secret { 2 } else { 1 }
     }
 
-    /// What it holds. The error quotes none of it.
+    /// Decodes the release. Errors never quote its contents.
     pub fn release(&self) -> Result<Value, Error> {
         let text = self.body["data"]["release"].as_str().unwrap_or_default().as_bytes().to_vec();
         let packed = (0..self.layers()).try_fold(text, |text, _| STANDARD.decode(text).ok());
@@ -82,7 +82,8 @@ impl Revision {
         release.filter(Value::is_object).ok_or_else(unreadable)
     }
 
-    /// A merge patch that stores this instead, unless the object has changed.
+    /// Builds a merge patch that stores `release`. The server rejects it if the object has changed since it was
+    /// read.
     pub fn patch(&self, release: &Value) -> Result<Value, Error> {
         let pack = || -> io::Result<Vec<u8>> {
             let mut packer = GzEncoder::new(Vec::new(), Compression::best());

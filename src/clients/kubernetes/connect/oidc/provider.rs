@@ -1,6 +1,6 @@
 //! Exchanges a refresh token at an OIDC provider, with `reqwest`.
 //!
-//! A provider's own words may quote the token, so an error has only its code.
+//! A provider's error description may quote the token, so we only report the error code.
 //! <https://www.rfc-editor.org/rfc/rfc6749#section-6>
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
@@ -20,13 +20,13 @@ use crate::{
 const AUTHORITY: &str = "idp-certificate-authority";
 const AUTHORITY_DATA: &str = "idp-certificate-authority-data";
 
-/// What a provider has issued.
+/// The tokens in a provider's response.
 pub struct Tokens {
     pub id_token: Option<String>,
     pub refresh_token: Option<String>,
 }
 
-/// Gets new tokens.
+/// Exchanges the refresh token for new tokens.
 pub async fn refresh(settings: &Settings) -> Result<Tokens, String> {
     let text = |key| setting(settings, key).unwrap_or_default();
     let client = client(settings)?;
@@ -41,7 +41,7 @@ pub async fn refresh(settings: &Settings) -> Result<Tokens, String> {
     let (status, body) = if secret.is_empty() {
         send(post(&[("client_id", id)])).await?
     } else {
-        // The standard asks for the header, but some providers only look into the form.
+        // The standard calls for basic authentication, but some providers only read the form body.
         let encoded = |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
         match send(post(&[]).basic_auth(encoded(id), Some(encoded(secret)))).await? {
             (status, body) if status.is_client_error() && body["error"] != "invalid_grant" => {
@@ -81,7 +81,7 @@ async fn send(request: RequestBuilder) -> Result<(StatusCode, Value), String> {
 }
 
 fn client(settings: &Settings) -> Result<Client, String> {
-    // It fails if one is installed already.
+    // This only fails if a crypto provider is already installed.
     let _already = rustls::crypto::ring::default_provider().install_default();
     // A redirect must not take the token to another host.
     let builder = Client::builder().redirect(Policy::none());
@@ -92,7 +92,7 @@ fn client(settings: &Settings) -> Result<Client, String> {
     builder.build().map_err(|error| innermost(&error))
 }
 
-/// The authorities that replace those of the system.
+/// Returns the CAs to trust instead of the system's, or `None` if the kubeconfig sets none.
 fn authorities(settings: &Settings) -> Result<Option<Vec<Certificate>>, String> {
     let (key, pem) = match (setting(settings, AUTHORITY_DATA), setting(settings, AUTHORITY)) {
         (Some(data), _) => (AUTHORITY_DATA, STANDARD.decode(data).unwrap_or_default()),

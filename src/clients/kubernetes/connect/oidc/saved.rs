@@ -1,4 +1,4 @@
-//! A user's OIDC tokens in the kubeconfig. Only their text is replaced, so comments and layout stay.
+//! Saves a user's OIDC tokens in the kubeconfig by text replacement, which preserves comments and layout.
 
 use std::{
     fs::{self, File, Metadata, TryLockError},
@@ -13,24 +13,24 @@ use serde_json::Value;
 use super::{ID_TOKEN, REFRESH_TOKEN, Settings, setting};
 use crate::{clients::input, value::limit};
 
-/// Where a user's settings are in its entry.
+/// The JSON pointer to the OIDC settings within a `users` entry.
 const SETTINGS: &str = "/user/auth-provider/config";
 
-/// How long kubectl may hold its lock.
+/// How long we wait for kubectl to release its lock.
 const KUBECTL_EDITS: Duration = Duration::from_secs(2);
 
-/// The file that has a user. No other run refreshes a token in it meanwhile.
+/// The kubeconfig file that defines a user, locked so that no other run refreshes a token in it.
 pub struct Saved {
     path: PathBuf,
-    /// The file that kubectl creates while it edits this one. It does not follow links for that.
+    /// The lock file that kubectl creates while editing. kubectl derives its path without resolving symlinks.
     kubectl_lock: PathBuf,
     user: String,
-    /// The lock is on the folder, because the file is replaced.
+    /// We lock the directory, because saving replaces the file.
     _lock: Option<File>,
 }
 
 impl Saved {
-    /// Waits for the first of these files that has the user.
+    /// Finds the first file with OIDC settings for `user`, and waits for its lock.
     pub async fn lock(files: &[PathBuf], user: &str) -> Option<Self> {
         let candidate = |path: &PathBuf| {
             let kubectl_lock = path.with_added_extension("lock");
@@ -38,21 +38,21 @@ impl Saved {
         };
         let saved = files.iter().filter_map(candidate).find(|saved| saved.settings().is_some())?;
         let folder = File::open(saved.path.parent()?).ok();
-        // A file system without locks is no reason to fail.
+        // If the file system does not support locks, continue without one.
         while let Some(Err(TryLockError::WouldBlock)) = folder.as_ref().map(File::try_lock) {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         Some(Saved { _lock: folder, ..saved })
     }
 
-    /// What the file says now.
+    /// Reads the user's current settings from the file.
     pub fn settings(&self) -> Option<Settings> {
         let whole = parsed(&self.text()?)?;
         let user = whole["users"].as_array()?.iter().find(|one| one["name"] == *self.user)?;
         serde_json::from_value(user.pointer(SETTINGS)?.clone()).ok()
     }
 
-    /// Replaces the tokens, and returns what the file says then; `None` if it cannot be written.
+    /// Replaces the tokens and reads the settings back. Returns `None` if the file cannot be written.
     pub async fn replace(&self, old: &Settings, new: &Settings) -> Option<Settings> {
         let is_locked = self.keep_kubectl_out().await;
         let written = self.write_tokens(old, new);
@@ -62,7 +62,8 @@ impl Saved {
         written.and_then(|()| self.settings())
     }
 
-    /// Creates kubectl's lock, and says whether it has. One that was left behind must not cost the token.
+    /// Tries to create kubectl's lock file, and returns whether it succeeded. The wait is limited, because a stale
+    /// lock must not stop us from saving the token.
     async fn keep_kubectl_out(&self) -> bool {
         let began = tokio::time::Instant::now();
         loop {
@@ -82,8 +83,8 @@ impl Saved {
             text = tokens.and_then(|(old, new)| replaced(&text, key, old, new)).unwrap_or(text);
         }
         let before = fs::metadata(&self.path).ok().filter(|file| !file.permissions().readonly())?;
-        // Nobody reads half of a file that is renamed. But its other names would keep the spent token, and
-        // a file that is mounted by itself cannot be renamed over.
+        // Prefer a rename, so that readers never see a partial file. That does not work for a file with other hard
+        // links, which would keep the used token, or for a file that is itself a mount point.
         let is_renamed = before.nlink() == 1 && self.write_anew(&text, &before).is_ok();
         (is_renamed || self.write_in_place(&text).is_ok()).then_some(())
     }
@@ -98,7 +99,7 @@ impl Saved {
         Ok(file.persist(&self.path).map(drop)?)
     }
 
-    /// The file is cut to its length last, so that it is never empty.
+    /// Overwrites the file and truncates it afterwards, so that it is never empty.
     fn write_in_place(&self, text: &str) -> io::Result<()> {
         let mut file = File::options().write(true).open(&self.path)?;
         file.write_all(text.as_bytes())?;
@@ -115,8 +116,8 @@ fn parsed(text: &str) -> Option<Value> {
     serde_saphyr::from_str(text).ok()
 }
 
-/// Replaces the old token with the new one in each user that has it; `None` if that would change
-/// anything else, as a placeholder like `x` might.
+/// Replaces the old token in every user that has it. Returns `None` if that would change anything else in the file,
+/// as it might for a placeholder token like `x`.
 fn replaced(text: &str, key: &str, old: &str, new: &str) -> Option<String> {
     let mut expected = parsed(text)?;
     let users = expected.get_mut("users")?.as_array_mut()?.iter_mut();
