@@ -1,4 +1,4 @@
-//! Arguments of the commands about backups.
+//! Arguments of the backup commands.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -204,7 +204,7 @@ pub enum Scheduled {
 }
 
 impl Scheduled {
-    /// The bucket that this part cannot do without. The streamer outlasts any outage by itself.
+    /// Returns the bucket that must be reachable before this command starts. `Stream` handles outages itself.
     pub fn bucket(&self) -> Option<&Address> {
         match self {
             Scheduled::Save { .. } | Scheduled::Stream(_) => None,

@@ -1,4 +1,5 @@
-//! `apply`: plan, show, ask, lock, plan again, compare, carry out, check again.
+//! The `apply` and `destroy` commands. Both show a plan, get it approved and take the lock. They then plan again,
+//! to check that the approval still holds, and execute the steps.
 
 use std::{
     path::PathBuf,
@@ -41,7 +42,7 @@ mod several;
 
 use running::{Applying, Ended};
 
-/// Carries out the plan of each file.
+/// Runs `apply` on stack files, saved plans, folders, or a stack selected with `--namespace`.
 pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
     if let Some(namespace) = &global.namespace {
         if arguments.approved {
@@ -73,7 +74,7 @@ pub async fn destroy(arguments: Destroy, global: &Global, output: &Output) -> Re
     }
 }
 
-/// Carries out the plan of one stack.
+/// Plans and applies a single stack.
 pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let (loaded, saved) = match &global.namespace {
         Some(namespace) => {
@@ -130,7 +131,7 @@ async fn plan_and_apply(
         let proposal = cluster.propose(&loaded, intent.clone(), approval.as_ref()).await;
         let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
-        // In the middle of another run, a cluster can look as if something were wrong with it.
+        // The plan may only be blocked because another run is in progress, so retry until that run finishes.
         let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
         if plan.is_applicable() || !is_busy || began.elapsed() >= how.lock_timeout {
             break proposal;
@@ -159,16 +160,17 @@ async fn plan_and_apply(
     })
 }
 
-/// Which plan of a run.
+/// Distinguishes the two plans that a run may show.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Turn {
-    /// The one before the lock is taken.
+    /// The plan made before taking the lock.
     First,
-    /// Another one, made under the lock.
+    /// The plan made under the lock, if it differs from the first.
     Changed,
 }
 
-/// Shows a plan, and checks everything but its allowances. `None` if its stack has ended already.
+/// Shows a plan and checks everything except its allowances. Returns `None` if the plan would destroy or release a
+/// stack and there is nothing left to do.
 fn present<'a>(
     mut proposal: Proposal<'a>,
     turn: Turn,
@@ -187,7 +189,7 @@ fn present<'a>(
     proposal.ready().map_err(|why| not_ready(&why, None, approving, output))
 }
 
-/// Shows the plan. An error if another one was approved, or if this one is blocked.
+/// Prints the plan. Fails if it is blocked or differs from the approved plan.
 fn show(
     proposal: &Proposal<'_>,
     turn: Turn,
@@ -201,7 +203,8 @@ fn show(
     let (given, allowances) = (arguments.intents.allowances(), approving.possible_allowances());
     let unfinished = unfinished(plan, &planned.observed.live, now);
     let about = About { file: &loaded.file, permissions: &allowances, unfinished: unfinished.as_ref() };
-    // The parent of a run has shown its plan, and passes on only standard error.
+    // In a rollout, the parent process has already shown a plan and does not forward text from stdout. If the plan
+    // has changed since then, the child must print it to stderr.
     let is_shown = |digest: String| arguments.how.shown.as_ref().is_none_or(|shown| *shown == digest);
     let is_news = arguments.how.child && (turn == Turn::Changed || !proposal.digest().is_ok_and(is_shown));
     let style = if arguments.how.json || is_news { output.progress } else { output.answer };
@@ -233,7 +236,7 @@ fn show(
     consent::check_named_deletions(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
 }
 
-/// Says why no run begins, unless the plan that was shown has said it.
+/// Reports why the run cannot start, unless the printed plan already explains that.
 fn not_ready(why: &NotReady, shown: Option<&Planned>, approving: Approving<'_>, output: &Output) -> Exit {
     let events = Events::of(approving.arguments, output);
     match (why, shown) {
@@ -256,7 +259,7 @@ fn not_ready(why: &NotReady, shown: Option<&Planned>, approving: Approving<'_>, 
     }
 }
 
-/// Apply continues on its own, so the plan suggests no command.
+/// Returns a view that suggests no next command, because `apply` is already running.
 fn view(about: About<'_>, verbose: u8) -> View<'_> {
     View { about, detail: Detail::asked(verbose), made_namespace: false, hint: None }
 }

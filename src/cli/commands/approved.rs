@@ -1,4 +1,4 @@
-//! `approved`: the digest that was approved in a review.
+//! The `approved` command, which prints the plan digests that were approved in a pull request.
 
 use std::path::Path;
 
@@ -23,7 +23,7 @@ pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Ex
     Ok(all.map_or(Exit::Blocked, |digests| output.answer(&digests)))
 }
 
-/// The stack file, as it was named when it was planned. It may no longer exist at this commit.
+/// Returns the name under which the stack file was planned. The file may no longer exist at this commit.
 fn stack_file(path: &Path, output: &Output) -> Result<String, Exit> {
     match plan_file::peek(path) {
         Some(_) => Ok(plan_file::read(path, output)?.file),

@@ -1,4 +1,4 @@
-//! `plan`: one file, or many in parallel with a summary.
+//! The `plan` command, which plans one stack, or several in parallel followed by a summary.
 
 use std::path::Path;
 
@@ -115,13 +115,14 @@ async fn single(entry: &Entry, asked: &Asked<'_>, output: &Output) -> Result<Exi
     Ok(exit.worse(printed))
 }
 
-/// Whether `apply` has anything to do. A run whose last step took effect after it had stopped must
-/// still be recorded as finished.
+/// Returns true if `apply` has anything to do. Even with an empty plan, an interrupted run whose last step took
+/// effect must still be recorded as finished.
 pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
     !plan.is_empty() || unfinished.is_some()
 }
 
-/// The exit code for a plan. `changes` is whether there are any to report with it.
+/// Returns the exit code for a plan. The last argument selects `Exit::Changes` instead of `Exit::Success`, for
+/// `--detailed-exitcode`.
 pub fn exit(plan: &Plan, allowances: &Allowances, changes: bool) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error

@@ -1,4 +1,4 @@
-//! Stacks that are named with `--namespace`. Their file is the one that was last applied, from the journal.
+//! Loads stacks selected with `--namespace`, using the last applied stack file from the journal.
 
 use std::path::{Path, PathBuf};
 
@@ -19,10 +19,12 @@ use crate::{
     world::observed::{Lookup, journal::Run},
 };
 
-/// The stack of a command that does not apply it, by its name or from its file. Only errors are printed.
+/// Loads a stack for a command that does not apply it, without printing the file's warnings. `path` is a stack name
+/// with `--namespace`, and a stack file otherwise.
 pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
     let loaded = match &global.namespace {
         Some(namespace) => {
+            // `path` may be the default file name, so only treat it as a stack name if the user typed it.
             let mut words = std::env::args_os().take_while(|word| word != "--");
             let typed = Vec::from_iter(words.any(|word| word == path).then(|| path.to_owned()));
             one(&typed, namespace, global, output).await?
@@ -34,7 +36,7 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
     Ok(loaded)
 }
 
-/// The stack with this name, or the only one of the namespace. Says which file that is.
+/// Loads the named stack, or the namespace's only stack if `named` is empty. Prints which run the file comes from.
 pub async fn one(
     named: &[PathBuf],
     namespace: &str,
@@ -48,7 +50,7 @@ pub async fn one(
     })
 }
 
-/// The same; `None` if there is no such stack.
+/// Like [`one`], but returns `None` if the stack does not exist.
 pub async fn find(
     named: &[PathBuf],
     namespace: &str,
@@ -84,7 +86,8 @@ pub async fn find(
     }))
 }
 
-/// Says why a Job of the Helm chart has failed, for one stack or all. Such a stack may not exist.
+/// Prints the failures that the Helm chart's Jobs recorded for one stack or the whole namespace. This includes
+/// stacks that were never created.
 pub async fn say_refusals(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
     let (true, Ok(cluster)) = (is_name(namespace) && stack.is_none_or(is_name), global.cluster().await)
     else {
@@ -95,12 +98,12 @@ pub async fn say_refusals(namespace: &str, stack: Option<&str>, global: &Global,
     }
 }
 
-/// Reads the cluster that the options name.
+/// Returns a reader for the cluster that the global options select.
 pub async fn reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
     Ok(global.cluster().await.map_err(|error| output.cluster_error(&error))?.reader())
 }
 
-/// The namespace and the name of each stack in one namespace, or in all.
+/// Lists stacks as `(namespace, name)` pairs. Searches all namespaces if `namespace` is `None`.
 pub async fn listed(
     reader: &Reader,
     namespace: Option<&str>,
@@ -113,7 +116,7 @@ pub async fn listed(
     })
 }
 
-/// A name goes into the path of a request.
+/// Returns true if `name` is safe to use in the URL path of an API request.
 fn is_name(name: &str) -> bool {
     !name.is_empty() && name.chars().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-')
 }
@@ -127,7 +130,7 @@ fn as_name(typed: &Path, output: &Output) -> Result<String, Exit> {
     Err(output.error(&format!("`{name}` is not the name of a stack or a namespace"), Some(help)))
 }
 
-/// The file of a stack's last run, and that run; `None` if there is no such stack.
+/// Reads the last run and its stack file from the journal. Returns `None` if the stack does not exist.
 pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option<(StackFile, Run)>, String> {
     let run = match reader
         .journal_in(&Names::journal_of(namespace, name))
@@ -144,11 +147,11 @@ pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option
     let mut checked = parse_stored(&file, &run.stack).map_err(|findings| {
         unusable(&format!("has a file that this version does not accept ({findings})"))
     })?;
-    // A backup tool may have restored the journal here.
+    // A backup tool may have restored another stack's journal into this namespace.
     if (checked.stack.namespace.as_str(), checked.stack.name.as_str()) != (namespace, name) {
         return Err(unusable(&format!("is that of {}/{}", checked.stack.namespace, checked.stack.name)));
     }
-    // Whoever applied it may have another name for this cluster.
+    // Context names are local to a kubeconfig, so the stored name may be wrong on this machine.
     checked.stack.context = None;
     checked.stack.backup.iter_mut().for_each(|backup| backup.is_stored = true);
     Ok(Some((StackFile { file, text: run.stack.clone(), checked }, run)))

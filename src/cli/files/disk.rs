@@ -1,4 +1,4 @@
-//! Files that are written completely or not at all.
+//! Atomic file writes.
 
 use std::{
     fs::{self, Permissions},
@@ -12,13 +12,13 @@ use crate::engine::stack_file::folder_of;
 /// Who may read a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Readers {
-    /// Its owner.
+    /// Only the file's owner.
     Owner,
-    /// Everyone: it holds no secrets and belongs in a repository.
+    /// Everyone. Use this for files that contain no secrets and belong in a repository.
     All,
 }
 
-/// Writes or replaces a file. It gets its name only once it is complete and on disk.
+/// Atomically creates or replaces a file, by syncing a temporary file and renaming it.
 pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
     let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(folder_of(path))?;
     file.write_all(text.as_bytes())?;
@@ -31,7 +31,7 @@ pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
     Ok(())
 }
 
-/// Creates the folder of a file.
+/// Creates any missing parent folders of `path`.
 pub fn make_folder(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)
 }

@@ -1,4 +1,4 @@
-//! The files that a command line names, directly or by their folders.
+//! Expands the files and folders on the command line into a list of files.
 
 use std::{
     collections::BTreeSet,
@@ -14,31 +14,31 @@ use crate::{
 /// A file, and where it was found.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// The file.
+    /// The file's path.
     pub path: PathBuf,
-    /// Its subfolder of the folder that was named, if any. Its plan and its recording are in a subfolder
-    /// of that name too.
+    /// The file's subfolder, relative to the folder on the command line. May be empty. Saved plans and recordings
+    /// use the same subfolder.
     pub below: PathBuf,
 }
 
 impl Found {
-    /// A file that was named itself.
+    /// Wraps a file that was named directly on the command line.
     pub fn named(path: &Path) -> Self {
         Found { path: path.to_owned(), below: PathBuf::new() }
     }
 
-    /// Its name in messages and plans.
+    /// Returns the file's name as it appears in messages and plans.
     pub fn name(&self) -> String {
         self.path.display().to_string()
     }
 }
 
-/// Which files of a folder count.
+/// The kind of files to collect from a folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// Stack files.
     Stacks,
-    /// Stack files, of which a folder may have none left. The folder may then be gone too.
+    /// Stack files, but the folder may be empty or missing, as it is after its last stack file was deleted.
     Remaining,
     /// Saved plans.
     Plans,
@@ -46,34 +46,34 @@ pub enum Kind {
     Either,
 }
 
-/// The only file, if exactly one was named. A folder counts as several even while it holds one: what
-/// reads the JSON must not depend on how many there are.
+/// Returns the file if the user named exactly one. Returns `None` for a folder, even if it contains a single file,
+/// so that the shape of the JSON output does not depend on the folder's contents.
 pub fn only<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'a Found> {
     found.first().filter(|first| found.len() == 1 && named == [first.path.clone()])
 }
 
-/// Whether a path is a folder, or is written as one, with `/` at its end.
+/// Returns true if `path` is a folder, or does not exist and ends with `/`.
 pub fn means_folder(path: &Path) -> bool {
     path.is_dir() || is_missing_folder(path)
 }
 
-/// Whether a path is written as a folder, but nothing is there.
+/// Returns true if `path` ends with `/` and does not exist.
 pub fn is_missing_folder(path: &Path) -> bool {
     path.as_os_str().as_encoded_bytes().ends_with(b"/")
         && fs::metadata(path).is_err_and(|error| error.kind() == io::ErrorKind::NotFound)
 }
 
-/// What to say of a folder that does not exist.
+/// Returns the error message for a missing folder.
 pub fn does_not_exist(folder: &Path) -> String {
     format!("folder `{}` does not exist", folder.display())
 }
 
-/// What to do about a folder that does not exist.
+/// The help text for a missing folder.
 pub const CHECK_THE_NAME: &str = "check its name. Git does not keep a folder that has no files";
 
-/// The files that were named, and those in the folders that were named, each once.
+/// Lists the given files and the files in the given folders, without duplicates.
 pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
-    // Among several, a missing folder is one error beside the results of the others.
+    // Only fail early for a single path. With several, a missing folder is reported along with the other results.
     if let [only] = named
         && is_missing_folder(only)
     {
@@ -84,19 +84,19 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
     }
     let mut all = Vec::new();
     for path in named {
-        // The shell puts a shared file among `stacks/*.toml`.
+        // Skip shared files if there are several paths, because a glob such as `stacks/*.toml` matches them too.
         if path.is_dir() {
             all.extend(folder(path, kind, depth, output)?);
         } else if named.len() == 1 || !is_shared_file(path) {
             all.push(Found::named(path));
         }
     }
-    // Then the error is that it is no stack file.
+    // If only shared files were named, keep the first so that the user is told that it is not a stack file.
     if let Some(shared) = named.first().filter(|first| all.is_empty() && !first.is_dir()) {
         all.push(Found::named(shared));
     }
     let mut seen = BTreeSet::new();
-    // `one.toml` and `./one.toml` are one file. One that does not exist has only its name.
+    // Canonicalise paths so that `a.toml` equals `./a.toml`. Missing files are compared by the path as typed.
     all.retain(|Found { path, .. }| seen.insert(fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
     Ok(all)
 }
@@ -132,7 +132,7 @@ fn of_kind(files: Vec<Found>, kind: Kind) -> Vec<Found> {
     if kind == Kind::Plans || kind == Kind::Either && stacks.is_empty() { plans } else { stacks }
 }
 
-/// Everything in a folder, sorted; or the folder that cannot be read.
+/// Lists a folder's entries in name order. The error includes the path of the unreadable folder.
 fn listed(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (PathBuf, io::Error)> {
     let failed = |error| (folder.to_owned(), error);
     let mut entries =
@@ -140,7 +140,7 @@ fn listed(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (Path
     entries.sort_by_key(fs::DirEntry::file_name);
     let mut all = Vec::new();
     for entry in entries {
-        // This does not follow a link, which could lead out of the repository or in a circle.
+        // `file_type` does not follow symlinks, which could lead out of the repository or form a cycle.
         if !depth.recursive || !entry.file_type().map_err(failed)?.is_dir() {
             all.push(Found { path: entry.path(), below: below.to_owned() });
         } else if !is_hidden(Path::new(&entry.file_name())) {
@@ -150,7 +150,7 @@ fn listed(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (Path
     Ok(all)
 }
 
-/// Whether a subfolder, or one that it is in, is left out.
+/// Returns true if any component of `below` starts with a dot. Recursive searches skip such folders.
 pub fn is_hidden(below: &Path) -> bool {
     below.iter().any(|name| name.as_encoded_bytes().starts_with(b"."))
 }

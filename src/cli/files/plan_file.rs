@@ -19,17 +19,17 @@ use crate::{
     value::limit,
 };
 
-/// Where the plan of each file goes.
+/// The destination of `plan --out`.
 #[derive(Clone, Debug)]
 pub enum Out {
-    /// The plan of the only one.
+    /// The file for a single stack's plan.
     File(PathBuf),
-    /// A file for each, by the stack file's name.
+    /// A folder with one plan per stack, each named after its stack file.
     Folder(PathBuf),
 }
 
 impl Out {
-    /// Where the plan of this stack file goes.
+    /// Returns the path at which to save the plan for `stack_file`.
     pub fn of(&self, stack_file: &Found) -> PathBuf {
         match self {
             Out::File(file) => file.clone(),
@@ -37,8 +37,7 @@ impl Out {
         }
     }
 
-    /// Creates the folders, and refuses two plans with the same file name before
-    /// anything is planned.
+    /// Creates the output folders before planning starts. Fails if two plans would be saved to the same path.
     pub fn is_good(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
         let Out::Folder(folder) = self else { return Ok(()) };
         let mut from: BTreeMap<PathBuf, &Found> = BTreeMap::new();
@@ -79,12 +78,13 @@ pub fn read(path: &Path, output: &Output) -> Result<Saved, Exit> {
     parse(path, &text, output)
 }
 
-/// Reads the plans that were named, the `*.json` of folders too, each once.
+/// Reads the given saved plans and the `*.json` files in the given folders, skipping duplicates.
 pub fn plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<Saved>, Exit> {
     folders::files(named, Kind::Plans, depth, output)?.iter().map(|file| read(&file.path, output)).collect()
 }
 
-/// What a file holds, if it may be a saved plan. Nothing is reported.
+/// Parses a saved plan without printing errors. Returns `None` if the file is unreadable or does not look like a
+/// plan.
 pub fn peek(path: &Path) -> Option<Result<Saved, Unreadable>> {
     input::peek(path, limit::SAVED_PLAN)
         .filter(|text| Saved::looks_like_one(text))
@@ -97,8 +97,7 @@ fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
     })
 }
 
-/// Reads what `apply` is given: a stack file, or a saved plan with the stack
-/// file in it.
+/// Reads the argument of `apply`, which is a stack file or a saved plan with an embedded stack file.
 pub fn stack_or_plan(
     path: &Path,
     is_warned: bool,
@@ -122,7 +121,7 @@ pub fn stack_or_plan(
     Ok((loaded, Some(*made)))
 }
 
-/// Points out that the stack file has been edited since: the approved version is applied.
+/// Warns if the settings on disk have changed since the plan was saved, because `apply` uses the saved version.
 fn edited(loaded: &StackFile, output: &Output) {
     let now = input::peek(&loaded.file, limit::STACK_FILE);
     let means = |text: &str| StackFile::of(&loaded.file, text).ok().map(|file| file.checked.stack);

@@ -45,8 +45,8 @@ pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Res
     Ok(Exit::Success)
 }
 
-/// Records the result of an apply, in the requested file or in the default one if
-/// that exists. Never makes an apply fail.
+/// Records the state after an apply, in the requested file or in the default file if it exists. Failures are only
+/// warnings.
 pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Path>, output: &Output) {
     let usual = usual(loaded);
     let file = match asked {
@@ -55,7 +55,7 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Pa
         None => return,
     };
     let what = match taken(loaded, cluster).await {
-        // For example, the same stack on another cluster.
+        // The default file may belong to a stack with the same name on another cluster.
         Ok(recording) if asked.is_none() && is_of_another_stack(file, &recording) => {
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
         }
@@ -68,17 +68,17 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Pa
     }
 }
 
-/// The default file for a stack, relative to the current folder.
+/// Returns the default path of a stack's recording, relative to the current folder.
 fn usual(loaded: &StackFile) -> PathBuf {
     in_folder(Path::new(USUAL_FOLDER), Path::new(""), loaded)
 }
 
-/// The recording of a stack whose file was found in this subfolder.
+/// Returns the path of a stack's recording in `folder`. `below` is the subfolder in which the stack file was found.
 pub fn in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
     folder.join(below).join(format!("{}.json", loaded.checked.stack.name))
 }
 
-/// The live state, or what could not be read of it.
+/// Records the live state. Fails if any of it cannot be read.
 async fn taken(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
     let stack = &loaded.checked.stack;
     let found = look(&cluster.reader(), stack).await;
@@ -89,8 +89,8 @@ async fn taken(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String
     Recording::of(&stack.name, &stack.namespace, &observed).map_err(|unread| unread.join("; "))
 }
 
-/// Writes a recording over an older one of the same stack and cluster, and over
-/// nothing else. Says what it did, or why it did not and what to do.
+/// Writes a recording and returns a confirmation to print. Only overwrites an empty file, or a recording of the
+/// same stack on the same cluster.
 fn written(recording: &Recording, file: &Path) -> Result<String, (String, String)> {
     let shown = file.display();
     let text = recording.text();
@@ -125,8 +125,8 @@ fn is_of_the_same_stack(one: &Recording, other: &Recording) -> bool {
     one.stack == other.stack && one.namespace == other.namespace && one.cluster_uid == other.cluster_uid
 }
 
-/// Plans a stack against a recording: a file, or the stack's file in a folder. If it
-/// cannot, prints and returns why.
+/// Plans a stack against `path`, which is a recording or a folder of recordings. On failure, prints the reason and
+/// returns it.
 pub fn plan(
     loaded: &StackFile,
     below: &Path,
@@ -143,7 +143,8 @@ pub fn plan(
     Ok(loaded.plan_offline(recording.observed(), intent, output.now(), against))
 }
 
-/// The keys that Helm's `global` can set, as a recorded stack has them. [`plan`] says what is wrong with a recording.
+/// Returns the recorded values of the settings that Helm's `global` can supply, as TOML. Errors are ignored here,
+/// because [`plan`] reports them.
 pub fn last_file(loaded: &StackFile, path: &Path) -> Option<String> {
     let file = if means_folder(path) { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
     let live = read(loaded, &file).ok()?.observed().live;

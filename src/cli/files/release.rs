@@ -1,4 +1,5 @@
-//! The stack file of a Helm release, as its Jobs and `plan -` complete it from the cluster.
+//! Loads a Helm release's stack file for the chart's Jobs and for `plan -`, and fills in the settings that depend
+//! on the cluster's state.
 
 use std::{io, path::Path};
 
@@ -22,7 +23,7 @@ use crate::{
     world::observed::Lookup,
 };
 
-/// The stack in the output of `helm template`, which is on standard input. Adds what its values allow to `intents`.
+/// Reads a stack from `helm template` output on stdin. Adds the allowances from its values to `intents`.
 pub async fn rendered(
     intents: &mut Intents,
     against: Option<&Path>,
@@ -67,7 +68,8 @@ pub async fn rendered(
     stacks::checked(&file, &release.text(), &mut Reported::default(), output).map_err(|_| Exit::Error)
 }
 
-/// The release as it is to be applied now, and the text that was applied last.
+/// Fills in the settings kept from the last run and the allowances that `tool.allow.once` grants. Also returns the
+/// text of the last applied stack file.
 pub async fn completed(release: Release, cluster: &Handle) -> Result<(Release, Option<String>), String> {
     let Some((namespace, name)) = release.stack() else { return Ok((release, None)) };
     let (last, is_running) = before(&cluster.reader(), &Names::by_default(&name, &namespace)).await?;
@@ -83,8 +85,9 @@ pub async fn completed(release: Release, cluster: &Handle) -> Result<(Release, O
     Ok((release, last))
 }
 
-/// The last file of a stack, and whether it runs. The release's other Job may be creating it right now, and
-/// writes the journal before the StatefulSet, so they are read in the other order.
+/// Reads the last applied stack file and whether the stack exists. The release's other Job may be creating the
+/// stack right now. It writes the journal before the StatefulSet, so reading them in the opposite order ensures
+/// that we never see its StatefulSet without its journal.
 async fn before(reader: &Reader, names: &Names) -> Result<(Option<String>, bool), String> {
     let set = reader.object(&names.stateful_set()).await;
     let journal = reader.journal(names).await.map_err(|error| error.to_string())?;
@@ -98,7 +101,7 @@ async fn before(reader: &Reader, names: &Names) -> Result<(Option<String>, bool)
     ))
 }
 
-/// Adds allowances as if they were typed.
+/// Adds allowances as if they had been passed on the command line.
 pub fn allow(intents: &mut Intents, allow: &Allow) {
     let allowed = &mut intents.allowed;
     allowed.deletion.allow_data_loss.extend(allow.data_loss.iter().cloned());

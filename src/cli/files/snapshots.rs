@@ -1,4 +1,4 @@
-//! Where snapshots are saved, and what a reviewer should know about that folder.
+//! Finds existing snapshots, and checks where a plan will save new ones.
 
 use std::{env, path::Path};
 
@@ -28,13 +28,13 @@ use crate::{
     world::observed::Journal,
 };
 
-/// Adds to a plan where its snapshot will be saved, and whether that folder is kept.
+/// Adds a warning that says where the plan's snapshot will be saved and whether that folder is temporary.
 pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>, is_strict: bool) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
     let from = folder_from(given);
-    // The plan is yet to be shown, and asks for whatever allowance its route needs.
+    // Assume that every allowance is granted. The plan has not been shown yet, and will ask for those it needs.
     let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true))).strict_if(is_strict);
     if route == Route::Folder {
         plan.saves_to_folder();
@@ -62,7 +62,7 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>, is_strict:
     plan.warnings.push(format!("the snapshot will be saved to {to}"));
 }
 
-/// Blocks a plan whose snapshot this machine could not save, or may not send.
+/// Blocks the plan if this machine cannot save its snapshot, or if the user has not confirmed the bucket's server.
 pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     let route = Route::of(stack, Saver::Run(folder_from(given), Risk::of(plan, |_| true)));
     plan.blocked.extend(route.refusal(plan, folder(given).as_deref()));
@@ -73,7 +73,8 @@ pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
     }
 }
 
-/// Minds a plan that resumes a run whose snapshot has stayed on this machine, and relies on that.
+/// Warns if a resumed run relies on a snapshot that was meant for the bucket but only exists on this machine. With
+/// `--strict-snapshot`, blocks the plan instead.
 pub fn check_resumed(
     Planned { plan, desired, observed }: &mut Planned,
     given: Option<&Path>,
@@ -95,7 +96,6 @@ pub fn check_resumed(
     }
 }
 
-/// Why a folder will not be kept.
 fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
     if folder.starts_with(temporary) {
         return Some("a temporary folder");
@@ -103,23 +103,23 @@ fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'
     of_a_runner.then_some("which is deleted together with this CI runner")
 }
 
-/// The snapshots of a stack and the timelines of its change log, each the newest first, and where they are:
-/// where `backup` puts them.
+/// Lists a stack's snapshots and change log timelines, newest first, from the store that `backup` writes to. Also
+/// returns the store's location.
 pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Catalog, String), Exit> {
     let store = finder(stack, given, output).store().map_err(|error| failed(&error, output))?;
     let catalog = shown(store.catalog(), output).await.map_err(|error| failed(&error, output))?;
     Ok((catalog, store.place().to_string()))
 }
 
-/// What a command reads of backups.
+/// Whether a command only lists backups or also reads their contents.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Reads {
     Names,
-    /// The pod then gets the key that decrypts them.
+    /// The pod that reads the backups also gets the decryption key.
     Data,
 }
 
-/// Runs a command that may have a pod read the stack's backups: inside `work`, a read can create that pod.
+/// Runs `work`, allowing it to create a pod on demand to read the stack's backups.
 pub async fn with_pod<T>(
     loaded: &StackFile,
     global: &Global,
@@ -143,7 +143,7 @@ pub async fn with_pod<T>(
     store::pod::allowed(pods.await, work).await
 }
 
-/// Says why a store cannot be used.
+/// Prints a backup store error and its help.
 pub fn failed(error: &store::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
@@ -160,8 +160,8 @@ pub fn finder<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Fi
     }
 }
 
-/// The requested operations with the data that `--restore` names, and what a reviewer should know about it.
-/// `global` says how to reach the cluster, unless the plan is against a recording.
+/// Resolves `--restore` to a specific backup. Returns the resulting intent and the warnings to add to the plan.
+/// `global` is `None` when planning against a recording.
 pub async fn resolved(
     intents: &Intents,
     loaded: &StackFile,
@@ -180,13 +180,14 @@ pub async fn resolved(
     Ok((intents.intent(Some(found?)), finder.notes))
 }
 
-/// Whatever keeps the journal from being read is reported by the plan.
+/// Returns when the unfinished restore was first attempted. Errors in reading the journal are ignored here, because
+/// the plan reports them.
 async fn rescued(loaded: &StackFile, global: &Global) -> Option<Timestamp> {
     let journal = global.cluster_for(loaded).await.ok()?.reader().journal(&loaded.names()).await.ok()?;
     journal.found()?.0.rescued_since()
 }
 
-/// Says why there is nothing to restore.
+/// Prints why the requested backup could not be found or used.
 pub fn not_found(error: &asked::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }

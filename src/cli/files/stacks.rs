@@ -1,4 +1,4 @@
-//! Stack files on disk.
+//! Reads stack files and reports their errors and warnings.
 
 use std::{
     collections::BTreeSet,
@@ -25,8 +25,7 @@ use crate::{
     value::limit,
 };
 
-/// The files that were named, or else the stack file or folder with the default
-/// name.
+/// Returns the given paths. If there are none, defaults to `stack.toml` or `stacks/` in the current folder.
 pub fn named(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit> {
     if !named.is_empty() {
         return Ok(named);
@@ -47,7 +46,7 @@ pub fn named(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit>
     }
 }
 
-/// What a file is read for.
+/// The kind of file that the caller expects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wanted {
     /// A stack file.
@@ -56,10 +55,9 @@ pub enum Wanted {
     Plan,
 }
 
-/// Reads the text of a file. If it cannot, prints why, and returns that in the
-/// shape of a finding.
+/// Reads a file as text. On failure, prints the error and returns it as a JSON finding.
 pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Value> {
-    // `apply` takes a saved plan in the place of a stack file.
+    // `apply` also accepts a saved plan where a stack file is expected, so check the contents as well.
     let limit = |start: &[u8]| {
         let start = String::from_utf8_lossy(start);
         let is_plan = wanted == Wanted::Plan || Saved::looks_like_one(start.trim_start_matches('\u{feff}'));
@@ -71,13 +69,13 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
     })
 }
 
-/// Reports a file that has no text to point at, and returns the finding.
+/// Prints an error about a whole file and returns it as a JSON finding.
 fn unusable(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
     output.error(&what, help);
     unplaced("stack::unreadable", file, what, help.unwrap_or_default())
 }
 
-/// A finding about a whole file.
+/// Builds a JSON finding that has no source location.
 pub fn unplaced(code: &str, file: &str, what: String, help: &str) -> Value {
     json!({
         "code": code,
@@ -90,7 +88,7 @@ pub fn unplaced(code: &str, file: &str, what: String, help: &str) -> Value {
     })
 }
 
-/// Why a file has no text.
+/// Describes a read error for the user.
 pub fn why_unreadable(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::NotFound => "it does not exist".to_owned(),
@@ -120,13 +118,13 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
     Some(if wanted == Wanted::Stack { for_stack } else { for_plan })
 }
 
-/// Reads and checks a file. Returns the findings of one that cannot be used, for programs.
+/// Reads and validates a stack file. On failure, prints the findings and returns them as JSON.
 pub fn open(path: &Path, reported: &mut Reported, output: &Output) -> Result<StackFile, Vec<Value>> {
     let text = read(path, Wanted::Stack, output).map_err(|finding| vec![finding])?;
     checked(&path.display().to_string(), &text, reported, output)
 }
 
-/// Checks the text of a stack file.
+/// Parses and validates a stack file's text, and prints the findings that are not in `reported` yet.
 pub fn checked(
     file: &str,
     text: &str,
@@ -155,13 +153,14 @@ pub fn checked(
     }
 }
 
-/// Reports a shared file that was named in the place of a stack file.
+/// Reports that the user passed a shared file instead of a stack file.
 pub fn not_a_stack(file: &str, output: &Output) -> Value {
     let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
     unusable(file, what, Some("name the stack files that extend it, or their folder"), output)
 }
 
-/// How many findings there are, and in which shared files: those may have been shown for another stack.
+/// Formats the number of findings. Also names the shared files involved, because their findings may have been
+/// printed earlier for another stack.
 pub fn verdict(file: &str, findings: &Findings) -> String {
     let shared: BTreeSet<&str> = findings.all.iter().map(Finding::file).filter(|its| *its != file).collect();
     if shared.is_empty() {
@@ -170,21 +169,22 @@ pub fn verdict(file: &str, findings: &Findings) -> String {
     format!("{findings} (see {})", Vec::from_iter(shared).join(", "))
 }
 
-/// The findings that were shown. One in a shared file is the same for all of its stacks.
+/// Tracks printed findings, so that a problem in a shared file is not repeated for every stack that extends it.
 #[derive(Debug, Default)]
 pub struct Reported {
     shown: BTreeSet<(String, usize, String)>,
-    /// Whether warnings are left out.
+    /// Whether warnings are suppressed.
     is_quiet: bool,
 }
 
 impl Reported {
-    /// Nothing yet. Warnings are for `check`, `plan` and `apply`, and a child process does not repeat them.
+    /// Creates an empty tracker that suppresses warnings if `is_quiet` is set. Only `check`, `plan` and `apply`
+    /// print warnings, and child processes do not repeat them.
     pub fn without_warnings(is_quiet: bool) -> Self {
         Reported { is_quiet, ..Reported::default() }
     }
 
-    /// Those that were not shown for an earlier file.
+    /// Returns the findings that have not been reported yet, and marks them as reported.
     pub fn new_ones(&mut self, findings: &[Finding]) -> Vec<Finding> {
         let key = |one: &Finding| (one.file().to_owned(), one.span.start, one.message.clone());
         let new: Vec<Finding> =
@@ -194,8 +194,8 @@ impl Reported {
     }
 }
 
-/// Findings with the lines that they are about. In one piece, so that findings in
-/// files that are read in parallel do not mix.
+/// Renders findings with their source lines. Returns a single string, so that the output for different files cannot
+/// interleave.
 pub fn diagnostics(findings: &[Finding], style: Style) -> String {
     findings.iter().map(|finding| diagnostic(finding, style)).collect()
 }
@@ -211,7 +211,7 @@ fn diagnostic(finding: &Finding, style: Style) -> String {
     }
 }
 
-/// The stack as it was named, for a command to copy.
+/// Returns the arguments that select this stack and cluster, for use in a suggested command.
 pub fn target(loaded: &StackFile, global: &Global) -> String {
     let whole = render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref());
     whole.replacen(&render::quoted(&loaded.file), &typed_stack(loaded, global), 1)

@@ -1,5 +1,6 @@
-//! What the Jobs of the Helm chart run: an `apply` whose failure outlives the Job, and a `destroy` that first
-//! makes sure that it is meant.
+//! The variants of `apply` and `destroy` that the Helm chart's Jobs run. `apply` records its failure in the
+//! cluster, so that `status` can show it after the Job is gone. `destroy` first checks that the release was really
+//! uninstalled.
 
 use std::path::Path;
 
@@ -34,13 +35,13 @@ use crate::{
 
 mod expect;
 
-/// The release, if this process is one of its Jobs.
+/// Returns the Helm release in `file`, or `None` if this process is not one of the chart's Jobs.
 pub fn release_in(file: &Path) -> Option<Release> {
     let text = (file == Path::new(IN_JOBS)).then(|| input::peek(file, limit::STACK_FILE))??;
     Release::of(&text).filter(|release| release.settings.is_some())
 }
 
-/// Applies the file of a release, and records why that has failed.
+/// Applies a release's stack file. Records the reason in the cluster if that fails.
 pub async fn apply(
     rendered: Release,
     mut arguments: Apply,
@@ -90,7 +91,8 @@ pub async fn apply(
             writer.record_refusal(&namespace, &stack, &hash, &reason).await
         }
         None => {
-            // A rollback after a refusal applies what is there already, before anyone has read the reason.
+            // A rollback after a failure applies the previous values again. Keep the recorded failure in that case,
+            // because the user has not had a chance to read it.
             let is_news = last.as_deref().and_then(Release::of).is_none_or(|last| last.hash() != hash);
             writer.forget_refusal(&namespace, &stack, |refused| is_news || refused == hash).await
         }
@@ -101,7 +103,7 @@ pub async fn apply(
     Ok(exit)
 }
 
-/// What keeps a file from being applied now.
+/// Plans again to explain why the stack file could not be applied.
 async fn why(
     loaded: &StackFile,
     arguments: &Apply,
@@ -146,7 +148,7 @@ async fn why(
     all.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
 }
 
-/// Destroys a stack, if the release that has created it is really gone.
+/// Destroys a stack, but only if the release `name` created it and has been uninstalled.
 pub async fn uninstall(
     name: &str,
     arguments: Destroy,

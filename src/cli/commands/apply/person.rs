@@ -1,4 +1,4 @@
-//! Who stops the source of a move: the command in `--stop-source`, or the person at the terminal.
+//! Stops the source cluster during a move, by running the `--stop-source` command or prompting the user.
 
 use std::{
     io::{self, IsTerminal as _},
@@ -17,7 +17,7 @@ use crate::{
     value::source::Question,
 };
 
-/// `None` if the plan needs nobody.
+/// Returns the callback that handles a move's prompts, or `None` if the plan contains no move.
 pub fn of(
     Planned { plan, desired, .. }: &Planned,
     command: Option<String>,
@@ -27,7 +27,7 @@ pub fn of(
     {
         return Ok(None);
     }
-    // An unset variable of a script would exit with 0.
+    // An unset shell variable expands to an empty command, which would succeed without stopping anything.
     let command = command.filter(|command| !command.trim().is_empty());
     if command.is_none() && !io::stdin().is_terminal() {
         let help = "nothing was changed; run this at a terminal, or add `--stop-source COMMAND`";
@@ -50,7 +50,7 @@ pub fn of(
 
 async fn run(command: String) -> Result<(), String> {
     let mut shell = tokio::process::Command::new("sh");
-    // Standard output may be JSON.
+    // Redirect the command's output to stderr, because our stdout may carry JSON.
     shell.args(["-c", &command]).stdin(Stdio::null()).stdout(io::stderr()).kill_on_drop(true);
     match shell.status().await {
         Ok(status) if status.success() => Ok(()),
@@ -59,7 +59,7 @@ async fn run(command: String) -> Result<(), String> {
     }
 }
 
-/// On a thread of its own, because the lock is renewed meanwhile.
+/// Prompts on a separate thread, so that waiting for input does not block the renewal of the lock.
 async fn ask(what: String, yes: &'static str, output: Output) -> Result<(), String> {
     let (send, answer) = tokio::sync::oneshot::channel();
     std::thread::spawn(move || {

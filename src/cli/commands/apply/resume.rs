@@ -1,5 +1,5 @@
-//! What the command that resumes a run needs besides its file. The journal remembers the one-time
-//! operations, but no allowances and nothing about how they are carried out.
+//! Builds the flags for the command that resumes a run. The journal records one-time operations, but the user has
+//! to repeat allowances and options such as `--skip-snapshot`.
 
 use std::path::Path;
 
@@ -9,9 +9,10 @@ use crate::{
     report::{Outcome, Report},
 };
 
-/// The flags, each with a space before it.
+/// Returns the flags needed to resume the run, each preceded by a space.
 pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option<&Path>) -> String {
-    // A finished plan is followed by a new one, and an allowance to delete what is gone would be refused.
+    // Only list the deletions that remain, because an allowance for an object that is already gone is rejected.
+    // After a completed run, `report.left` refers to a new plan, so no step of `plan` remains.
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
     let is_left = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
     let mut consent: Consent = needed(plan);

@@ -1,4 +1,4 @@
-//! One apply after its plan was approved: the lock, the plan that is made under it, and its steps.
+//! Runs an approved plan: takes the lock, plans again and executes the steps.
 
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ const ABORTED: &str = "Aborted. The current step may be half done; the next appl
 
 const CHANGED: &str = "the plan changed after it was approved but before apply got the lock";
 
-/// What a run works with.
+/// The inputs of a run.
 pub struct Applying<'a> {
     pub cluster: &'a Handle,
     pub loaded: &'a StackFile,
@@ -47,15 +47,15 @@ pub struct Applying<'a> {
     pub output: &'a Output,
 }
 
-/// How the steps ended.
+/// The result of a run.
 pub struct Ended {
     pub report: Report,
-    /// The signal that asked to stop; Ctrl-C's where none did.
+    /// The signal that interrupted the run. Defaults to SIGINT.
     pub signal: u8,
 }
 
 impl Applying<'_> {
-    /// Takes the lock, and carries out the plan.
+    /// Takes the lock, executes the plan and releases the lock.
     pub async fn run(&self, ready: &Ready<'_>, parent: &Parent) -> Result<Ended, Exit> {
         let events = Events::of(self.approving.arguments, self.output);
         let waits = |error: &kubernetes::Error| {
@@ -68,7 +68,7 @@ impl Applying<'_> {
         locked.world.person = person;
         locked.folder_from = folder_from(self.approving.arguments.how.snapshot_dir.as_deref());
         locked.strict_snapshot = self.approving.arguments.how.strict_snapshot;
-        // Until here nothing is in progress, and a signal may end the process.
+        // No step has started yet, so up to this point a signal can safely kill the process.
         let mut requests = Requests::listen(parent);
         events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
         let ended = self.steps(&locked, ready, &mut requests).await;
@@ -87,7 +87,7 @@ impl Applying<'_> {
     {
         let stop = Stop::default();
         let mut output = self.output.clone();
-        // A picture would be drawn over the questions of a move.
+        // The live progress display would overwrite the prompts of a move.
         output.live &= locked.world.person.is_none();
         let progress = Progress::new(&output, self.approving.arguments.how.json, ready.intent().end);
         let reader = self.cluster.reader();
@@ -119,7 +119,7 @@ impl Applying<'_> {
         let folder = self.approving.arguments.how.snapshot_dir.as_deref();
         let mut flags = resume::flags(&plan, &report, ready.intent(), folder);
         flags.extend(self.approving.arguments.how.strict_snapshot.then_some(" --strict-snapshot"));
-        // The command itself may hold a password.
+        // Print a placeholder, because the command may contain a password.
         flags.extend(self.approving.arguments.stop_source.as_ref().map(|_| " --stop-source SAME_COMMAND"));
         let desired = &ready.planned().desired;
         let address = (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.address());
@@ -133,7 +133,8 @@ impl Applying<'_> {
         Ok(Ended { report, signal: stopped_by })
     }
 
-    /// Plans again, and carries that out if it is approved. Returns the plan that the report is about.
+    /// Plans again under the lock and executes the result if the approval covers it. Returns the report and the
+    /// plan that it refers to.
     async fn carry_out<P>(
         &self,
         locked: &Locked<'_, P>,
@@ -146,7 +147,7 @@ impl Applying<'_> {
     {
         let how = &self.approving.arguments.how;
         let mut show = |event| {
-            // The command that has started this run puts it in a comment.
+            // The parent process needs this event to list the snapshot in its pull request comment.
             if how.child && !how.json && matches!(event, Event::StepSaved { .. }) {
                 self.output
                     .answer(&format!("{}\n", render::event_json(&event, Duration::ZERO, self.output.now())));
@@ -159,7 +160,8 @@ impl Applying<'_> {
         let replanned = replanned.map_err(|refused| self.refused(&refused, locked.steps_before()))?;
         let (Replanned::Approved(now) | Replanned::Changed(now)) = &replanned;
         let last = now.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
-        // The file was taken from the journal, and another run has applied a newer one since.
+        // With `--namespace`, the stack file came from the journal. Stop if another run has applied a different
+        // file since then.
         if self.global.namespace.is_some() && last.is_some_and(|run| run.stack != self.loaded.text) {
             return Err(self.refused(&Refused::Changed, 0));
         }
@@ -176,7 +178,8 @@ impl Applying<'_> {
         }
     }
 
-    /// Says how the plan has changed. If any plan is approved, the new one is checked as the first one was.
+    /// Reports how the plan has changed. With `--auto-approve`, the new plan goes through the same checks as the
+    /// first, unless it destroys different data. Otherwise this fails.
     fn approve_changed<'r>(&self, ready: &Ready<'r>, planned: Planned) -> Result<Ready<'r>, Exit> {
         let Applying { loaded, approving, global, output, .. } = *self;
         let events = Events::of(approving.arguments, output);
@@ -198,7 +201,7 @@ impl Applying<'_> {
         Ok(new)
     }
 
-    /// Says why none of the steps was carried out.
+    /// Reports why the plan was rejected after the lock was taken.
     fn refused(&self, refused: &Refused, steps_before: usize) -> Exit {
         let (events, allowances) =
             (Events::of(self.approving.arguments, self.output), &self.settings.allowances);

@@ -1,12 +1,12 @@
-//! `apply` of several stacks: all plans are shown and approved first, and then each stack is applied by a
-//! run of its own, wave by wave. Stacks that share a new namespace wait until the first of them has
-//! created it; then they are planned and asked about.
+//! Applies several stacks as a rollout. All plans are shown and approved first. Each stack is then applied in its
+//! own child process, wave by wave. If several stacks share a new namespace, the first creates it, and the others
+//! are planned and approved afterwards.
 //!
 //! ```text
-//! stacks    which there are, and how far each has come
-//! approval  their plans, and who approves them
-//! process   the run of one
-//! health    whether a wave may be followed by the next
+//! stacks    loads the stacks and tracks their progress
+//! approval  plans the stacks and gets approval
+//! process   applies one stack in a child process
+//! health    checks earlier waves before the next starts
 //! ```
 
 use std::{
@@ -38,14 +38,14 @@ use approval::Approver;
 use process::Job;
 use stacks::{Stack, Stage, Wave};
 
-/// Why no further stack starts.
+/// The reason why the remaining stacks are held back.
 enum Held {
     Interrupted,
-    /// A stack has failed or is unhealthy, as these words say.
+    /// A stack has failed or is unhealthy. Contains the explanation for the user.
     Failure(String),
 }
 
-/// Applies the stacks of all these files, or of these folders.
+/// Applies every stack in the given files and folders.
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let of_one = arguments.how.expect.as_ref().map(|_| "--expect".to_owned());
     if let Some(flag) =
@@ -71,18 +71,17 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
     Ok(exits.fold(ended.err().unwrap_or(Exit::Success), Exit::worse))
 }
 
-/// One file comes here only with `--approved`.
+/// Returns true if the user named a single file, which is only applied as a rollout with `--approved`.
 fn is_one_file(arguments: &Arguments) -> bool {
     matches!(arguments.files.as_slice(), [file] if !file.is_dir())
 }
 
-/// The runs of a command.
 struct Rollout<'a> {
-    /// In the order of their waves.
+    /// Sorted by wave.
     stacks: &'a [Stack],
-    /// Whether the first failure keeps all others from starting.
+    /// Whether a failure holds back all stacks that have not started.
     stops: bool,
-    /// Why nothing further starts.
+    /// Once this is set, no more stacks start.
     reason: RefCell<Option<Held>>,
     arguments: &'a Arguments,
     global: &'a Global,
@@ -90,9 +89,10 @@ struct Rollout<'a> {
 }
 
 impl Rollout<'_> {
-    /// An error is how the command ends, apart from what each stack has ended with.
+    /// Applies the waves in order. Errors concern the rollout as a whole, such as an interruption. Each stack's own
+    /// result is stored in its `Stage`.
     async fn waves(&self, approver: &mut Approver<'_>) -> Result<(), Exit> {
-        // One listener for all waves: a signal between two runs must not be lost.
+        // Share one listener between all waves, so that a signal that arrives between two runs is not lost.
         let (mut before, mut signals) = (0, Signals::listen());
         for wave in self.stacks.chunk_by(|one, other| one.wave == other.wave) {
             let (earlier, rest) = self.stacks.split_at(before);
@@ -120,12 +120,12 @@ impl Rollout<'_> {
         self.reason.borrow().is_some()
     }
 
-    /// Keeps everything else from starting. The first reason is the one that is told.
+    /// Prevents any more stacks from starting. Only the first reason is reported.
     fn hold(&self, reason: Held) {
         self.reason.borrow_mut().get_or_insert(reason);
     }
 
-    /// Holds the others back if this stack is not going to be as its file says.
+    /// Holds back the remaining stacks if `stack` failed or was refused, and the rollout stops on failure.
     fn notice(&self, stack: &Stack) {
         let what = match stack.stage() {
             Stage::Refused(_, why) => why,
@@ -151,8 +151,8 @@ impl Rollout<'_> {
         Exit::Signal(signal)
     }
 
-    /// Runs an apply for each that is approved, a few of each context at a time. After a signal no new one
-    /// starts, and each that is running stops in its own way.
+    /// Applies the approved stacks of a wave, up to `--parallelism` at a time per context. A signal prevents new
+    /// runs from starting and is forwarded to those in progress.
     async fn carry_out(&self, wave: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         let Rollout { arguments, global, output, .. } = *self;
         let ready: Vec<&Stack> =
@@ -203,7 +203,7 @@ impl Rollout<'_> {
         }
     }
 
-    /// Where the result of a run is recorded, unless the run finds that by itself.
+    /// Returns the `--record` path for a child process, or `None` to let the child use its default.
     fn record(&self, stack: &Stack) -> Option<PathBuf> {
         let (loaded, below) = (stack.entry.loaded.as_ref().ok()?, &stack.entry.found.below);
         match self.arguments.record.as_deref() {
@@ -215,7 +215,7 @@ impl Rollout<'_> {
         }
     }
 
-    /// How to go on with the stacks that were held back.
+    /// Explains how to continue with the stacks that were held back.
     fn help(&self, reason: &Held) -> String {
         if let Held::Interrupted = reason {
             return "nothing was changed in them. Run the command again to continue".to_owned();
@@ -232,7 +232,7 @@ impl Rollout<'_> {
         )
     }
 
-    /// Says which runs have failed, and which were held back.
+    /// Reports the stacks that failed or were held back.
     fn report(&self) {
         let say = |text: String| self.output.say(&self.output.progress.wrap("", 2, &text));
         for stack in self.stacks {

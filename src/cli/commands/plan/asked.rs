@@ -1,4 +1,4 @@
-//! The plan of one file as the command line asks for it: made, saved, and printed.
+//! Plans one stack file, and saves or formats the result according to the command-line options.
 
 use std::{
     io::{self, IsTerminal},
@@ -36,7 +36,7 @@ use crate::{
     stack::helm::Release,
 };
 
-/// What was typed apart from the files.
+/// The command-line options that apply to every planned file.
 pub struct Asked<'a> {
     pub global: &'a Global,
     /// The recording to plan against, instead of the cluster.
@@ -48,25 +48,26 @@ pub struct Asked<'a> {
     pub allowances: Allowances,
     /// Where plans are saved.
     pub out: Option<Out>,
-    /// Whether a reader is told what to type next.
+    /// Whether to suggest the next command.
     pub hints: bool,
 }
 
-/// A file and its plan. What the plan was made from is not kept: there may be hundreds.
+/// A stack file and its plan. The observed state is dropped to save memory, because there may be hundreds of
+/// stacks.
 pub struct PlanOfFile<'e> {
     pub loaded: &'e StackFile,
     /// The [outline](render::outline) of the plan.
     pub plan: Plan,
-    /// Its whole changes as JSON text, which takes less memory than a tree of values.
+    /// The plan's full changes as JSON text, which takes less memory than a tree of values.
     changes: Box<str>,
-    /// The run that it resumes.
+    /// The unfinished run that this plan resumes.
     pub unfinished: Option<Unfinished>,
-    /// What was requested once.
+    /// The requested one-time operations.
     intent: Intent,
     advice: Option<Advice>,
     /// When the last run began.
     last_run: Option<Timestamp>,
-    /// By the clock of its own API server.
+    /// When the plan was made, by the clock of the stack's API server.
     made_at: Timestamp,
 }
 
@@ -76,13 +77,13 @@ impl PlanOfFile<'_> {
         has_work(&self.plan, self.unfinished.as_ref())
     }
 
-    /// The plan with its whole objects.
+    /// Rebuilds the plan with its full manifests.
     fn whole(&self) -> Plan {
         let changes = serde_json::from_str(&self.changes).expect("it was written from changes");
         Plan { changes, ..self.plan.clone() }
     }
 
-    /// As Markdown and HTML take it.
+    /// Returns the plan's outline for the Markdown and HTML renderers.
     pub fn for_a_page(&self) -> Saved {
         self.with(self.plan.clone())
     }
@@ -105,14 +106,15 @@ fn saved(file: String, content: Content, made_at: Timestamp) -> Saved {
 
 /// Why a file has no plan.
 pub enum Failed {
-    /// It cannot be used. The reason was printed; this is the same for programs.
+    /// The stack file, recording or snapshot is unusable. The error has been printed, and these are its JSON
+    /// diagnostics.
     File(Vec<Value>),
-    /// The API server could not be asked.
+    /// A request to the API server failed.
     Cluster(kubernetes::Error),
 }
 
 impl Failed {
-    /// In a line.
+    /// Returns a one-line reason for the summary table.
     pub fn reason(&self) -> String {
         match self {
             Failed::File(_) => "the file cannot be used; see above".to_owned(),
@@ -128,13 +130,13 @@ impl Failed {
     }
 }
 
-/// Why there is no plan, for programs.
+/// Builds the JSON diagnostic for a stack that could not be planned.
 pub fn no_plan(reason: &str) -> Value {
     json!({ "severity": "error", "code": "plan::no_plan", "summary": reason, "detail": null })
 }
 
 impl<'a> Asked<'a> {
-    /// Plans of the live cluster, to be shown and not saved.
+    /// Returns options that plan against the live cluster and print text without saving it.
     pub fn of(intents: &Intents, parallelism: u16, global: &'a Global) -> Self {
         Asked {
             global,
@@ -149,7 +151,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    /// Makes the plan of a file.
+    /// Plans one stack file.
     pub async fn plan<'e>(
         &self,
         entry: &'e Entry,
@@ -216,7 +218,7 @@ impl<'a> Asked<'a> {
         Ok(made)
     }
 
-    /// The plan of a file, or why there is none, as Markdown and HTML take it.
+    /// Converts a plan or a planning failure for the Markdown and HTML renderers.
     pub fn for_a_page(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Saved {
         match made {
             Ok(made) => made.for_a_page(),
@@ -226,7 +228,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    /// Saves the plan if that was requested.
+    /// Saves the plan or the planning failure if `--out` was given.
     pub fn save(
         &self,
         file: &Found,
@@ -241,7 +243,8 @@ impl<'a> Asked<'a> {
         plan_file::write(&out.of(file), &saved, output)
     }
 
-    /// How to name a saved plan to `apply`: the plan does not say how to connect.
+    /// Returns the `apply` arguments for a saved plan, including the connection flags, which the plan does not
+    /// store.
     fn saved_target(&self, path: &Path) -> String {
         let Global { context, kubeconfig, .. } = self.global;
         render::target(&path.display().to_string(), context.as_deref(), kubeconfig.as_deref())
@@ -251,7 +254,7 @@ impl<'a> Asked<'a> {
         About { file: &made.loaded.file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
     }
 
-    /// A plan as a person reads it.
+    /// Renders a plan as text, followed by any advice.
     pub fn shown(&self, file: &Found, made: &PlanOfFile<'_>, style: Style) -> String {
         let target = stacks::target(made.loaded, self.global);
         let saved = self.out.as_ref().map(|out| self.saved_target(&out.of(file)));
@@ -274,7 +277,7 @@ impl<'a> Asked<'a> {
         text + &advice.unwrap_or_default()
     }
 
-    /// The plan as JSON, with the warnings of its file, or why there is none.
+    /// Renders the plan and the stack file's warnings as JSON. If planning failed, renders the errors instead.
     pub fn json(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Value {
         match made {
             Ok(made) => {
@@ -285,7 +288,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    /// The exit code for a file.
+    /// Returns the exit code for one file's result.
     pub fn ended(&self, made: &Result<PlanOfFile<'_>, Failed>) -> Exit {
         match made {
             Ok(made) => exit(&made.plan, &self.allowances, self.detailed && made.has_work()),

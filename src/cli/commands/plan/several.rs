@@ -1,4 +1,4 @@
-//! The plans of several stacks, with a summary.
+//! Plans several stacks and prints a summary.
 
 use std::{fs, path::PathBuf};
 
@@ -21,7 +21,7 @@ use crate::{
     plan::Plan,
 };
 
-/// Files, each with its plan or why there is none.
+/// The planning result for each stack file.
 type Plans<'e> = Vec<(&'e Entry, Result<PlanOfFile<'e>, Failed>)>;
 
 /// Plans the files that the flags select.
@@ -62,7 +62,8 @@ pub async fn many(
     Ok(exit.worse(printed.err().unwrap_or(Exit::Success)))
 }
 
-/// The rules for several stacks hold for all of them, also for those that are skipped.
+/// Filters `entries` by `--context` and `--changed-since`. Conflicts between stacks are checked first, so that the
+/// check includes the skipped stacks.
 fn select(
     entries: &mut Vec<Entry>,
     named: &[PathBuf],
@@ -80,7 +81,7 @@ fn select(
     contexts::select(entries, global, output)?;
     let skipped: Vec<Entry> = entries.extract_if(.., |entry| !changes.include(entry)).collect();
     output.say(&format!("Skipped {} without changes since {other}.", render::count(skipped.len(), "stack")));
-    // An earlier plan would otherwise be posted, or applied, with the new ones.
+    // Delete the old plans of skipped stacks, which would otherwise be posted or applied along with the new plans.
     for earlier in
         skipped.iter().filter_map(|entry| Some(out.as_ref()?.of(&entry.found))).filter(|file| file.exists())
     {
@@ -106,7 +107,7 @@ async fn each<'e>(
         _ => None,
     });
     contexts::report(failed, output);
-    // A recording may stand in for several clusters.
+    // Skip the check for a shared journal, because one recording may stand in for several clusters.
     if asked.against.is_some() {
         return Ok(made);
     }
@@ -125,7 +126,7 @@ pub async fn plan_together<'e>(
     let asked = Asked::of(&arguments.intents, arguments.parallelism, global);
     let made = each(entries, &asked, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
-        // Each run prints its own plan for programs.
+        // Stdout is reserved for JSON, and each child process emits its own plan there.
         output.say(&as_text(&made, &asked, output.progress));
     } else {
         output.answer_on(&as_text(&made, &asked, output.answer))?;
@@ -142,7 +143,7 @@ fn not_asked(refusal: &Refusal, files: &[String], format: Format, output: &Outpu
     exit
 }
 
-/// Prints an array plan by plan: as one value, it would take several times the memory of the plans.
+/// Prints a JSON array one plan at a time. Building the whole array would take several times as much memory.
 fn print_json(made: &Plans<'_>, asked: &Asked<'_>, output: &Output) -> Result<(), Exit> {
     for (index, (entry, made)) in made.iter().enumerate() {
         let plan = format!("{:#}", asked.json(&entry.found, made)).replace('\n', "\n  ");

@@ -1,4 +1,4 @@
-//! Plans several stacks and has the plans approved: by one question, by a flag, or on a pull request.
+//! Plans the stacks of a rollout and gets approval from a single prompt, `--auto-approve` or a pull request.
 
 use std::collections::BTreeSet;
 
@@ -22,19 +22,19 @@ pub struct Approver<'a> {
     arguments: &'a Arguments,
     global: &'a Global,
     output: &'a Output,
-    /// With `--approved`, once a stack has changes.
+    /// Looks up approvals for `--approved`. Connects when the first stack with changes needs it.
     reviews: Option<Reviews>,
-    /// The plans that were approved there.
+    /// The plans to mark as applied in the pull request if their runs succeed.
     reviewed: Vec<Saved>,
 }
 
 impl<'a> Approver<'a> {
-    /// Asks nobody yet.
+    /// Creates an approver without prompting or connecting.
     pub fn new(arguments: &'a Arguments, global: &'a Global, output: &'a Output) -> Self {
         Approver { arguments, global, output, reviews: None, reviewed: Vec::new() }
     }
 
-    /// Gives each of these stacks its stage. They are in the order of their waves.
+    /// Plans `stacks`, gets approval and updates their stages. `stacks` must be sorted by wave.
     pub async fn approve(&mut self, stacks: Vec<&Stack>) -> Result<(), Exit> {
         let (plans, files): (Vec<&Stack>, Vec<&Stack>) =
             stacks.into_iter().partition(|stack| stack.saved.is_some());
@@ -94,7 +94,7 @@ impl<'a> Approver<'a> {
                 {
                     ready.push((stack, made));
                 }
-                // The API server can only check it once its namespace exists.
+                // The API server can only dry-run this stack's objects once the namespace exists.
                 Exit::Success => later.push(stack.label.as_str()),
                 Exit::Blocked if made.plan.is_applicable() => {
                     stack.set(Stage::Refused(Exit::Blocked, "needs an allowance"))
@@ -113,7 +113,7 @@ impl<'a> Approver<'a> {
         Ok(ready)
     }
 
-    /// The stage of a stack that is applied on these terms, unless a pull request decides.
+    /// Approves a stack on the given `terms`. With `--approved`, uses the pull request's decision instead.
     async fn stage(&mut self, stack: &Stack, terms: Terms) -> Result<Stage, Exit> {
         if !self.arguments.approved {
             return Ok(Stage::Approved(terms));
@@ -122,7 +122,8 @@ impl<'a> Approver<'a> {
             Some(reviews) => reviews,
             none => none.insert(Reviews::connect(&self.arguments.place, self.output).await?),
         };
-        // Its run compares the two: the rest of an interrupted run has another digest.
+        // Let the child check the approved digest. A simple comparison here would reject an interrupted run, whose
+        // remaining steps have a different digest.
         Ok(match reviews.digest(&stack.sources(), self.output).await {
             Ok(Some(digest)) => Stage::Approved(Terms::Digest(digest)),
             Ok(None) => Stage::Refused(Exit::Blocked, "is not approved"),
@@ -130,7 +131,7 @@ impl<'a> Approver<'a> {
         })
     }
 
-    /// Tells the pull request what was applied.
+    /// Marks the applied plans in the pull request.
     pub async fn finish(mut self, stacks: &[Stack]) {
         let Some(reviews) = self.reviews else { return };
         let files = |stage: Stage| -> Vec<String> {

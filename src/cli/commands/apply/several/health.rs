@@ -1,5 +1,5 @@
-//! Whether earlier waves are healthy, and stay so. Stacks without changes count too: otherwise running
-//! the command again would skip a broken canary.
+//! Checks that earlier waves are healthy before the next wave starts. Unchanged stacks are checked too, because
+//! otherwise running the command again would skip a broken canary.
 
 use std::time::Duration;
 
@@ -12,10 +12,10 @@ use crate::{
     report::waves,
 };
 
-/// How often the stacks are looked at.
 const EVERY: Duration = Duration::from_secs(5);
 
-/// Watches these stacks for so long, and looks at least once. An error says which is not healthy.
+/// Polls the health of the `earlier` stacks until `time` has passed, and at least once. The error describes the
+/// first stack that is unhealthy or cannot be checked.
 pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &Output) -> Result<(), String> {
     let stacks: Vec<&Stack> =
         earlier.iter().filter(|stack| stack.saved.as_ref().is_none_or(|saved| !saved.ends)).collect();

@@ -1,5 +1,5 @@
-//! The run of one stack among several: another process of this program. It has its own
-//! lock, journal and exit code, and no run can stop another. It stops after its step once this process is gone.
+//! Applies one stack of a rollout in a child process. Each child has its own lock, journal and exit code, so one
+//! run cannot abort another. If the parent exits, the child stops after its current step.
 
 use std::{
     ffi::OsString,
@@ -24,19 +24,19 @@ use crate::cli::{
     terminal::output::Output,
 };
 
-/// What one process is to apply.
+/// The work for one child process.
 pub struct Job<'a> {
     /// The stack file, or the saved plan.
     pub file: &'a Path,
-    /// What was approved.
+    /// The plan that the child may apply.
     pub terms: &'a Terms,
-    /// Whether the warnings of its file were shown.
+    /// Whether the parent has already printed the stack file's warnings.
     pub is_warned: bool,
-    /// Where to record the result, unless that is the default.
+    /// The recording to update, or `None` for the default.
     pub record: Option<PathBuf>,
 }
 
-/// How an unfinished apply ended, and what to do.
+/// Explains the exit code of a failed child and what to do next.
 pub fn describe(exit: Exit) -> &'static str {
     match exit.code() {
         4 => {
@@ -50,7 +50,7 @@ pub fn describe(exit: Exit) -> &'static str {
     }
 }
 
-/// Another process of this program, for one stack.
+/// Builds the `apply --child` command for one stack.
 pub fn command(
     one: &Job<'_>,
     arguments: &Arguments,
@@ -89,7 +89,7 @@ pub fn command(
     Ok(command)
 }
 
-/// Prints an event of a run with the name of its stack.
+/// Prints a child's JSON event, adding the stack's label as `@stack`.
 pub fn print_event(line: &str, label: &str, output: &Output) {
     // Every event is an object; anything else did not come from apply.
     if let Ok(Value::Object(mut event)) = serde_json::from_str(line) {
@@ -98,8 +98,8 @@ pub fn print_event(line: &str, label: &str, output: &Output) {
     }
 }
 
-/// Runs one apply, and prints its progress with the name of its stack. Without `--json`, its only events are those
-/// about snapshots.
+/// Runs a child process, forwards signals to it and prefixes its progress messages with `label`. Each line of its
+/// stdout goes to `on_event`. Without `--json`, the child only emits events about snapshots.
 pub async fn apply(
     command: io::Result<Command>,
     label: &str,
@@ -111,7 +111,7 @@ pub async fn apply(
     let mut child = command?.env("COLUMNS", room.to_string()).spawn()?;
     let said = lines(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
     let events = lines(child.stdout.take(), on_event);
-    // It stays open until the run has ended: `wait` would close it, which asks the run to stop.
+    // Keep stdin open until the child exits. `wait` would close it, which the child treats as a request to stop.
     let mut requests = child.stdin.take().expect("it is piped");
     let ended = async {
         loop {
@@ -119,7 +119,7 @@ pub async fn apply(
                 status = child.wait() => return status,
                 Ok(()) = signalled.changed() => {
                     let line = signalled.borrow().map(|signal| format!("{signal}\n")).unwrap_or_default();
-                    // This fails only when the run has ended.
+                    // The write only fails if the child has already exited.
                     drop(requests.write_all(line.as_bytes()).await);
                 }
             }
@@ -129,7 +129,6 @@ pub async fn apply(
     status.map(exit)
 }
 
-/// Passes on each line as it arrives.
 async fn lines(from: Option<impl AsyncRead + Unpin>, mut tell: impl FnMut(String)) {
     let Some(from) = from else { return };
     let mut lines = BufReader::new(from).lines();
@@ -143,7 +142,7 @@ fn exit(status: ExitStatus) -> Exit {
         Some(0) => Exit::Success,
         Some(3) => Exit::Blocked,
         Some(code) => Exit::Command(code),
-        // A run that has yet to take its lock does not handle the signals that ask it to stop.
+        // A child only handles these signals once it holds the lock. Before that, they kill it.
         None => match status.signal() {
             Some(signal @ (1 | 2 | 3 | 15)) => Exit::Signal(signal as u8),
             _ => Exit::Error,

@@ -1,4 +1,4 @@
-//! The stacks that are applied together: their order, and how far each has come.
+//! Loads the stacks of a rollout, orders them by wave and tracks their progress.
 
 use std::{cell::RefCell, collections::BTreeSet, fmt, path::Path};
 
@@ -20,14 +20,14 @@ use crate::{
     stack::parse_stored,
 };
 
-/// When a stack is applied; the earliest first.
+/// A stack's position in the rollout. Earlier waves sort first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Wave {
-    /// Its file cannot be used, so it may be the canary.
+    /// The stack file is invalid or unreadable. This sorts first because the stack may be the canary.
     Unknown,
-    /// `stack.wave`.
+    /// The value of `stack.wave`.
     Number(u16),
-    /// It has none.
+    /// The file does not set `stack.wave`.
     Last,
 }
 
@@ -41,34 +41,35 @@ impl fmt::Display for Wave {
     }
 }
 
-/// How far a stack has come.
+/// A stack's progress in the rollout.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// It has yet to be planned, in the first round or once another stack has created its namespace.
+    /// The stack has not been planned yet, or must be planned again once another stack has created its namespace.
     Later,
     /// There is nothing to do.
     Unchanged,
-    /// It cannot be applied, as these words after its name say.
+    /// The stack cannot be applied. The text follows the stack's name in messages, as in "is blocked".
     Refused(Exit, &'static str),
-    /// It is to be applied.
+    /// The stack is approved, and its run has not finished.
     Approved(Terms),
-    /// Its run is over.
+    /// The stack's run has exited.
     Ended(Exit),
 }
 
-/// Which plan the run of a stack may carry out.
+/// Specifies which plan a child process may apply.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Terms {
-    /// The saved plan, which is its own approval.
+    /// The saved plan, which needs no further approval.
     Saved,
-    /// The one with this digest.
+    /// The plan with this digest.
     Digest(String),
-    /// `--auto-approve`: the one that was shown, or a later one with the same subject.
+    /// With `--auto-approve`, the plan with the digest `shown`, or any later plan with the same `subject` (a hash
+    /// of the stack's settings and its Kubernetes cluster).
     Any { shown: String, subject: String },
 }
 
 impl Stage {
-    /// What it adds to the exit code of the command.
+    /// Returns the stack's contribution to the command's exit code.
     pub fn exit(&self) -> Option<Exit> {
         match self {
             Stage::Refused(exit, _) | Stage::Ended(exit) => Some(*exit),
@@ -77,27 +78,27 @@ impl Stage {
     }
 }
 
-/// What a saved plan says of itself.
+/// A summary of a saved plan.
 pub struct SavedPlan {
-    /// The stack file that it was made from, if it can be read.
+    /// The stack file that was planned, or `None` if the saved plan cannot be parsed.
     pub file: Option<String>,
     /// Whether `apply` has anything to do.
     pub has_work: bool,
-    /// Whether it destroys or releases its stack.
+    /// Whether the plan destroys or releases the stack.
     pub ends: bool,
 }
 
-/// One of them.
+/// A stack in a rollout.
 pub struct Stack {
-    /// Its file.
+    /// The file's location and parsed contents.
     pub entry: Entry,
-    /// What its lines begin with.
+    /// The prefix for this stack's output lines.
     pub label: String,
-    /// When it is applied.
+    /// The wave in which the stack is applied.
     pub wave: Wave,
-    /// `None` for a stack file.
+    /// The saved plan, or `None` if the stack is applied from a stack file.
     pub saved: Option<SavedPlan>,
-    /// What its run has reported.
+    /// The state collected from the child process's events.
     pub run: RefCell<Followed>,
     stage: RefCell<Stage>,
 }
@@ -126,22 +127,22 @@ impl Stack {
         }
     }
 
-    /// How far it has come.
+    /// Returns the stack's current stage.
     pub fn stage(&self) -> Stage {
         self.stage.borrow().clone()
     }
 
-    /// Records how far it has come.
+    /// Moves the stack to a new stage.
     pub fn set(&self, stage: Stage) {
         self.stage.replace(stage);
     }
 
-    /// Whether it has a run to come.
+    /// Returns true if the stack still has to be planned or applied.
     pub fn is_waiting(&self) -> bool {
         matches!(self.stage(), Stage::Later | Stage::Approved(_))
     }
 
-    /// Its name in a sentence.
+    /// Formats the stack's label and wave for use in a sentence.
     pub fn describe(&self) -> String {
         match self.wave {
             Wave::Number(_) => format!("`{}` of {}", self.label, self.wave),
@@ -149,18 +150,19 @@ impl Stack {
         }
     }
 
-    /// The stack file that it is about, by the name that a comment has for it.
+    /// Returns the stack file's name as it appears in pull request comments.
     pub fn stack_file(&self) -> String {
         self.saved.as_ref().and_then(|saved| saved.file.clone()).unwrap_or_else(|| self.entry.found.name())
     }
 
-    /// That file and the shared files that it gets values from.
+    /// Returns the stack file and the shared files that it inherits values from.
     pub fn sources(&self) -> Vec<String> {
         let shared = self.entry.loaded.iter().flat_map(|loaded| loaded.checked.places.shared.values());
         std::iter::once(self.stack_file()).chain(BTreeSet::from_iter(shared.cloned())).collect()
     }
 
-    /// Whether it has a wave. A mistake in the only file that has one must not set all other stacks free.
+    /// Returns true if the stack sets `stack.wave`, or might set it but cannot be loaded. Otherwise a typo in the
+    /// only file with a wave would let all other stacks proceed without their canary.
     pub fn may_have_wave(&self) -> bool {
         match self.wave {
             Wave::Unknown if self.saved.as_ref().is_some_and(|saved| saved.file.is_none()) => true,
@@ -186,7 +188,7 @@ pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<V
     contexts::check(&all, global, output).map_err(|why| why.print(output))?;
     contexts::select(&mut all, global, output).map_err(|why| why.print(output))?;
     let labels: Vec<String> = all.iter().map(|stack| stack.label.clone()).collect();
-    // As with one name in two contexts.
+    // Use the file's path if labels collide, for example when two contexts have a stack with the same name.
     for stack in
         all.iter_mut().filter(|stack| labels.iter().filter(|label| **label == stack.label).count() > 1)
     {
@@ -196,7 +198,7 @@ pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<V
     Ok(all)
 }
 
-/// What is wrong with a saved plan is left to its run to say.
+/// Builds a `Stack` from a saved plan. If the plan is invalid, the child process reports the error later.
 fn of_plan(found: Found, saved: Option<Saved>) -> Stack {
     let made = saved.as_ref().and_then(Saved::made);
     let loaded = saved.as_ref().zip(made).and_then(|(Saved { file, .. }, made)| {
@@ -206,7 +208,8 @@ fn of_plan(found: Found, saved: Option<Saved>) -> Stack {
             checked: parse_stored(file, &made.stack).ok()?,
         })
     });
-    // If there is no plan because a cluster was gone, the stack file still says when and where that counts.
+    // If planning failed, for example because the cluster was unreachable, take the wave and context from the stack
+    // file on disk.
     let loaded = loaded.or_else(|| StackFile::peek(Path::new(&saved.as_ref()?.file)));
     let saved = SavedPlan {
         has_work: made.is_none_or(|made| plan::has_work(&made.plan, made.unfinished.as_ref())),
