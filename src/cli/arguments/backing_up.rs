@@ -25,7 +25,7 @@ pub struct Backup {
     #[arg(long)]
     pub no_drill: bool,
     #[command(flatten)]
-    pub how: Proving,
+    pub how: DrillOptions,
 }
 
 #[derive(Debug, Args)]
@@ -43,7 +43,7 @@ pub struct Drill {
     #[command(flatten)]
     pub folder: Folder,
     #[command(flatten)]
-    pub how: Proving,
+    pub how: DrillOptions,
 }
 
 #[derive(Debug, Args)]
@@ -99,7 +99,7 @@ pub struct Folder {
 
 /// How a snapshot is proven.
 #[derive(Debug, Args)]
-pub struct Proving {
+pub struct DrillOptions {
     /// How long to wait for a pod, such as 90s, 10m or 1h; a transfer can take any time
     #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = duration)]
     pub step_timeout: Duration,
@@ -144,7 +144,7 @@ pub enum Scheduled {
         #[arg(long)]
         to: Address,
         #[command(flatten)]
-        storing: Storing,
+        storing: StorageOptions,
     },
     /// Compare the copy, and store the snapshot.
     Store {
@@ -153,7 +153,7 @@ pub enum Scheduled {
         #[arg(long)]
         bucket: Address,
         #[command(flatten)]
-        storing: Storing,
+        storing: StorageOptions,
         #[arg(long)]
         keep: Option<usize>,
         /// An earlier image refuses this flag, instead of deleting the daily snapshots
@@ -228,7 +228,7 @@ pub struct Stream {
     #[arg(long)]
     pub bucket: Address,
     #[command(flatten)]
-    pub storing: Storing,
+    pub storing: StorageOptions,
     /// Where segments wait
     #[arg(long, default_value = SHARED)]
     pub folder: PathBuf,
@@ -239,14 +239,14 @@ pub struct Stream {
 
 /// How new snapshots are stored.
 #[derive(Debug, Args)]
-pub struct Storing {
+pub struct StorageOptions {
     #[arg(long)]
     encrypt_to: Vec<String>,
     #[arg(long)]
     compress: bool,
 }
 
-impl Storing {
+impl StorageOptions {
     pub fn encoding(&self) -> Encoding<'_> {
         Encoding { compress: self.compress, encrypt_to: &self.encrypt_to }
     }

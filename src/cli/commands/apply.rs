@@ -40,7 +40,7 @@ mod resume;
 mod running;
 mod several;
 
-use running::{Applying, Ended};
+use running::{Applying, RunResult};
 
 /// Runs `apply` on stack files, saved plans, folders, or a stack selected with `--namespace`.
 pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -126,30 +126,30 @@ async fn plan_and_apply(
     };
     let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
-    let began = Instant::now();
+    let started = Instant::now();
     let mut proposal = loop {
         let proposal = cluster.propose(&loaded, intent.clone(), approval.as_ref()).await;
-        let proposal = proposal.map_err(|why| not_ready(&why, None, approving, output))?;
+        let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
         // The plan may only be blocked because another run is in progress, so retry until that run finishes.
         let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
-        if plan.is_applicable() || !is_busy || began.elapsed() >= how.lock_timeout {
+        if plan.is_applicable() || !is_busy || started.elapsed() >= how.lock_timeout {
             break proposal;
         }
         tokio::time::sleep(Duration::from_secs(2)).await;
     };
     proposal.planned.plan.warnings.extend(notes);
-    let Some(ready) = present(proposal, Turn::First, &loaded, approving, global, output)? else {
+    let Some(ready) = show_and_check(proposal, PlanRound::First, &loaded, approving, global, output)? else {
         return Ok(Exit::Success);
     };
     let settings = Settings {
         allowances: approving.allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
-        lock_timeout: how.lock_timeout.saturating_sub(began.elapsed()),
+        lock_timeout: how.lock_timeout.saturating_sub(started.elapsed()),
         snapshots: snapshot_folder::folder(folder),
     };
     let applying = Applying { cluster, loaded: &loaded, approving, global, settings, output };
-    let Ended { report, signal } = applying.run(&ready, &parent).await?;
+    let RunResult { report, signal } = applying.run(&ready, &parent).await?;
     if report.outcome == Outcome::Completed {
         recording::after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
     }
@@ -162,7 +162,7 @@ async fn plan_and_apply(
 
 /// Distinguishes the two plans that a run may show.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Turn {
+enum PlanRound {
     /// The plan made before taking the lock.
     First,
     /// The plan made under the lock, if it differs from the first.
@@ -171,9 +171,9 @@ enum Turn {
 
 /// Shows a plan and checks everything except its allowances. Returns `None` if the plan would destroy or release a
 /// stack and there is nothing left to do.
-fn present<'a>(
+fn show_and_check<'a>(
     mut proposal: Proposal<'a>,
-    turn: Turn,
+    round: PlanRound,
     loaded: &StackFile,
     approving: Approving<'_>,
     global: &Global,
@@ -185,14 +185,14 @@ fn present<'a>(
     snapshots::check_folder(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     snapshots::check_resumed(&mut proposal.planned, folder, is_strict);
     Commands::of(loaded, global).in_planned(&mut proposal.planned, output.now());
-    show(&proposal, turn, loaded, approving, global, output)?;
-    proposal.ready().map_err(|why| not_ready(&why, None, approving, output))
+    show(&proposal, round, loaded, approving, global, output)?;
+    proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
 
 /// Prints the plan. Fails if it is blocked or differs from the approved plan.
 fn show(
     proposal: &Proposal<'_>,
-    turn: Turn,
+    round: PlanRound,
     loaded: &StackFile,
     approving: Approving<'_>,
     global: &Global,
@@ -206,9 +206,10 @@ fn show(
     // In a rollout, the parent process has already shown a plan and does not forward text from stdout. If the plan
     // has changed since then, the child must print it to stderr.
     let is_shown = |digest: String| arguments.how.shown.as_ref().is_none_or(|shown| *shown == digest);
-    let is_news = arguments.how.child && (turn == Turn::Changed || !proposal.digest().is_ok_and(is_shown));
-    let style = if arguments.how.json || is_news { output.progress } else { output.answer };
-    if is_news && turn == Turn::First {
+    let has_unseen_plan =
+        arguments.how.child && (round == PlanRound::Changed || !proposal.digest().is_ok_and(is_shown));
+    let style = if arguments.how.json || has_unseen_plan { output.progress } else { output.answer };
+    if has_unseen_plan && round == PlanRound::First {
         output.say("The plan of this stack is now:");
     }
     let mut text = render::plan(plan, view(about, global.verbose), style);
@@ -218,7 +219,7 @@ fn show(
         let advice = Commands::of(loaded, global).in_advice(advice, Found(planned, now));
         text.push_str(&render::advice(&advice, &stacks::target(loaded, global), style));
     }
-    if arguments.how.json || is_news {
+    if arguments.how.json || has_unseen_plan {
         output.say(&text);
     }
     if arguments.how.json {
@@ -228,7 +229,7 @@ fn show(
     if output.answer(&text) == Exit::Error {
         return Err(Exit::Error);
     }
-    proposal.digest().map_err(|why| not_ready(&why, Some(planned), approving, output))?;
+    proposal.digest().map_err(|why| report_not_ready(&why, Some(planned), approving, output))?;
     approving.check_subject(loaded, plan, output)?;
     let refuse = |what: &str, help: Option<&str>| {
         Events::of(arguments, output).stop("apply::not_in_the_plan", what, help)
@@ -237,7 +238,12 @@ fn show(
 }
 
 /// Reports why the run cannot start, unless the printed plan already explains that.
-fn not_ready(why: &NotReady, shown: Option<&Planned>, approving: Approving<'_>, output: &Output) -> Exit {
+fn report_not_ready(
+    why: &NotReady,
+    shown: Option<&Planned>,
+    approving: Approving<'_>,
+    output: &Output,
+) -> Exit {
     let events = Events::of(approving.arguments, output);
     match (why, shown) {
         (NotReady::Cluster(error), _) => events.failed(error),

@@ -26,27 +26,32 @@ mod asked;
 mod several;
 
 pub use asked::PlanOfFile;
-use asked::{Asked, Failed};
+use asked::{PlanError, PlanOptions};
 pub use several::plan_together;
 
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let mut intents = arguments.end.of(&arguments.intents);
-    let alone = |loaded: StackFile| {
+    let single_stack = |loaded: StackFile| {
         let found = Found::named(Path::new(&loaded.file));
         (vec![found.path.clone()], vec![found.clone()], Some(Entry { found, loaded: Ok(loaded) }))
     };
     let (named, files, applied) = match &global.namespace {
-        None if arguments.files == [Path::new("-")] => alone(
-            Box::pin(release::rendered(&mut intents, arguments.against.against.as_deref(), global, output))
-                .await?,
+        None if arguments.files == [Path::new("-")] => single_stack(
+            Box::pin(release::read_from_stdin(
+                &mut intents,
+                arguments.against.against.as_deref(),
+                global,
+                output,
+            ))
+            .await?,
         ),
         Some(_) if arguments.out.is_some() => {
             let help =
                 "save the stack file with `history --print-file`, and plan that; or use `apply --expect`";
             return Err(output.error("a saved plan needs a stack file", Some(help)));
         }
-        Some(namespace) => alone(applied::one(&arguments.files, namespace, global, output).await?),
+        Some(namespace) => single_stack(applied::one(&arguments.files, namespace, global, output).await?),
         None => {
             let named = stacks::named(arguments.files.clone(), output)?;
             let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
@@ -67,13 +72,13 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         return super::drift::drift(entries, only.is_none(), arguments, global, output).await;
     }
     let out = if only.is_some() { Out::File } else { Out::Folder };
-    let asked = Asked {
+    let options = PlanOptions {
         against: arguments.against.against.as_deref(),
         format: arguments.printed.format(),
-        detailed: arguments.detailed_exitcode,
+        detailed_exitcode: arguments.detailed_exitcode,
         out: arguments.out.clone().map(out),
         hints: !crate::cli::automated(),
-        ..Asked::of(&intents, arguments.parallelism, global)
+        ..PlanOptions::of(&intents, arguments.parallelism, global)
     };
     match (only, intents.single_stack_flag()) {
         (Some(_), _) if arguments.changed_since.is_some() => {
@@ -82,36 +87,36 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         }
         (Some(file), _) => {
             let entry = applied.unwrap_or_else(|| fleet::open(vec![file], output).remove(0));
-            single(&entry, &asked, output).await
+            plan_single(&entry, &options, output).await
         }
         (None, Some(flag)) => {
             let what = format!("{flag} is for a single stack, but you named several files or a folder");
             Err(output.error(&what, Some("name only the file of that stack")))
         }
-        (None, None) => several::many(files, &named, arguments, &asked, output).await,
+        (None, None) => several::plan_many(files, &named, arguments, &options, output).await,
     }
 }
 
-async fn single(entry: &Entry, asked: &Asked<'_>, output: &Output) -> Result<Exit, Exit> {
-    entry.loaded.iter().for_each(|loaded| output.is_about(Commands::of(loaded, asked.global)));
-    let made = asked.plan(entry, &Look::new(asked.global), output).await;
-    if let Err(Failed::Cluster(error)) = &made {
+async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) -> Result<Exit, Exit> {
+    entry.loaded.iter().for_each(|loaded| output.is_about(Commands::of(loaded, options.global)));
+    let planned = options.plan(entry, &Look::new(options.global), output).await;
+    if let Err(PlanError::Cluster(error)) = &planned {
         output.cluster_error(error);
     }
     let file = &entry.found;
-    asked.save(file, &made, output)?;
-    let text = match (asked.format, &made) {
-        (Format::Json, _) => format!("{:#}\n", asked.json(file, &made)),
-        (Format::Markdown, _) => document::markdown(&[asked.for_a_page(file, &made)]),
-        (Format::Html, _) => render::plans_html(&[asked.for_a_page(file, &made)], output.now()),
-        (Format::Text, Ok(made)) => asked.shown(file, made, output.answer),
+    options.save(file, &planned, output)?;
+    let text = match (options.format, &planned) {
+        (Format::Json, _) => format!("{:#}\n", options.json(file, &planned)),
+        (Format::Markdown, _) => document::markdown(&[options.for_document(file, &planned)]),
+        (Format::Html, _) => render::plans_html(&[options.for_document(file, &planned)], output.now()),
+        (Format::Text, Ok(planned)) => options.render_text(file, planned, output.answer),
         (Format::Text, Err(_)) => String::new(),
     };
     let printed = output.answer(&text);
-    let exit = asked.ended(&made);
-    let PlanOfFile { loaded, plan, unfinished, .. } = made.map_err(|_| Exit::Error)?;
+    let exit = options.exit_code(&planned);
+    let PlanOfFile { loaded, plan, unfinished, .. } = planned.map_err(|_| Exit::Error)?;
     let refuse = |what: &str, help: Option<&str>| output.error(what, help);
-    consent::check_named_deletions(&asked.allowances, &plan, &loaded.names(), unfinished.as_ref(), refuse)?;
+    consent::check_named_deletions(&options.allowances, &plan, &loaded.names(), unfinished.as_ref(), refuse)?;
     Ok(exit.worse(printed))
 }
 
@@ -123,12 +128,12 @@ pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
 
 /// Returns the exit code for a plan. The last argument selects `Exit::Changes` instead of `Exit::Success`, for
 /// `--detailed-exitcode`.
-pub fn exit(plan: &Plan, allowances: &Allowances, changes: bool) -> Exit {
+pub fn exit(plan: &Plan, allowances: &Allowances, reports_changes: bool) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error
     } else if !plan.blocked.is_empty() || !allowances.missing(plan).is_empty() {
         Exit::Blocked
-    } else if changes {
+    } else if reports_changes {
         Exit::Changes
     } else {
         Exit::Success

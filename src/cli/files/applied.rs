@@ -25,8 +25,8 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
     let loaded = match &global.namespace {
         Some(namespace) => {
             // `path` may be the default file name, so only treat it as a stack name if the user typed it.
-            let mut words = std::env::args_os().take_while(|word| word != "--");
-            let typed = Vec::from_iter(words.any(|word| word == path).then(|| path.to_owned()));
+            let mut args = std::env::args_os().take_while(|arg| arg != "--");
+            let typed = Vec::from_iter(args.any(|arg| arg == path).then(|| path.to_owned()));
             one(&typed, namespace, global, output).await?
         }
         None => stacks::open(path, &mut stacks::Reported::without_warnings(true), output)
@@ -57,8 +57,9 @@ pub async fn find(
     global: &Global,
     output: &Output,
 ) -> Result<Option<StackFile>, Exit> {
-    let mut names = named.iter().map(|name| as_name(name, output)).collect::<Result<Vec<_>, _>>()?;
-    as_name(Path::new(namespace), output)?;
+    let mut names =
+        named.iter().map(|name| require_valid_name(name, output)).collect::<Result<Vec<_>, _>>()?;
+    require_valid_name(Path::new(namespace), output)?;
     let reader = reader(global, output).await?;
     if names.is_empty() {
         names = listed(&reader, Some(namespace), output).await?.into_iter().map(|(_, name)| name).collect();
@@ -89,7 +90,8 @@ pub async fn find(
 /// Prints the failures that the Helm chart's Jobs recorded for one stack or the whole namespace. This includes
 /// stacks that were never created.
 pub async fn say_refusals(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
-    let (true, Ok(cluster)) = (is_name(namespace) && stack.is_none_or(is_name), global.cluster().await)
+    let (true, Ok(cluster)) =
+        (is_valid_name(namespace) && stack.is_none_or(is_valid_name), global.cluster().await)
     else {
         return;
     };
@@ -109,7 +111,7 @@ pub async fn listed(
     namespace: Option<&str>,
     output: &Output,
 ) -> Result<Vec<(String, String)>, Exit> {
-    namespace.map(|namespace| as_name(Path::new(namespace), output)).transpose()?;
+    namespace.map(|namespace| require_valid_name(Path::new(namespace), output)).transpose()?;
     reader.stacks(namespace).await.map_err(|error| {
         let help = error.help().unwrap_or("name the stack, as in `etcdctl-stack status -n NAMESPACE NAME`");
         output.error(&format!("cannot list the stacks: {error}"), Some(help))
@@ -117,13 +119,13 @@ pub async fn listed(
 }
 
 /// Returns true if `name` is safe to use in the URL path of an API request.
-fn is_name(name: &str) -> bool {
-    !name.is_empty() && name.chars().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-')
+fn is_valid_name(name: &str) -> bool {
+    !name.is_empty() && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-')
 }
 
-fn as_name(typed: &Path, output: &Output) -> Result<String, Exit> {
+fn require_valid_name(typed: &Path, output: &Output) -> Result<String, Exit> {
     let name = typed.display().to_string();
-    if is_name(&name) {
+    if is_valid_name(&name) {
         return Ok(name);
     }
     let help = "`--namespace` names a running stack, as in `-n etcd-orders orders`. A file sets `stack.namespace` instead";

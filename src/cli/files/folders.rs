@@ -86,7 +86,7 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
     for path in named {
         // Skip shared files if there are several paths, because a glob such as `stacks/*.toml` matches them too.
         if path.is_dir() {
-            all.extend(folder(path, kind, depth, output)?);
+            all.extend(files_in_folder(path, kind, depth, output)?);
         } else if named.len() == 1 || !is_shared_file(path) {
             all.push(Found::named(path));
         }
@@ -101,16 +101,16 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
     Ok(all)
 }
 
-fn folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
+fn files_in_folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
     let unreadable = |(folder, error): (PathBuf, io::Error)| {
         output.error(&format!("cannot read folder `{}`: {error}", folder.display()), None)
     };
-    let found = of_kind(listed(path, Path::new(""), depth).map_err(unreadable)?, kind);
+    let found = filter_by_kind(list_entries(path, Path::new(""), depth).map_err(unreadable)?, kind);
     if !found.is_empty() {
         return Ok(found);
     }
-    let deeper = listed(path, Path::new(""), Depth { recursive: true }).unwrap_or_default();
-    let has_deeper = !of_kind(deeper, kind).is_empty();
+    let deeper = list_entries(path, Path::new(""), Depth { recursive: true }).unwrap_or_default();
+    let has_deeper = !filter_by_kind(deeper, kind).is_empty();
     let recursive = "add --recursive to include its subfolders";
     let (what, help) = match kind {
         Kind::Stacks | Kind::Remaining if has_deeper => ("stack files", recursive),
@@ -126,14 +126,14 @@ fn folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Result<Vec<
     Err(output.error(&format!("folder `{}` contains no {what}", path.display()), Some(help)))
 }
 
-fn of_kind(files: Vec<Found>, kind: Kind) -> Vec<Found> {
-    let (stacks, mut plans): (Vec<_>, Vec<_>) = files.into_iter().partition(|one| is_stack_file(&one.path));
-    plans.retain(|one| one.path.extension().is_some_and(|extension| extension == "json"));
+fn filter_by_kind(files: Vec<Found>, kind: Kind) -> Vec<Found> {
+    let (stacks, mut plans): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| is_stack_file(&file.path));
+    plans.retain(|file| file.path.extension().is_some_and(|extension| extension == "json"));
     if kind == Kind::Plans || kind == Kind::Either && stacks.is_empty() { plans } else { stacks }
 }
 
 /// Lists a folder's entries in name order. The error includes the path of the unreadable folder.
-fn listed(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (PathBuf, io::Error)> {
+fn list_entries(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (PathBuf, io::Error)> {
     let failed = |error| (folder.to_owned(), error);
     let mut entries =
         fs::read_dir(folder).and_then(Iterator::collect::<Result<Vec<_>, _>>).map_err(failed)?;
@@ -144,7 +144,7 @@ fn listed(folder: &Path, below: &Path, depth: Depth) -> Result<Vec<Found>, (Path
         if !depth.recursive || !entry.file_type().map_err(failed)?.is_dir() {
             all.push(Found { path: entry.path(), below: below.to_owned() });
         } else if !is_hidden(Path::new(&entry.file_name())) {
-            all.extend(listed(&entry.path(), &below.join(entry.file_name()), depth)?);
+            all.extend(list_entries(&entry.path(), &below.join(entry.file_name()), depth)?);
         }
     }
     Ok(all)

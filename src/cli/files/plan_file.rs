@@ -33,17 +33,17 @@ impl Out {
     pub fn of(&self, stack_file: &Found) -> PathBuf {
         match self {
             Out::File(file) => file.clone(),
-            Out::Folder(folder) => folder.join(name(stack_file)),
+            Out::Folder(folder) => folder.join(relative_plan_path(stack_file)),
         }
     }
 
     /// Creates the output folders before planning starts. Fails if two plans would be saved to the same path.
-    pub fn is_good(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
+    pub fn prepare_folders(&self, stack_files: &[&Found], output: &Output) -> Result<(), Exit> {
         let Out::Folder(folder) = self else { return Ok(()) };
-        let mut from: BTreeMap<PathBuf, &Found> = BTreeMap::new();
+        let mut sources: BTreeMap<PathBuf, &Found> = BTreeMap::new();
         for file in stack_files {
-            if let Some(other) = from.insert(name(file), file) {
-                let (other, file, name) = (other.name(), file.name(), name(file));
+            if let Some(other) = sources.insert(relative_plan_path(file), file) {
+                let (other, file, name) = (other.name(), file.name(), relative_plan_path(file));
                 let what = format!(
                     "the plans of `{other}` and `{file}` would both be saved as `{}`",
                     name.display()
@@ -61,7 +61,7 @@ impl Out {
     }
 }
 
-fn name(stack_file: &Found) -> PathBuf {
+fn relative_plan_path(stack_file: &Found) -> PathBuf {
     stack_file.below.join(stack_file.path.file_name().unwrap_or_default()).with_extension("json")
 }
 
@@ -100,12 +100,12 @@ fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
 /// Reads the argument of `apply`, which is a stack file or a saved plan with an embedded stack file.
 pub fn stack_or_plan(
     path: &Path,
-    is_warned: bool,
+    warnings_shown: bool,
     output: &Output,
 ) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     let checked = |file: &str, text: &str| {
-        stacks::checked(file, text, &mut Reported::without_warnings(is_warned), output)
+        stacks::checked(file, text, &mut Reported::without_warnings(warnings_shown), output)
             .map_err(|_| Exit::Error)
     };
     if !Saved::looks_like_one(&text) {
@@ -117,15 +117,17 @@ pub fn stack_or_plan(
         return Err(output.error(&what, Some("`etcdctl-stack show PLAN` says why")));
     };
     let loaded = checked(&file, &made.stack)?;
-    edited(&loaded, output);
+    warn_if_edited(&loaded, output);
     Ok((loaded, Some(*made)))
 }
 
 /// Warns if the settings on disk have changed since the plan was saved, because `apply` uses the saved version.
-fn edited(loaded: &StackFile, output: &Output) {
-    let now = input::peek(&loaded.file, limit::STACK_FILE);
-    let means = |text: &str| StackFile::of(&loaded.file, text).ok().map(|file| file.checked.stack);
-    if now.is_some_and(|now| now != loaded.text && means(&now).as_ref() != Some(&loaded.checked.stack)) {
+fn warn_if_edited(loaded: &StackFile, output: &Output) {
+    let on_disk = input::peek(&loaded.file, limit::STACK_FILE);
+    let parse_stack = |text: &str| StackFile::of(&loaded.file, text).ok().map(|file| file.checked.stack);
+    if on_disk.is_some_and(|on_disk| {
+        on_disk != loaded.text && parse_stack(&on_disk).as_ref() != Some(&loaded.checked.stack)
+    }) {
         output.say(&format!(
             "`{}` was edited after this plan was saved; the edits are not part of this plan.",
             loaded.file

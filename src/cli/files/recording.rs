@@ -28,38 +28,41 @@ use crate::{
 };
 
 /// Where recordings are kept by default.
-pub const USUAL_FOLDER: &str = "state";
+pub const DEFAULT_FOLDER: &str = "state";
 
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
-    let recording = taken(&loaded, &cluster).await.map_err(failed)?;
-    let file = arguments.out.clone().unwrap_or_else(|| usual(&loaded));
+    let recording = capture(&loaded, &cluster).await.map_err(failed)?;
+    let file = arguments.out.clone().unwrap_or_else(|| default_path(&loaded));
     if file == Path::new("-") {
         return Ok(output.answer(&recording.text()));
     }
-    let what = written(&recording, &file).map_err(|(reason, help)| output.error(&reason, Some(&help)))?;
+    let what =
+        write_recording(&recording, &file).map_err(|(reason, help)| output.error(&reason, Some(&help)))?;
     output.say(&what);
     Ok(Exit::Success)
 }
 
 /// Records the state after an apply, in the requested file or in the default file if it exists. Failures are only
 /// warnings.
-pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Path>, output: &Output) {
-    let usual = usual(loaded);
-    let file = match asked {
+pub async fn after_apply(loaded: &StackFile, cluster: &Handle, requested: Option<&Path>, output: &Output) {
+    let default_path = default_path(loaded);
+    let file = match requested {
         Some(file) => file,
-        None if usual.exists() => &usual,
+        None if default_path.exists() => &default_path,
         None => return,
     };
-    let what = match taken(loaded, cluster).await {
+    let what = match capture(loaded, cluster).await {
         // The default file may belong to a stack with the same name on another cluster.
-        Ok(recording) if asked.is_none() && is_of_another_stack(file, &recording) => {
+        Ok(recording) if requested.is_none() && is_of_another_stack(file, &recording) => {
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
         }
-        Ok(recording) => written(&recording, file).map_err(|(reason, help)| format!("{reason}; {help}")),
+        Ok(recording) => {
+            write_recording(&recording, file).map_err(|(reason, help)| format!("{reason}; {help}"))
+        }
         Err(reason) => Err(format!("`{}` was not updated: {reason}", file.display())),
     };
     match what {
@@ -69,8 +72,8 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, asked: Option<&Pa
 }
 
 /// Returns the default path of a stack's recording, relative to the current folder.
-fn usual(loaded: &StackFile) -> PathBuf {
-    in_folder(Path::new(USUAL_FOLDER), Path::new(""), loaded)
+fn default_path(loaded: &StackFile) -> PathBuf {
+    in_folder(Path::new(DEFAULT_FOLDER), Path::new(""), loaded)
 }
 
 /// Returns the path of a stack's recording in `folder`. `below` is the subfolder in which the stack file was found.
@@ -79,7 +82,7 @@ pub fn in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
 }
 
 /// Records the live state. Fails if any of it cannot be read.
-async fn taken(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
+async fn capture(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
     let stack = &loaded.checked.stack;
     let found = look(&cluster.reader(), stack).await;
     let observed = found.map_err(|error| match error.help() {
@@ -91,38 +94,43 @@ async fn taken(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String
 
 /// Writes a recording and returns a confirmation to print. Only overwrites an empty file, or a recording of the
 /// same stack on the same cluster.
-fn written(recording: &Recording, file: &Path) -> Result<String, (String, String)> {
+fn write_recording(recording: &Recording, file: &Path) -> Result<String, (String, String)> {
     let shown = file.display();
     let text = recording.text();
-    let kept = |why: &str, help: &str| Err((format!("`{shown}` was not written: {why}"), help.to_owned()));
+    let not_written =
+        |why: &str, help: &str| Err((format!("`{shown}` was not written: {why}"), help.to_owned()));
     match input::text(file, limit::RECORDING) {
-        Ok(before) if before == text => return Ok(format!("Recorded: {shown} has not changed.")),
-        Ok(before) => match Recording::read(&before) {
-            Ok(before) if is_of_the_same_stack(&before, recording) => {}
-            Ok(before) => {
-                let why =
-                    format!("it is a recording of stack `{}` in another namespace or cluster", before.stack);
-                return kept(&why, "choose another file name, or delete this file");
+        Ok(existing) if existing == text => return Ok(format!("Recorded: {shown} has not changed.")),
+        Ok(existing) => match Recording::read(&existing) {
+            Ok(existing) if is_of_the_same_stack(&existing, recording) => {}
+            Ok(existing) => {
+                let why = format!(
+                    "it is a recording of stack `{}` in another namespace or cluster",
+                    existing.stack
+                );
+                return not_written(&why, "choose another file name, or delete this file");
             }
-            Err(_) if before.trim().is_empty() => {}
-            Err(why) => return kept(&why.to_string(), "choose another file name, or delete this file"),
+            Err(_) if existing.trim().is_empty() => {}
+            Err(why) => {
+                return not_written(&why.to_string(), "choose another file name, or delete this file");
+            }
         },
         Err(error) if error.kind() == ErrorKind::NotFound => {}
-        Err(error) => return kept(&error.to_string(), "choose another file name"),
+        Err(error) => return not_written(&error.to_string(), "choose another file name"),
     }
     match disk::make_folder(file).and_then(|()| disk::write(file, &text, Readers::All)) {
         Ok(()) => Ok(format!("Recorded: {shown}.")),
-        Err(error) => kept(&error.to_string(), "choose another file name"),
+        Err(error) => not_written(&error.to_string(), "choose another file name"),
     }
 }
 
 fn is_of_another_stack(file: &Path, recording: &Recording) -> bool {
-    let before = input::peek(file, limit::RECORDING).and_then(|text| Recording::read(&text).ok());
-    before.is_some_and(|before| !is_of_the_same_stack(&before, recording))
+    let existing = input::peek(file, limit::RECORDING).and_then(|text| Recording::read(&text).ok());
+    existing.is_some_and(|existing| !is_of_the_same_stack(&existing, recording))
 }
 
-fn is_of_the_same_stack(one: &Recording, other: &Recording) -> bool {
-    one.stack == other.stack && one.namespace == other.namespace && one.cluster_uid == other.cluster_uid
+fn is_of_the_same_stack(left: &Recording, right: &Recording) -> bool {
+    left.stack == right.stack && left.namespace == right.namespace && left.cluster_uid == right.cluster_uid
 }
 
 /// Plans a stack against `path`, which is a recording or a folder of recordings. On failure, prints the reason and
@@ -145,7 +153,7 @@ pub fn plan(
 
 /// Returns the recorded values of the settings that Helm's `global` can supply, as TOML. Errors are ignored here,
 /// because [`plan`] reports them.
-pub fn last_file(loaded: &StackFile, path: &Path) -> Option<String> {
+pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> {
     let file = if means_folder(path) { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
     let live = read(loaded, &file).ok()?.observed().live;
     Some(crate::stack::helm::as_running(live.object(&loaded.names().stateful_set())?))
@@ -153,7 +161,7 @@ pub fn last_file(loaded: &StackFile, path: &Path) -> Option<String> {
 
 fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
     let shown = file.display();
-    let out = (file != usual(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
+    let out = (file != default_path(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
     let record = format!("etcdctl-stack record {}{}", quoted(&loaded.file), out.unwrap_or_default());
     let text = input::text(file, limit::RECORDING).map_err(|error| {
         let reason = match error.kind() {

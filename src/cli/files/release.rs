@@ -24,7 +24,7 @@ use crate::{
 };
 
 /// Reads a stack from `helm template` output on stdin. Adds the allowances from its values to `intents`.
-pub async fn rendered(
+pub async fn read_from_stdin(
     intents: &mut Intents,
     against: Option<&Path>,
     global: &Global,
@@ -32,11 +32,11 @@ pub async fn rendered(
 ) -> Result<StackFile, Exit> {
     let text = input::all(io::stdin(), limit::HELM_RELEASE).and_then(input::decode);
     let text = text.map_err(|error| output.error(&format!("cannot read standard input: {error}"), None))?;
-    let all: Vec<Release> = Release::all_in(&text).iter().filter_map(|file| Release::of(file)).collect();
+    let releases: Vec<Release> = Release::all_in(&text).iter().filter_map(|file| Release::of(file)).collect();
     let name = |release: &Release| {
         release.stack().map(|(namespace, name)| format!("{namespace}/{name}")).unwrap_or_default()
     };
-    let release = match all.as_slice() {
+    let release = match releases.as_slice() {
         [only] => only.clone(),
         [] => {
             let help =
@@ -56,11 +56,11 @@ pub async fn rendered(
     let file = format!("{RENDERED}{}", name(&release));
     let release = if let Some(path) = against {
         let loaded = StackFile::of(&file, &release.text()).ok();
-        let last = loaded.and_then(|loaded| recording::last_file(&loaded, path));
+        let last = loaded.and_then(|loaded| recording::recorded_helm_globals(&loaded, path));
         release.after(last.as_deref(), last.is_some())
     } else {
         let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
-        completed(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0
+        complete_from_cluster(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0
     };
     if let Some(settings) = &release.settings {
         settings.granted.iter().chain([&settings.allow]).for_each(|allowed| allow(intents, allowed));
@@ -70,13 +70,17 @@ pub async fn rendered(
 
 /// Fills in the settings kept from the last run and the allowances that `tool.allow.once` grants. Also returns the
 /// text of the last applied stack file.
-pub async fn completed(release: Release, cluster: &Handle) -> Result<(Release, Option<String>), String> {
+pub async fn complete_from_cluster(
+    release: Release,
+    cluster: &Handle,
+) -> Result<(Release, Option<String>), String> {
     let Some((namespace, name)) = release.stack() else { return Ok((release, None)) };
-    let (last, is_running) = before(&cluster.reader(), &Names::by_default(&name, &namespace)).await?;
+    let (last, is_running) =
+        read_stack_state(&cluster.reader(), &Names::by_default(&name, &namespace)).await?;
     let mut release = release.after(last.as_deref(), is_running);
     let loaded = StackFile::of(RENDERED, &release.text());
     if let (Some(settings), Ok(loaded)) =
-        (release.settings.as_mut().filter(|it| !it.allow.once.is_empty()), loaded)
+        (release.settings.as_mut().filter(|settings| !settings.allow.once.is_empty()), loaded)
     {
         let planned = cluster.plan(&loaded, &Intent::default()).await.map_err(|error| error.to_string())?;
         settings.granted =
@@ -88,16 +92,16 @@ pub async fn completed(release: Release, cluster: &Handle) -> Result<(Release, O
 /// Reads the last applied stack file and whether the stack exists. The release's other Job may be creating the
 /// stack right now. It writes the journal before the StatefulSet, so reading them in the opposite order ensures
 /// that we never see its StatefulSet without its journal.
-async fn before(reader: &Reader, names: &Names) -> Result<(Option<String>, bool), String> {
-    let set = reader.object(&names.stateful_set()).await;
+async fn read_stack_state(reader: &Reader, names: &Names) -> Result<(Option<String>, bool), String> {
+    let stateful_set = reader.object(&names.stateful_set()).await;
     let journal = reader.journal(names).await.map_err(|error| error.to_string())?;
-    if let (Lookup::Failed(reason), _) | (_, Lookup::Failed(reason)) = (&set, &journal) {
+    if let (Lookup::Failed(reason), _) | (_, Lookup::Failed(reason)) = (&stateful_set, &journal) {
         return Err(reason.clone());
     }
     let run = journal.found().and_then(|(journal, _)| journal.run.as_ref());
     Ok((
         run.map(|run| run.stack.clone()),
-        !set.is_absent() || run.is_some_and(|run| run.intended.end.is_none()),
+        !stateful_set.is_absent() || run.is_some_and(|run| run.intended.end.is_none()),
     ))
 }
 

@@ -29,19 +29,19 @@ use crate::{
 };
 
 /// Adds a warning that says where the plan's snapshot will be saved and whether that folder is temporary.
-pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>, is_strict: bool) {
+pub fn announce(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
-    let from = folder_from(given);
+    let from = folder_from(snapshot_dir);
     // Assume that every allowance is granted. The plan has not been shown yet, and will ask for those it needs.
     let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true))).strict_if(is_strict);
     if route == Route::Folder {
         plan.saves_to_folder();
     }
-    let in_folder = folder(given).map(|folder| {
-        let of_a_runner = crate::cli::automated() && from == FolderFrom::Default;
-        (folder.display().to_string(), why_not_kept(&folder, &env::temp_dir(), of_a_runner))
+    let in_folder = folder(snapshot_dir).map(|folder| {
+        let is_on_ci_runner = crate::cli::automated() && from == FolderFrom::Default;
+        (folder.display().to_string(), why_not_kept(&folder, &env::temp_dir(), is_on_ci_runner))
     });
     let bucket = stack.bucket_for_pods().map(ToString::to_string).unwrap_or_default();
     let to = match (route, in_folder) {
@@ -63,9 +63,9 @@ pub fn announce(plan: &mut Plan, stack: &Stack, given: Option<&Path>, is_strict:
 }
 
 /// Blocks the plan if this machine cannot save its snapshot, or if the user has not confirmed the bucket's server.
-pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
-    let route = Route::of(stack, Saver::Run(folder_from(given), Risk::of(plan, |_| true)));
-    plan.blocked.extend(route.refusal(plan, folder(given).as_deref()));
+pub fn check_folder(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>) {
+    let route = Route::of(stack, Saver::Run(folder_from(snapshot_dir), Risk::of(plan, |_| true)));
+    plan.blocked.extend(route.refusal(plan, folder(snapshot_dir).as_deref()));
     let is_sent = route != Route::Folder && plan.steps.iter().any(Step::saves_snapshot);
     if let Some(Err(why)) = stack.backup.as_ref().filter(|_| is_sent).map(may_get_database) {
         let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
@@ -77,15 +77,17 @@ pub fn check_folder(plan: &mut Plan, stack: &Stack, given: Option<&Path>) {
 /// `--strict-snapshot`, blocks the plan instead.
 pub fn check_resumed(
     Planned { plan, desired, observed }: &mut Planned,
-    given: Option<&Path>,
+    snapshot_dir: Option<&Path>,
     is_strict: bool,
 ) {
     let run =
         observed.live.journal.found().and_then(Journal::unfinished).filter(|_| observed.live.has_snapshot);
-    let here = run.and_then(|run| run.snapshot.as_ref()).filter(|saved| Cloud::of(&saved.path).is_none());
-    let is_promised = Route::of(&desired.stack, Saver::Run(folder_from(given), Risk::None)) != Route::Folder;
-    let relies = !plan.steps.is_empty() && !plan.steps.iter().any(Step::saves_snapshot);
-    let Some(saved) = here.filter(|_| is_promised && relies) else { return };
+    let local_snapshot =
+        run.and_then(|run| run.snapshot.as_ref()).filter(|saved| Cloud::of(&saved.path).is_none());
+    let expects_bucket =
+        Route::of(&desired.stack, Saver::Run(folder_from(snapshot_dir), Risk::None)) != Route::Folder;
+    let reuses_snapshot = !plan.steps.is_empty() && !plan.steps.iter().any(Step::saves_snapshot);
+    let Some(saved) = local_snapshot.filter(|_| expects_bucket && reuses_snapshot) else { return };
     let what =
         format!("the snapshot of the unfinished run is not in the bucket, but only in `{}`", saved.path);
     if is_strict {
@@ -96,17 +98,21 @@ pub fn check_resumed(
     }
 }
 
-fn why_not_kept(folder: &Path, temporary: &Path, of_a_runner: bool) -> Option<&'static str> {
+fn why_not_kept(folder: &Path, temporary: &Path, is_on_ci_runner: bool) -> Option<&'static str> {
     if folder.starts_with(temporary) {
         return Some("a temporary folder");
     }
-    of_a_runner.then_some("which is deleted together with this CI runner")
+    is_on_ci_runner.then_some("which is deleted together with this CI runner")
 }
 
 /// Lists a stack's snapshots and change log timelines, newest first, from the store that `backup` writes to. Also
 /// returns the store's location.
-pub async fn all(stack: &Stack, given: Option<&Path>, output: &Output) -> Result<(Catalog, String), Exit> {
-    let store = finder(stack, given, output).store().map_err(|error| failed(&error, output))?;
+pub async fn all(
+    stack: &Stack,
+    snapshot_dir: Option<&Path>,
+    output: &Output,
+) -> Result<(Catalog, String), Exit> {
+    let store = finder(stack, snapshot_dir, output).store().map_err(|error| failed(&error, output))?;
     let catalog = shown(store.catalog(), output).await.map_err(|error| failed(&error, output))?;
     Ok((catalog, store.place().to_string()))
 }
@@ -148,11 +154,11 @@ pub fn failed(error: &store::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
-pub fn finder<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Finder<'a> {
+pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output) -> Finder<'a> {
     Finder {
         stack,
-        folder: folder(given),
-        from: folder_from(given),
+        folder: folder(snapshot_dir),
+        from: folder_from(snapshot_dir),
         now: output.now(),
         allows_bare: false,
         rescued: None,
@@ -165,24 +171,27 @@ pub fn finder<'a>(stack: &'a Stack, given: Option<&Path>, output: &Output) -> Fi
 pub async fn resolved(
     intents: &Intents,
     loaded: &StackFile,
-    given: Option<&Path>,
+    snapshot_dir: Option<&Path>,
     global: Option<&Global>,
     output: &Output,
 ) -> Result<(Intent, Vec<String>), asked::Error> {
     let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
     let rescued = match (asked, global) {
-        (Asked::Data(Data::Point(None, Point::End)), Some(global)) => rescued(loaded, global).await,
+        (Asked::Data(Data::Point(None, Point::End)), Some(global)) => {
+            restore_started_at(loaded, global).await
+        }
         _ => None,
     };
     let stack = &loaded.checked.stack;
-    let mut finder = Finder { allows_bare: intents.skip_hash_check, rescued, ..finder(stack, given, output) };
+    let mut finder =
+        Finder { allows_bare: intents.skip_hash_check, rescued, ..finder(stack, snapshot_dir, output) };
     let found = shown(finder.resolve(asked, intents.prefix.as_ref()), output).await;
     Ok((intents.intent(Some(found?)), finder.notes))
 }
 
 /// Returns when the unfinished restore was first attempted. Errors in reading the journal are ignored here, because
 /// the plan reports them.
-async fn rescued(loaded: &StackFile, global: &Global) -> Option<Timestamp> {
+async fn restore_started_at(loaded: &StackFile, global: &Global) -> Option<Timestamp> {
     let journal = global.cluster_for(loaded).await.ok()?.reader().journal(&loaded.names()).await.ok()?;
     journal.found()?.0.rescued_since()
 }
@@ -197,9 +206,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_that_is_not_kept_is_pointed_out() {
-        let why_not_kept =
-            |folder: &str, of_a_runner| why_not_kept(Path::new(folder), Path::new("/tmp"), of_a_runner);
+    fn temporary_and_ci_runner_folders_get_a_warning() {
+        let why_not_kept = |folder: &str, is_on_ci_runner| {
+            why_not_kept(Path::new(folder), Path::new("/tmp"), is_on_ci_runner)
+        };
         let runner = Some("which is deleted together with this CI runner");
         assert_eq!([why_not_kept("/root/state", true), why_not_kept("/backups", false)], [runner, None]);
         assert_eq!(

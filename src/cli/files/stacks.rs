@@ -30,9 +30,9 @@ pub fn named(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit>
     if !named.is_empty() {
         return Ok(named);
     }
-    let here: Vec<&str> =
+    let defaults: Vec<&str> =
         ["stack.toml", "stacks"].into_iter().filter(|name| Path::new(name).exists()).collect();
-    match here.as_slice() {
+    match defaults.as_slice() {
         [name] => {
             output.say(&format!("Using {name}."));
             Ok(vec![PathBuf::from(name)])
@@ -65,12 +65,12 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
     };
     input::text_by_start(path, limit).map_err(|error| {
         let what = format!("cannot read `{}`: {}", path.display(), why_unreadable(&error));
-        unusable(&path.display().to_string(), what, help_for_unreadable(&error, wanted), output)
+        report_unusable(&path.display().to_string(), what, help_for_unreadable(&error, wanted), output)
     })
 }
 
 /// Prints an error about a whole file and returns it as a JSON finding.
-fn unusable(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
+fn report_unusable(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
     output.error(&what, help);
     unplaced("stack::unreadable", file, what, help.unwrap_or_default())
 }
@@ -134,7 +134,7 @@ pub fn checked(
     if Saved::looks_like_one(text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
         let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
-        return Err(vec![unusable(file, what, Some(help), output)]);
+        return Err(vec![report_unusable(file, what, Some(help), output)]);
     }
     match StackFile::of(file, text) {
         Ok(loaded) => {
@@ -156,13 +156,14 @@ pub fn checked(
 /// Reports that the user passed a shared file instead of a stack file.
 pub fn not_a_stack(file: &str, output: &Output) -> Value {
     let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
-    unusable(file, what, Some("name the stack files that extend it, or their folder"), output)
+    report_unusable(file, what, Some("name the stack files that extend it, or their folder"), output)
 }
 
 /// Formats the number of findings. Also names the shared files involved, because their findings may have been
 /// printed earlier for another stack.
 pub fn verdict(file: &str, findings: &Findings) -> String {
-    let shared: BTreeSet<&str> = findings.all.iter().map(Finding::file).filter(|its| *its != file).collect();
+    let shared: BTreeSet<&str> =
+        findings.all.iter().map(Finding::file).filter(|source| *source != file).collect();
     if shared.is_empty() {
         return findings.to_string();
     }
@@ -186,9 +187,10 @@ impl Reported {
 
     /// Returns the findings that have not been reported yet, and marks them as reported.
     pub fn new_ones(&mut self, findings: &[Finding]) -> Vec<Finding> {
-        let key = |one: &Finding| (one.file().to_owned(), one.span.start, one.message.clone());
+        let key =
+            |finding: &Finding| (finding.file().to_owned(), finding.span.start, finding.message.clone());
         let new: Vec<Finding> =
-            findings.iter().filter(|one| !self.shown.contains(&key(one))).cloned().collect();
+            findings.iter().filter(|finding| !self.shown.contains(&key(finding))).cloned().collect();
         self.shown.extend(new.iter().map(key));
         new
     }

@@ -49,18 +49,20 @@ pub async fn apply(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
-    let (release, last) =
-        release::completed(rendered, &cluster).await.map_err(|reason| output.error(&reason, None))?;
+    let (release, last) = release::complete_from_cluster(rendered, &cluster)
+        .await
+        .map_err(|reason| output.error(&reason, None))?;
     // A snapshot that stays in the Job's pod is deleted with it.
     arguments.how.strict_snapshot = true;
     let settings = release.settings.clone().unwrap_or_default();
     settings.granted.iter().for_each(|granted| release::allow(&mut arguments.intents, granted));
     let (exit, reason) = match stacks::checked(IN_JOBS, &release.text(), &mut Reported::default(), output) {
         Err(findings) => {
-            let errors = findings.iter().filter(|one| one["severity"] == "error");
-            let words =
-                errors.flat_map(|one| [&one["summary"], &one["detail"]]).filter_map(|text| text.as_str());
-            (Exit::Error, Some(Vec::from_iter(words).join("; ")))
+            let errors = findings.iter().filter(|finding| finding["severity"] == "error");
+            let messages = errors
+                .flat_map(|error| [&error["summary"], &error["detail"]])
+                .filter_map(|text| text.as_str());
+            (Exit::Error, Some(Vec::from_iter(messages).join("; ")))
         }
         Ok(loaded) => match Box::pin(expect::apply(&loaded, &mut arguments, &cluster, global, output))
             .await
@@ -71,7 +73,7 @@ pub async fn apply(
             // Without `tool.expect`, the Job's next attempt takes the new plan.
             Exit::Mismatch if arguments.how.expect.is_none() => return Ok(Exit::Mismatch),
             exit => {
-                let reason = why(&loaded, &arguments, &settings.values, &cluster, global).await;
+                let reason = explain_failure(&loaded, &arguments, &settings.values, &cluster, global).await;
                 // Kubernetes does not retry a Job that exits as blocked.
                 (if exit == Exit::Mismatch { Exit::Blocked } else { exit }, Some(reason))
             }
@@ -93,8 +95,8 @@ pub async fn apply(
         None => {
             // A rollback after a failure applies the previous values again. Keep the recorded failure in that case,
             // because the user has not had a chance to read it.
-            let is_news = last.as_deref().and_then(Release::of).is_none_or(|last| last.hash() != hash);
-            writer.forget_refusal(&namespace, &stack, |refused| is_news || refused == hash).await
+            let has_new_values = last.as_deref().and_then(Release::of).is_none_or(|last| last.hash() != hash);
+            writer.forget_refusal(&namespace, &stack, |refused| has_new_values || refused == hash).await
         }
     };
     if let Err(error) = written {
@@ -104,7 +106,7 @@ pub async fn apply(
 }
 
 /// Plans again to explain why the stack file could not be applied.
-async fn why(
+async fn explain_failure(
     loaded: &StackFile,
     arguments: &Apply,
     values: &str,
@@ -123,29 +125,34 @@ async fn why(
     commands.in_planned(&mut planned, cluster.now());
     let Planned { plan, observed, desired } = planned;
     let (given, live) = (arguments.intents.allowances(), &observed.live);
-    let mut all = unread(&plan);
-    all.extend(plan.blocked.iter().flat_map(|one| [Some(one.reason.clone()), one.help.clone()]).flatten());
+    let mut reasons = unread(&plan);
+    reasons.extend(
+        plan.blocked
+            .iter()
+            .flat_map(|blocked| [Some(blocked.reason.clone()), blocked.help.clone()])
+            .flatten(),
+    );
     if let Some((what, _)) = consent::explain_unneeded(
         &given,
         &plan,
         &desired.names,
         unfinished(&plan, live, cluster.now()).as_ref(),
     ) {
-        all.push(format!("{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`"));
+        reasons.push(format!("{what}: withdraw it with `--set-json '{values}tool.allow.data_loss=[],{values}tool.allow.delete=[]'`"));
     }
     if plan.is_applicable() && !given.missing(&plan).is_empty() {
-        all.extend(
+        reasons.extend(
             helm::to_allow(&loaded.checked.stack, &plan, live)
                 .map(|allow| helm::how_to_allow(&allow, values)),
         );
     }
     if let Some(expected) = &arguments.how.expect {
-        all.extend(helm::unexpected_plan(expected, &loaded.text, &plan, live));
+        reasons.extend(helm::unexpected_plan(expected, &loaded.text, &plan, live));
     }
-    if all.is_empty() {
-        all.push(format!("its Job has failed, although the plan is not blocked. Upgrade again, or see `etcdctl-stack history {IN_JOBS}`"));
+    if reasons.is_empty() {
+        reasons.push(format!("its Job has failed, although the plan is not blocked. Upgrade again, or see `etcdctl-stack history {IN_JOBS}`"));
     }
-    all.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
+    reasons.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
 }
 
 /// Destroys a stack, but only if the release `name` created it and has been uninstalled.
@@ -158,19 +165,21 @@ pub async fn uninstall(
     let Some(namespace) = &global.namespace else {
         return Err(output.error("`--of-release` is for a stack that is named", Some("add `-n NAMESPACE`")));
     };
-    let spare = |why: &str| {
+    let keep_stack = |why: &str| {
         output.say(&format!("Release {name} {why}, so nothing was destroyed."));
         Ok(Exit::Success)
     };
     let loaded = applied::find(std::slice::from_ref(&arguments.file), namespace, global, output).await?;
     let release =
         loaded.as_ref().and_then(|loaded| Release::of(&loaded.text)).filter(|release| release.name == name);
-    let Some((loaded, release)) = loaded.zip(release) else { return spare("has not applied such a stack") };
+    let Some((loaded, release)) = loaded.zip(release) else {
+        return keep_stack("has not applied such a stack");
+    };
     if release.has_found {
-        return spare("did not create this stack");
+        return keep_stack("did not create this stack");
     }
     if loaded.names().data_in_pods && arguments.allowed.allow_data_loss.is_empty() {
-        return spare("has members without volumes, and `tool.uninstall_deletes_data` is not set");
+        return keep_stack("has members without volumes, and `tool.uninstall_deletes_data` is not set");
     }
     // Argo CD also runs the hook when it deletes an application and keeps its objects.
     let account =
@@ -181,7 +190,7 @@ pub async fn uninstall(
             Some("nothing was destroyed"),
         )),
         Lookup::Found(found) if found.body.pointer("/metadata/deletionTimestamp").is_none() => {
-            spare("still has its objects")
+            keep_stack("still has its objects")
         }
         Lookup::Found(_) | Lookup::Absent => {
             apply_loaded(loaded, None, &arguments.into(), global, output).await
@@ -195,7 +204,7 @@ mod tests {
     use crate::{desired::desired, stack::parse_and_check, world::recording::Recording};
 
     #[test]
-    fn the_refusal_of_a_rollback_names_both_commands() {
+    fn refused_rollback_suggests_restoring_previous_or_resuming() {
         let file = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n[cluster]\nmembers = 1\n";
         let desired = desired(&parse_and_check("orders.toml", file).unwrap().stack);
         // A restore of `monday.db` was killed before its member started, and then the stack was destroyed.

@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// Returns the callback that handles a move's prompts, or `None` if the plan contains no move.
-pub fn of(
+pub fn for_plan(
     Planned { plan, desired, .. }: &Planned,
     command: Option<String>,
     output: &Output,
@@ -36,19 +36,19 @@ pub fn of(
     let (output, address) = (output.clone(), desired.address());
     Ok(Some(Box::new(move |question| match (question, command.clone()) {
         (Question::MayFence, Some(_)) => async { Ok(()) }.boxed(),
-        (Question::StopSource, Some(command)) => run(command).boxed(),
+        (Question::StopSource, Some(command)) => run_stop_command(command).boxed(),
         (Question::MayFence, None) => {
-            ask("Writes to the source will fail from now on.".to_owned(), "yes", output.clone()).boxed()
+            confirm("Writes to the source will fail from now on.".to_owned(), "yes", output.clone()).boxed()
         }
         (Question::StopSource, None) => {
             let what =
                 format!("Now stop every member of the source for good, and point its clients at {address}.");
-            ask(what, "stopped", output.clone()).boxed()
+            confirm(what, "stopped", output.clone()).boxed()
         }
     })))
 }
 
-async fn run(command: String) -> Result<(), String> {
+async fn run_stop_command(command: String) -> Result<(), String> {
     let mut shell = tokio::process::Command::new("sh");
     // Redirect the command's output to stderr, because our stdout may carry JSON.
     shell.args(["-c", &command]).stdin(Stdio::null()).stdout(io::stderr()).kill_on_drop(true);
@@ -60,7 +60,7 @@ async fn run(command: String) -> Result<(), String> {
 }
 
 /// Prompts on a separate thread, so that waiting for input does not block the renewal of the lock.
-async fn ask(what: String, yes: &'static str, output: Output) -> Result<(), String> {
+async fn confirm(what: String, yes: &'static str, output: Output) -> Result<(), String> {
     let (send, answer) = tokio::sync::oneshot::channel();
     std::thread::spawn(move || {
         send.send(consent::says(&format!("{what} Type `{yes}` to continue:"), yes, &output))

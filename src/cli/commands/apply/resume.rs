@@ -14,11 +14,11 @@ pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option
     // Only list the deletions that remain, because an allowance for an object that is already gone is rejected.
     // After a completed run, `report.left` refers to a new plan, so no step of `plan` remains.
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
-    let is_left = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
+    let is_pending = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
     let mut consent: Consent = needed(plan);
-    consent.data_loss.retain(|claim| is_left(Cost::DataLoss { claim: claim.clone() }));
-    consent.at_risk.retain(|claim| is_left(Cost::EmptiedNode { claim: claim.clone(), in_bucket: false }));
-    consent.delete.retain(|object| is_left(Cost::Deletion { object: object.clone() }));
+    consent.data_loss.retain(|claim| is_pending(Cost::DataLoss { claim: claim.clone() }));
+    consent.at_risk.retain(|claim| is_pending(Cost::EmptiedNode { claim: claim.clone(), in_bucket: false }));
+    consent.delete.retain(|object| is_pending(Cost::Deletion { object: object.clone() }));
     let how =
         Intent { skip_snapshot: intent.skip_snapshot, stop_first: intent.stop_first, ..Intent::default() };
     let folder =
@@ -33,7 +33,7 @@ mod tests {
     use crate::{output::plan_file::Saved, plan::Step};
 
     #[test]
-    fn a_claim_is_only_named_while_it_is_still_to_be_deleted() {
+    fn resume_flags_omit_pvcs_that_are_already_deleted() {
         let saved = Saved::read(include_str!("../../../../tests/saved/1.4.json")).unwrap();
         let step = |cost: Cost| Step { costs: vec![cost], ..Step::new("", Vec::new()) };
         let claim = |name: &str| step(Cost::DataLoss { claim: name.to_owned() });

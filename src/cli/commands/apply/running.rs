@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Turn, person, present, resume, view};
+use super::{PlanRound, person, resume, show_and_check, view};
 use crate::{
     cli::{
         approval::Approving,
@@ -35,7 +35,7 @@ const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to s
 const NOT_WAITING: &str = "Not waiting any longer. Press Ctrl-C again to abort immediately.";
 const ABORTED: &str = "Aborted. The current step may be half done; the next apply checks and resumes.";
 
-const CHANGED: &str = "the plan changed after it was approved but before apply got the lock";
+const PLAN_CHANGED: &str = "the plan changed after it was approved but before apply got the lock";
 
 /// The inputs of a run.
 pub struct Applying<'a> {
@@ -48,7 +48,7 @@ pub struct Applying<'a> {
 }
 
 /// The result of a run.
-pub struct Ended {
+pub struct RunResult {
     pub report: Report,
     /// The signal that interrupted the run. Defaults to SIGINT.
     pub signal: u8,
@@ -56,32 +56,33 @@ pub struct Ended {
 
 impl Applying<'_> {
     /// Takes the lock, executes the plan and releases the lock.
-    pub async fn run(&self, ready: &Ready<'_>, parent: &Parent) -> Result<Ended, Exit> {
+    pub async fn run(&self, ready: &Ready<'_>, parent: &Parent) -> Result<RunResult, Exit> {
         let events = Events::of(self.approving.arguments, self.output);
-        let waits = |error: &kubernetes::Error| {
+        let on_wait = |error: &kubernetes::Error| {
             self.output.say(&format!("Waiting: {error}"));
             events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
         };
-        let person = person::of(ready.planned(), self.approving.arguments.stop_source.clone(), self.output)?;
+        let person =
+            person::for_plan(ready.planned(), self.approving.arguments.stop_source.clone(), self.output)?;
         let mut locked =
-            self.cluster.lock(ready, &self.settings, waits).await.map_err(|error| events.failed(&error))?;
+            self.cluster.lock(ready, &self.settings, on_wait).await.map_err(|error| events.failed(&error))?;
         locked.world.person = person;
         locked.folder_from = folder_from(self.approving.arguments.how.snapshot_dir.as_deref());
         locked.strict_snapshot = self.approving.arguments.how.strict_snapshot;
         // No step has started yet, so up to this point a signal can safely kill the process.
         let mut requests = Requests::listen(parent);
         events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
-        let ended = self.steps(&locked, ready, &mut requests).await;
+        let ended = self.run_with_signals(&locked, ready, &mut requests).await;
         locked.unlock().await;
         ended
     }
 
-    async fn steps<P>(
+    async fn run_with_signals<P>(
         &self,
         locked: &Locked<'_, P>,
         ready: &Ready<'_>,
         requests: &mut Requests,
-    ) -> Result<Ended, Exit>
+    ) -> Result<RunResult, Exit>
     where
         P: AsyncFn(&Intent) -> Result<Planned, kubernetes::Error>,
     {
@@ -102,9 +103,9 @@ impl Applying<'_> {
                     never = &mut refreshing => match never {},
                     signal = requests.next() => {
                         stopped_by = signal;
-                        let times = stop.ask();
+                        let stop_requests = stop.ask();
                         requests.skip_echo().await;
-                        match times {
+                        match stop_requests {
                             1 => progress.say(STOPPING),
                             2 => progress.say(NOT_WAITING),
                             _ => {
@@ -130,7 +131,7 @@ impl Applying<'_> {
             progress.say(&format!("Resuming this run {writes}."));
         }
         progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags, clients);
-        Ok(Ended { report, signal: stopped_by })
+        Ok(RunResult { report, signal: stopped_by })
     }
 
     /// Plans again under the lock and executes the result if the approval covers it. Returns the report and the
@@ -157,13 +158,13 @@ impl Applying<'_> {
         let first = ready.planned();
         let replanned = locked.plan_again(first).await;
         progress.erase();
-        let replanned = replanned.map_err(|refused| self.refused(&refused, locked.steps_before()))?;
+        let replanned = replanned.map_err(|refused| self.report_refusal(&refused, locked.steps_before()))?;
         let (Replanned::Approved(now) | Replanned::Changed(now)) = &replanned;
         let last = now.observed.live.journal.found().and_then(|journal| journal.run.as_ref());
         // With `--namespace`, the stack file came from the journal. Stop if another run has applied a different
         // file since then.
         if self.global.namespace.is_some() && last.is_some_and(|run| run.stack != self.loaded.text) {
-            return Err(self.refused(&Refused::Changed, 0));
+            return Err(self.report_refusal(&Refused::Changed, 0));
         }
         match replanned {
             Replanned::Approved(planned) => {
@@ -185,24 +186,26 @@ impl Applying<'_> {
         let events = Events::of(approving.arguments, output);
         let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
         let (first, now) = (&ready.planned().plan, &planned.plan);
-        let repeats = destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
-        if repeats || !approving.takes_any_plan() {
+        let destroys_other_data =
+            destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
+        if destroys_other_data || !approving.takes_any_plan() {
             let help = "run `plan` again, and approve the new plan";
-            output.error(CHANGED, None);
+            output.error(PLAN_CHANGED, None);
             output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));
-            events.stopped("apply::plan_changed", CHANGED, Some(help));
+            events.stopped("apply::plan_changed", PLAN_CHANGED, Some(help));
             return Err(Exit::Mismatch);
         }
         let what = "The plan changed before apply got the lock. --auto-approve takes the new one.";
         output.say(&format!("{}\n{how}", output.progress.wrap("", 0, what)));
-        let new = present(ready.instead(planned), Turn::Changed, loaded, approving, global, output)?;
+        let new =
+            show_and_check(ready.instead(planned), PlanRound::Changed, loaded, approving, global, output)?;
         let new = new.ok_or(Exit::Success)?;
         consent::is_given(&self.settings.allowances, &new.planned().plan, output)?;
         Ok(new)
     }
 
     /// Reports why the plan was rejected after the lock was taken.
-    fn refused(&self, refused: &Refused, steps_before: usize) -> Exit {
+    fn report_refusal(&self, refused: &Refused, steps_before: usize) -> Exit {
         let (events, allowances) =
             (Events::of(self.approving.arguments, self.output), &self.settings.allowances);
         match refused {
@@ -217,7 +220,7 @@ impl Applying<'_> {
                 if steps_before == 0 { plan::exit(plan, allowances, false) } else { Exit::Stopped }
             }
             Refused::Changed => {
-                events.stop("apply::plan_changed", CHANGED, None);
+                events.stop("apply::plan_changed", PLAN_CHANGED, None);
                 Exit::Mismatch
             }
             Refused::Prediction(differs) => {

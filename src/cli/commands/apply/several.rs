@@ -39,7 +39,7 @@ use process::Job;
 use stacks::{Stack, Stage, Wave};
 
 /// The reason why the remaining stacks are held back.
-enum Held {
+enum HoldReason {
     Interrupted,
     /// A stack has failed or is unhealthy. Contains the explanation for the user.
     Failure(String),
@@ -47,9 +47,9 @@ enum Held {
 
 /// Applies every stack in the given files and folders.
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let of_one = arguments.how.expect.as_ref().map(|_| "--expect".to_owned());
+    let expect_flag = arguments.how.expect.as_ref().map(|_| "--expect".to_owned());
     if let Some(flag) =
-        of_one.or_else(|| arguments.intents.single_stack_flag()).filter(|_| !is_one_file(arguments))
+        expect_flag.or_else(|| arguments.intents.single_stack_flag()).filter(|_| !is_one_file(arguments))
     {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
         return Err(output.error(&what, Some("name only the file of that stack")));
@@ -60,11 +60,12 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
         return Err(output.error(what, Some("name a folder, such as state/")));
     }
     let stacks = stacks::open(arguments, global, output)?;
-    let stops = stacks.iter().any(Stack::may_have_wave) && !arguments.keep_going;
-    let rollout = Rollout { stacks: &stacks, stops, reason: RefCell::default(), arguments, global, output };
+    let stops_on_failure = stacks.iter().any(Stack::may_have_wave) && !arguments.keep_going;
+    let rollout =
+        Rollout { stacks: &stacks, stops_on_failure, reason: RefCell::default(), arguments, global, output };
     let mut approver = Approver::new(arguments, global, output);
     approver.approve(stacks.iter().collect()).await?;
-    let ended = rollout.waves(&mut approver).await;
+    let ended = rollout.apply_waves(&mut approver).await;
     rollout.report();
     approver.finish(&stacks).await;
     let exits = stacks.iter().filter_map(|stack| stack.stage().exit());
@@ -80,9 +81,9 @@ struct Rollout<'a> {
     /// Sorted by wave.
     stacks: &'a [Stack],
     /// Whether a failure holds back all stacks that have not started.
-    stops: bool,
+    stops_on_failure: bool,
     /// Once this is set, no more stacks start.
-    reason: RefCell<Option<Held>>,
+    reason: RefCell<Option<HoldReason>>,
     arguments: &'a Arguments,
     global: &'a Global,
     output: &'a Output,
@@ -91,26 +92,31 @@ struct Rollout<'a> {
 impl Rollout<'_> {
     /// Applies the waves in order. Errors concern the rollout as a whole, such as an interruption. Each stack's own
     /// result is stored in its `Stage`.
-    async fn waves(&self, approver: &mut Approver<'_>) -> Result<(), Exit> {
+    async fn apply_waves(&self, approver: &mut Approver<'_>) -> Result<(), Exit> {
         // Share one listener between all waves, so that a signal that arrives between two runs is not lost.
-        let (mut before, mut signals) = (0, Signals::listen());
-        for wave in self.stacks.chunk_by(|one, other| one.wave == other.wave) {
-            let (earlier, rest) = self.stacks.split_at(before);
-            before += wave.len();
-            if self.stops && !earlier.is_empty() && rest.iter().any(Stack::is_waiting) && !self.is_held() {
+        let (mut wave_start, mut signals) = (0, Signals::listen());
+        for wave in self.stacks.chunk_by(|left, right| left.wave == right.wave) {
+            let (earlier, rest) = self.stacks.split_at(wave_start);
+            wave_start += wave.len();
+            if self.stops_on_failure
+                && !earlier.is_empty()
+                && rest.iter().any(Stack::is_waiting)
+                && !self.is_held()
+            {
                 self.check_health(earlier, &mut signals).await?;
             }
             loop {
-                wave.iter().for_each(|stack| self.notice(stack));
+                wave.iter().for_each(|stack| self.hold_if_failed(stack));
                 if self.is_held() {
                     return Ok(());
                 }
-                self.carry_out(wave, &mut signals).await?;
-                let later: Vec<&Stack> = wave.iter().filter(|stack| stack.stage() == Stage::Later).collect();
-                if later.is_empty() || self.is_held() {
+                self.apply_wave(wave, &mut signals).await?;
+                let unplanned: Vec<&Stack> =
+                    wave.iter().filter(|stack| stack.stage() == Stage::Unplanned).collect();
+                if unplanned.is_empty() || self.is_held() {
                     break;
                 }
-                approver.approve(later).await?;
+                approver.approve(unplanned).await?;
             }
         }
         Ok(())
@@ -121,49 +127,49 @@ impl Rollout<'_> {
     }
 
     /// Prevents any more stacks from starting. Only the first reason is reported.
-    fn hold(&self, reason: Held) {
+    fn hold(&self, reason: HoldReason) {
         self.reason.borrow_mut().get_or_insert(reason);
     }
 
     /// Holds back the remaining stacks if `stack` failed or was refused, and the rollout stops on failure.
-    fn notice(&self, stack: &Stack) {
+    fn hold_if_failed(&self, stack: &Stack) {
         let what = match stack.stage() {
             Stage::Refused(_, why) => why,
             Stage::Ended(exit) if exit != Exit::Success => "has failed",
             _ => return,
         };
-        if self.stops {
-            self.hold(Held::Failure(format!("{} {what}", stack.describe())));
+        if self.stops_on_failure {
+            self.hold(HoldReason::Failure(format!("{} {what}", stack.describe())));
         }
     }
 
     async fn check_health(&self, earlier: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         tokio::select! {
             ended = health::soak(earlier, self.arguments.soak, self.global, self.output) => {
-                ended.map_err(|reason| self.hold(Held::Failure(reason))).map_err(|()| Exit::Blocked)
+                ended.map_err(|reason| self.hold(HoldReason::Failure(reason))).map_err(|()| Exit::Blocked)
             }
             signal = signals.next() => Err(self.interrupted(signal)),
         }
     }
 
     fn interrupted(&self, signal: u8) -> Exit {
-        self.hold(Held::Interrupted);
+        self.hold(HoldReason::Interrupted);
         Exit::Signal(signal)
     }
 
     /// Applies the approved stacks of a wave, up to `--parallelism` at a time per context. A signal prevents new
     /// runs from starting and is forwarded to those in progress.
-    async fn carry_out(&self, wave: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
+    async fn apply_wave(&self, wave: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         let Rollout { arguments, global, output, .. } = *self;
         let ready: Vec<&Stack> =
             wave.iter().filter(|stack| matches!(stack.stage(), Stage::Approved(_))).collect();
         let width = ready.iter().map(|stack| stack.label.chars().count()).max().unwrap_or(0);
         if let Some(first) =
-            ready.first().filter(|_| self.stacks.iter().any(|one| matches!(one.wave, Wave::Number(_))))
+            ready.first().filter(|_| self.stacks.iter().any(|stack| matches!(stack.wave, Wave::Number(_))))
         {
             output.say(&format!("Applying {}: {}.", first.wave, count(ready.len(), "stack")));
         }
-        let (signalled, heard) = watch::channel(None);
+        let (signal_sender, signal_receiver) = watch::channel(None);
         let runs = contexts::each(ready, arguments.parallelism, global, async |stack, _| {
             let Stage::Approved(terms) = stack.stage() else { return };
             if self.is_held() {
@@ -172,8 +178,8 @@ impl Rollout<'_> {
             let job = Job {
                 file: &stack.entry.found.path,
                 terms: &terms,
-                is_warned: stack.saved.is_none(),
-                record: self.record(stack),
+                warnings_shown: stack.saved.is_none(),
+                record: self.recording_path(stack),
             };
             let (label, command) =
                 (padded(&stack.label, width), process::command(&job, arguments, global, output));
@@ -183,10 +189,10 @@ impl Rollout<'_> {
                     process::print_event(&line, &stack.label, output);
                 }
             };
-            let ended = process::apply(command, &label, heard.clone(), output, on_event).await;
+            let ended = process::apply(command, &label, signal_receiver.clone(), output, on_event).await;
             let failed = |error| output.error(&format!("{label}  cannot be applied: {error}"), None);
-            stack.set(Stage::Ended(ended.unwrap_or_else(failed)));
-            self.notice(stack);
+            stack.set_stage(Stage::Ended(ended.unwrap_or_else(failed)));
+            self.hold_if_failed(stack);
         });
         let mut ended = Ok(());
         tokio::pin!(runs);
@@ -196,7 +202,7 @@ impl Rollout<'_> {
                 number = signals.next() => {
                     ended = Err(self.interrupted(number));
                     signals.skip_echo().await;
-                    signalled.send_replace(Some(number));
+                    signal_sender.send_replace(Some(number));
                 }
                 _ = &mut runs => return ended,
             }
@@ -204,31 +210,31 @@ impl Rollout<'_> {
     }
 
     /// Returns the `--record` path for a child process, or `None` to let the child use its default.
-    fn record(&self, stack: &Stack) -> Option<PathBuf> {
+    fn recording_path(&self, stack: &Stack) -> Option<PathBuf> {
         let (loaded, below) = (stack.entry.loaded.as_ref().ok()?, &stack.entry.found.below);
         match self.arguments.record.as_deref() {
             Some(file) if is_one_file(self.arguments) => Some(file.to_owned()),
             Some(folder) => Some(recording::in_folder(folder, below, loaded)),
             None if below == Path::new("") => None,
-            None => Some(recording::in_folder(Path::new(recording::USUAL_FOLDER), below, loaded))
+            None => Some(recording::in_folder(Path::new(recording::DEFAULT_FOLDER), below, loaded))
                 .filter(|file| file.exists()),
         }
     }
 
     /// Explains how to continue with the stacks that were held back.
-    fn help(&self, reason: &Held) -> String {
-        if let Held::Interrupted = reason {
+    fn help(&self, reason: &HoldReason) -> String {
+        if let HoldReason::Interrupted = reason {
             return "nothing was changed in them. Run the command again to continue".to_owned();
         }
         let instead = if self.arguments.soak.is_zero() { "" } else { " instead of --soak" };
         let contexts: BTreeSet<_> = self.stacks.iter().filter_map(|stack| stack.entry.context()).collect();
-        let of_one = match contexts.len() {
+        let context_hint = match contexts.len() {
             0 | 1 => "",
             _ => ", or --context NAME for only the stacks of one cluster",
         };
         format!(
             "nothing was changed in them. Fix that or revert the change, and run the command again. If the \
-             change is not the cause, as in an outage, pass --keep-going{instead}{of_one}"
+             change is not the cause, as in an outage, pass --keep-going{instead}{context_hint}"
         )
     }
 
@@ -246,11 +252,11 @@ impl Rollout<'_> {
         let Some(reason) = self.reason.take().filter(|_| !held.is_empty()) else { return };
         let help = &self.help(&reason);
         let reason = match &reason {
-            Held::Interrupted => "the command was interrupted",
-            Held::Failure(what) => what,
+            HoldReason::Interrupted => "the command was interrupted",
+            HoldReason::Failure(what) => what,
         };
         say(format!("Held back {}, because {reason}.", count(held.len(), "stack")));
-        for wave in held.chunk_by(|one, other| one.wave == other.wave) {
+        for wave in held.chunk_by(|left, right| left.wave == right.wave) {
             let labels: Vec<&str> = wave.iter().map(|stack| stack.label.as_str()).collect();
             self.output.say(&self.output.progress.wrap(
                 "  ",

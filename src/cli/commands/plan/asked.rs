@@ -37,13 +37,13 @@ use crate::{
 };
 
 /// The command-line options that apply to every planned file.
-pub struct Asked<'a> {
+pub struct PlanOptions<'a> {
     pub global: &'a Global,
     /// The recording to plan against, instead of the cluster.
     pub against: Option<&'a Path>,
     pub format: Format,
     pub parallelism: u16,
-    pub detailed: bool,
+    pub detailed_exitcode: bool,
     pub intents: Intents,
     pub allowances: Allowances,
     /// Where plans are saved.
@@ -78,17 +78,17 @@ impl PlanOfFile<'_> {
     }
 
     /// Rebuilds the plan with its full manifests.
-    fn whole(&self) -> Plan {
+    fn full_plan(&self) -> Plan {
         let changes = serde_json::from_str(&self.changes).expect("it was written from changes");
         Plan { changes, ..self.plan.clone() }
     }
 
     /// Returns the plan's outline for the Markdown and HTML renderers.
-    pub fn for_a_page(&self) -> Saved {
-        self.with(self.plan.clone())
+    pub fn for_document(&self) -> Saved {
+        self.to_saved(self.plan.clone())
     }
 
-    fn with(&self, plan: Plan) -> Saved {
+    fn to_saved(&self, plan: Plan) -> Saved {
         let made = Made {
             stack: self.loaded.text.clone(),
             intent: self.intent.clone(),
@@ -105,7 +105,7 @@ fn saved(file: String, content: Content, made_at: Timestamp) -> Saved {
 }
 
 /// Why a file has no plan.
-pub enum Failed {
+pub enum PlanError {
     /// The stack file, recording or snapshot is unusable. The error has been printed, and these are its JSON
     /// diagnostics.
     File(Vec<Value>),
@@ -113,37 +113,37 @@ pub enum Failed {
     Cluster(kubernetes::Error),
 }
 
-impl Failed {
+impl PlanError {
     /// Returns a one-line reason for the summary table.
     pub fn reason(&self) -> String {
         match self {
-            Failed::File(_) => "the file cannot be used; see above".to_owned(),
-            Failed::Cluster(error) => error.to_string(),
+            PlanError::File(_) => "the file cannot be used; see above".to_owned(),
+            PlanError::Cluster(error) => error.to_string(),
         }
     }
 
     fn diagnostics(&self) -> Vec<Value> {
         match self {
-            Failed::File(findings) => findings.clone(),
-            Failed::Cluster(error) => vec![no_plan(&error.to_string())],
+            PlanError::File(findings) => findings.clone(),
+            PlanError::Cluster(error) => vec![no_plan_diagnostic(&error.to_string())],
         }
     }
 }
 
 /// Builds the JSON diagnostic for a stack that could not be planned.
-pub fn no_plan(reason: &str) -> Value {
+pub fn no_plan_diagnostic(reason: &str) -> Value {
     json!({ "severity": "error", "code": "plan::no_plan", "summary": reason, "detail": null })
 }
 
-impl<'a> Asked<'a> {
+impl<'a> PlanOptions<'a> {
     /// Returns options that plan against the live cluster and print text without saving it.
     pub fn of(intents: &Intents, parallelism: u16, global: &'a Global) -> Self {
-        Asked {
+        PlanOptions {
             global,
             against: None,
             format: Format::Text,
             parallelism,
-            detailed: false,
+            detailed_exitcode: false,
             intents: intents.clone(),
             allowances: intents.allowances(),
             out: None,
@@ -157,8 +157,8 @@ impl<'a> Asked<'a> {
         entry: &'e Entry,
         look: &Look<'_>,
         output: &Output,
-    ) -> Result<PlanOfFile<'e>, Failed> {
-        let loaded = entry.loaded.as_ref().map_err(|findings| Failed::File(findings.clone()))?;
+    ) -> Result<PlanOfFile<'e>, PlanError> {
+        let loaded = entry.loaded.as_ref().map_err(|findings| PlanError::File(findings.clone()))?;
         let work = Box::pin(self.plan_loaded(entry, loaded, look, output));
         if self.against.is_some() || self.intents.restore.is_none() {
             return work.await;
@@ -172,21 +172,21 @@ impl<'a> Asked<'a> {
         loaded: &'e StackFile,
         look: &Look<'_>,
         output: &Output,
-    ) -> Result<PlanOfFile<'e>, Failed> {
+    ) -> Result<PlanOfFile<'e>, PlanError> {
         let global = Some(self.global).filter(|_| self.against.is_none());
         let resolved = snapshots::resolved(&self.intents, loaded, None, global, output).await;
         let (mut intent, notes) = resolved.map_err(|error| {
             snapshots::not_found(&error, output);
-            Failed::File(vec![no_plan(&error.to_string())])
+            PlanError::File(vec![no_plan_diagnostic(&error.to_string())])
         })?;
         let (mut planned, now) = match self.against {
             Some(path) => {
                 let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);
-                (planned.map_err(|reason| Failed::File(vec![no_plan(&reason)]))?, output.now())
+                (planned.map_err(|reason| PlanError::File(vec![no_plan_diagnostic(&reason)]))?, output.now())
             }
             None => {
-                let cluster = look.cluster_for(loaded).await.map_err(Failed::Cluster)?;
-                (cluster.plan(loaded, &intent).await.map_err(Failed::Cluster)?, cluster.now())
+                let cluster = look.cluster_for(loaded).await.map_err(PlanError::Cluster)?;
+                (cluster.plan(loaded, &intent).await.map_err(PlanError::Cluster)?, cluster.now())
             }
         };
         intent.pin(&planned.plan.intended);
@@ -219,9 +219,9 @@ impl<'a> Asked<'a> {
     }
 
     /// Converts a plan or a planning failure for the Markdown and HTML renderers.
-    pub fn for_a_page(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Saved {
+    pub fn for_document(&self, file: &Found, made: &Result<PlanOfFile<'_>, PlanError>) -> Saved {
         match made {
-            Ok(made) => made.for_a_page(),
+            Ok(made) => made.for_document(),
             Err(failed) => {
                 saved(file.name(), Content::NoPlan(failed.diagnostics()), self.global.connection.clock.now())
             }
@@ -232,13 +232,13 @@ impl<'a> Asked<'a> {
     pub fn save(
         &self,
         file: &Found,
-        made: &Result<PlanOfFile<'_>, Failed>,
+        made: &Result<PlanOfFile<'_>, PlanError>,
         output: &Output,
     ) -> Result<(), Exit> {
         let Some(out) = &self.out else { return Ok(()) };
         let saved = match made {
-            Ok(made) => made.with(made.whole()),
-            Err(_) => self.for_a_page(file, made),
+            Ok(made) => made.to_saved(made.full_plan()),
+            Err(_) => self.for_document(file, made),
         };
         plan_file::write(&out.of(file), &saved, output)
     }
@@ -255,7 +255,7 @@ impl<'a> Asked<'a> {
     }
 
     /// Renders a plan as text, followed by any advice.
-    pub fn shown(&self, file: &Found, made: &PlanOfFile<'_>, style: Style) -> String {
+    pub fn render_text(&self, file: &Found, made: &PlanOfFile<'_>, style: Style) -> String {
         let target = stacks::target(made.loaded, self.global);
         let saved = self.out.as_ref().map(|out| self.saved_target(&out.of(file)));
         let whole_digest = !io::stdout().is_terminal();
@@ -266,8 +266,8 @@ impl<'a> Asked<'a> {
         };
         let hint = (self.hints && !made.loaded.is_rendered()).then_some(hint);
         let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
-        let advice = made.advice.as_ref().map(|one| render::advice(one, &target, style));
-        let plan = made.whole();
+        let advice = made.advice.as_ref().map(|advice| render::advice(advice, &target, style));
+        let plan = made.full_plan();
         let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);
         if made.loaded.is_rendered()
             && let Some(flag) = helm::expect_flag(&made.loaded.text, &plan)
@@ -278,20 +278,20 @@ impl<'a> Asked<'a> {
     }
 
     /// Renders the plan and the stack file's warnings as JSON. If planning failed, renders the errors instead.
-    pub fn json(&self, file: &Found, made: &Result<PlanOfFile<'_>, Failed>) -> Value {
+    pub fn json(&self, file: &Found, made: &Result<PlanOfFile<'_>, PlanError>) -> Value {
         match made {
             Ok(made) => {
                 let StackFile { text, checked, .. } = made.loaded;
-                document::json(&made.whole(), self.about(made), text, checked, made.made_at)
+                document::json(&made.full_plan(), self.about(made), text, checked, made.made_at)
             }
             Err(failed) => render::json_without_plan(&file.name(), &failed.diagnostics()),
         }
     }
 
     /// Returns the exit code for one file's result.
-    pub fn ended(&self, made: &Result<PlanOfFile<'_>, Failed>) -> Exit {
+    pub fn exit_code(&self, made: &Result<PlanOfFile<'_>, PlanError>) -> Exit {
         match made {
-            Ok(made) => exit(&made.plan, &self.allowances, self.detailed && made.has_work()),
+            Ok(made) => exit(&made.plan, &self.allowances, self.detailed_exitcode && made.has_work()),
             Err(_) => Exit::Error,
         }
     }

@@ -4,7 +4,7 @@ use std::{fs, path::PathBuf};
 
 use serde_json::{Value, json};
 
-use super::asked::{Asked, Failed, PlanOfFile, no_plan};
+use super::asked::{PlanError, PlanOfFile, PlanOptions, no_plan_diagnostic};
 use crate::{
     cli::{
         arguments::{Applies, Format, Global, Plan as Arguments},
@@ -22,38 +22,41 @@ use crate::{
 };
 
 /// The planning result for each stack file.
-type Plans<'e> = Vec<(&'e Entry, Result<PlanOfFile<'e>, Failed>)>;
+type Plans<'e> = Vec<(&'e Entry, Result<PlanOfFile<'e>, PlanError>)>;
 
 /// Plans the files that the flags select.
-pub async fn many(
+pub async fn plan_many(
     files: Vec<Found>,
     named: &[PathBuf],
     arguments: &Arguments,
-    asked: &Asked<'_>,
+    options: &PlanOptions<'_>,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    if let Some(out) = &asked.out {
-        out.is_good(&Vec::from_iter(&files), output)?;
+    if let Some(out) = &options.out {
+        out.prepare_folders(&Vec::from_iter(&files), output)?;
     }
     let names: Vec<String> = files.iter().map(Found::name).collect();
     let mut entries = fleet::open(files, output);
-    if let Err(refusal) = select(&mut entries, named, arguments, asked, output) {
-        return Err(not_asked(&refusal, &names, asked.format, output));
+    if let Err(refusal) = select(&mut entries, named, arguments, options, output) {
+        return Err(report_refusal(&refusal, &names, options.format, output));
     }
     entries.sort_by_cached_key(|entry| entry.found.name());
-    let made =
-        each(&entries, asked, output).await.map_err(|why| not_asked(&why, &names, asked.format, output))?;
-    let exit = made.iter().map(|(_, made)| asked.ended(made)).fold(Exit::Success, Exit::worse);
-    for (entry, made) in &made {
-        asked.save(&entry.found, made, output)?;
+    let planned = plan_each(&entries, options, output)
+        .await
+        .map_err(|why| report_refusal(&why, &names, options.format, output))?;
+    let exit = planned.iter().map(|(_, planned)| options.exit_code(planned)).fold(Exit::Success, Exit::worse);
+    for (entry, planned) in &planned {
+        options.save(&entry.found, planned, output)?;
     }
-    let printed = match asked.format {
-        Format::Json => print_json(&made, asked, output),
-        Format::Text => output.answer_on(&as_text(&made, asked, output.answer)),
+    let printed = match options.format {
+        Format::Json => print_json(&planned, options, output),
+        Format::Text => output.answer_on(&as_text(&planned, options, output.answer)),
         Format::Markdown | Format::Html => {
-            let plans: Vec<Saved> =
-                made.into_iter().map(|(entry, made)| asked.for_a_page(&entry.found, &made)).collect();
-            output.answer_on(&match asked.format {
+            let plans: Vec<Saved> = planned
+                .into_iter()
+                .map(|(entry, planned)| options.for_document(&entry.found, &planned))
+                .collect();
+            output.answer_on(&match options.format {
                 Format::Html => render::plans_html(&plans, output.now()),
                 _ => document::markdown(&plans),
             })
@@ -68,7 +71,7 @@ fn select(
     entries: &mut Vec<Entry>,
     named: &[PathBuf],
     arguments: &Arguments,
-    Asked { global, out, .. }: &Asked<'_>,
+    PlanOptions { global, out, .. }: &PlanOptions<'_>,
     output: &Output,
 ) -> Result<(), Refusal> {
     clashes::any(&*entries)?;
@@ -93,27 +96,30 @@ fn select(
     Ok(())
 }
 
-async fn each<'e>(
+async fn plan_each<'e>(
     entries: impl IntoIterator<Item = &'e Entry>,
-    asked: &Asked<'_>,
+    options: &PlanOptions<'_>,
     output: &Output,
 ) -> Result<Plans<'e>, Refusal> {
-    let made = contexts::each(entries, asked.parallelism, asked.global, async |entry, look| {
-        (entry, asked.plan(entry, look, output).await)
+    let planned = contexts::each(entries, options.parallelism, options.global, async |entry, look| {
+        (entry, options.plan(entry, look, output).await)
     });
-    let made = made.await;
-    let failed = made.iter().filter_map(|(entry, made)| match made {
-        Err(Failed::Cluster(error)) => Some((*entry, error)),
+    let planned = planned.await;
+    let failed = planned.iter().filter_map(|(entry, planned)| match planned {
+        Err(PlanError::Cluster(error)) => Some((*entry, error)),
         _ => None,
     });
     contexts::report(failed, output);
     // Skip the check for a shared journal, because one recording may stand in for several clusters.
-    if asked.against.is_some() {
-        return Ok(made);
+    if options.against.is_some() {
+        return Ok(planned);
     }
-    let planned: Vec<_> =
-        made.iter().flat_map(|(_, made)| made).map(|made| (made.loaded, &made.plan)).collect();
-    clashes::same_journal(&planned).map_or(Ok(made), Err)
+    let plans: Vec<_> = planned
+        .iter()
+        .flat_map(|(_, planned)| planned)
+        .map(|planned| (planned.loaded, &planned.plan))
+        .collect();
+    clashes::same_journal(&plans).map_or(Ok(planned), Err)
 }
 
 /// Plans several stacks that are to be applied together, and shows the plans.
@@ -122,43 +128,45 @@ pub async fn plan_together<'e>(
     arguments: &Applies,
     global: &Global,
     output: &Output,
-) -> Result<Vec<Result<PlanOfFile<'e>, Failed>>, Exit> {
-    let asked = Asked::of(&arguments.intents, arguments.parallelism, global);
-    let made = each(entries, &asked, output).await.map_err(|why| why.print(output))?;
+) -> Result<Vec<Result<PlanOfFile<'e>, PlanError>>, Exit> {
+    let options = PlanOptions::of(&arguments.intents, arguments.parallelism, global);
+    let planned = plan_each(entries, &options, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
         // Stdout is reserved for JSON, and each child process emits its own plan there.
-        output.say(&as_text(&made, &asked, output.progress));
+        output.say(&as_text(&planned, &options, output.progress));
     } else {
-        output.answer_on(&as_text(&made, &asked, output.answer))?;
+        output.answer_on(&as_text(&planned, &options, output.answer))?;
     }
-    Ok(made.into_iter().map(|(_, made)| made).collect())
+    Ok(planned.into_iter().map(|(_, planned)| planned).collect())
 }
 
-fn not_asked(refusal: &Refusal, files: &[String], format: Format, output: &Output) -> Exit {
+fn report_refusal(refusal: &Refusal, files: &[String], format: Format, output: &Output) -> Exit {
     let exit = refusal.print(output);
     if format == Format::Json {
-        let without = |file: &String| render::json_without_plan(file, &[no_plan(&refusal.what)]);
+        let without = |file: &String| render::json_without_plan(file, &[no_plan_diagnostic(&refusal.what)]);
         output.answer(&format!("{:#}\n", json!(files.iter().map(without).collect::<Vec<Value>>())));
     }
     exit
 }
 
 /// Prints a JSON array one plan at a time. Building the whole array would take several times as much memory.
-fn print_json(made: &Plans<'_>, asked: &Asked<'_>, output: &Output) -> Result<(), Exit> {
-    for (index, (entry, made)) in made.iter().enumerate() {
-        let plan = format!("{:#}", asked.json(&entry.found, made)).replace('\n', "\n  ");
+fn print_json(planned: &Plans<'_>, options: &PlanOptions<'_>, output: &Output) -> Result<(), Exit> {
+    for (index, (entry, planned)) in planned.iter().enumerate() {
+        let plan = format!("{:#}", options.json(&entry.found, planned)).replace('\n', "\n  ");
         output.answer_on(&format!("{}\n  {plan}", if index == 0 { '[' } else { ',' }))?;
     }
-    output.answer_on(if made.is_empty() { "[]\n" } else { "\n]\n" })
+    output.answer_on(if planned.is_empty() { "[]\n" } else { "\n]\n" })
 }
 
-fn as_text(made: &Plans<'_>, asked: &Asked<'_>, style: Style) -> String {
-    let plans = made.iter().filter_map(|(entry, made)| Some((&entry.found, made.as_ref().ok()?)));
+fn as_text(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) -> String {
+    let plans = planned.iter().filter_map(|(entry, planned)| Some((&entry.found, planned.as_ref().ok()?)));
     let mut text: String =
-        plans.map(|(file, made)| format!("{}\n", asked.shown(file, made, style))).collect();
-    let files: Vec<String> = made.iter().map(|(entry, _)| entry.found.name()).collect();
-    let plans = made.iter().map(|(_, made)| made.as_ref().map(|made| &made.plan).map_err(Failed::reason));
+        plans.map(|(file, planned)| format!("{}\n", options.render_text(file, planned, style))).collect();
+    let files: Vec<String> = planned.iter().map(|(entry, _)| entry.found.name()).collect();
+    let plans = planned
+        .iter()
+        .map(|(_, planned)| planned.as_ref().map(|planned| &planned.plan).map_err(PlanError::reason));
     let rows: Vec<(&str, Result<&Plan, String>)> = files.iter().map(String::as_str).zip(plans).collect();
-    text.push_str(&render::summary(&rows, &asked.allowances, style));
+    text.push_str(&render::summary(&rows, &options.allowances, style));
     text
 }

@@ -39,39 +39,39 @@ impl<'a> Approver<'a> {
         let (plans, files): (Vec<&Stack>, Vec<&Stack>) =
             stacks.into_iter().partition(|stack| stack.saved.is_some());
         let ready = if files.is_empty() { Vec::new() } else { self.plan(files).await? };
-        if self.asks() && !ready.is_empty() {
-            let plans: Vec<&Plan> = ready.iter().map(|(_, made)| &made.plan).collect();
+        if self.needs_prompt() && !ready.is_empty() {
+            let plans: Vec<&Plan> = ready.iter().map(|(_, planned)| &planned.plan).collect();
             if !consent::says(&consent::question_for_several(&plans), "yes", self.output) {
                 self.output.say("None of these stacks was changed.");
                 return Err(Exit::Error);
             }
         }
-        for (stack, made) in ready {
-            let shown = made.plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
+        for (stack, planned) in ready {
+            let shown = planned.plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
             let terms = match self.arguments.how.auto_approve {
-                true => Terms::Any { shown, subject: subject(made.loaded, &made.plan) },
+                true => Terms::Any { shown, subject: subject(planned.loaded, &planned.plan) },
                 false => Terms::Digest(shown),
             };
-            stack.set(self.stage(stack, terms).await?);
-            self.reviewed.extend(self.arguments.approved.then(|| made.for_a_page()));
+            stack.set_stage(self.approval_stage(stack, terms).await?);
+            self.reviewed.extend(self.arguments.approved.then(|| planned.for_document()));
         }
         for stack in plans {
             match stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
-                true => stack.set(Stage::Unchanged),
-                false => stack.set(self.stage(stack, Terms::Saved).await?),
+                true => stack.set_stage(Stage::Unchanged),
+                false => stack.set_stage(self.approval_stage(stack, Terms::Saved).await?),
             }
         }
         Ok(())
     }
 
-    fn asks(&self) -> bool {
+    fn needs_prompt(&self) -> bool {
         !self.arguments.how.auto_approve && !self.arguments.approved
     }
 
     /// Shows the plans, and returns those that can be applied now.
     async fn plan<'s>(&self, stacks: Vec<&'s Stack>) -> Result<Vec<(&'s Stack, PlanOfFile<'s>)>, Exit> {
         let Approver { arguments, global, output, .. } = *self;
-        if self.asks() && !can_ask() {
+        if self.needs_prompt() && !can_ask() {
             let help = "pass --auto-approve or --approved, or apply plans that `plan --out` saved";
             return Err(
                 output.error("apply asks for approval, but there is no terminal to ask on", Some(help))
@@ -80,33 +80,34 @@ impl<'a> Approver<'a> {
         let plans =
             plan::plan_together(stacks.iter().map(|stack| &stack.entry), arguments, global, output).await?;
         let allowances = arguments.intents.allowances();
-        let (mut ready, mut later, mut created) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for (stack, made) in stacks.into_iter().zip(plans) {
-            let Ok(made) = made else {
-                stack.set(Stage::Refused(Exit::Error, "could not be planned"));
+        let (mut ready, mut deferred, mut new_namespaces) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for (stack, planned) in stacks.into_iter().zip(plans) {
+            let Ok(planned) = planned else {
+                stack.set_stage(Stage::Refused(Exit::Error, "could not be planned"));
                 continue;
             };
-            let Plan { namespace_exists, namespace, target, .. } = &made.plan;
-            match plan::exit(&made.plan, &allowances, false) {
-                Exit::Success if !made.has_work() => stack.set(Stage::Unchanged),
+            let Plan { namespace_exists, namespace, target, .. } = &planned.plan;
+            match plan::exit(&planned.plan, &allowances, false) {
+                Exit::Success if !planned.has_work() => stack.set_stage(Stage::Unchanged),
                 Exit::Success
-                    if *namespace_exists || created.insert((target.context.clone(), namespace.clone())) =>
+                    if *namespace_exists
+                        || new_namespaces.insert((target.context.clone(), namespace.clone())) =>
                 {
-                    ready.push((stack, made));
+                    ready.push((stack, planned));
                 }
                 // The API server can only dry-run this stack's objects once the namespace exists.
-                Exit::Success => later.push(stack.label.as_str()),
-                Exit::Blocked if made.plan.is_applicable() => {
-                    stack.set(Stage::Refused(Exit::Blocked, "needs an allowance"))
+                Exit::Success => deferred.push(stack.label.as_str()),
+                Exit::Blocked if planned.plan.is_applicable() => {
+                    stack.set_stage(Stage::Refused(Exit::Blocked, "needs an allowance"))
                 }
-                Exit::Blocked => stack.set(Stage::Refused(Exit::Blocked, "is blocked")),
-                exit => stack.set(Stage::Refused(exit, "could not be read completely")),
+                Exit::Blocked => stack.set_stage(Stage::Refused(Exit::Blocked, "is blocked")),
+                exit => stack.set_stage(Stage::Refused(exit, "could not be read completely")),
             }
         }
-        if !later.is_empty() {
+        if !deferred.is_empty() {
             let what = format!(
                 "These stacks will be planned again once their new namespaces exist: {}.",
-                later.join(", ")
+                deferred.join(", ")
             );
             output.say(&output.progress.wrap("", 0, &what));
         }
@@ -114,7 +115,7 @@ impl<'a> Approver<'a> {
     }
 
     /// Approves a stack on the given `terms`. With `--approved`, uses the pull request's decision instead.
-    async fn stage(&mut self, stack: &Stack, terms: Terms) -> Result<Stage, Exit> {
+    async fn approval_stage(&mut self, stack: &Stack, terms: Terms) -> Result<Stage, Exit> {
         if !self.arguments.approved {
             return Ok(Stage::Approved(terms));
         }

@@ -12,29 +12,30 @@ use crate::{
     report::waves,
 };
 
-const EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Polls the health of the `earlier` stacks until `time` has passed, and at least once. The error describes the
 /// first stack that is unhealthy or cannot be checked.
 pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &Output) -> Result<(), String> {
     let stacks: Vec<&Stack> =
-        earlier.iter().filter(|stack| stack.saved.as_ref().is_none_or(|saved| !saved.ends)).collect();
+        earlier.iter().filter(|stack| stack.saved.as_ref().is_none_or(|saved| !saved.ends_stack)).collect();
     let Some(wave) = stacks.last().map(|stack| stack.wave) else { return Ok(()) };
     if !time.is_zero() {
         let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
         output.say(&format!("Checking that {wave} stays healthy for {time:#}."));
     }
-    let (began, mut before) = (Instant::now(), Vec::new());
+    let (started, mut previous) = (Instant::now(), Vec::new());
     loop {
-        let is_last = began.elapsed() >= time;
-        let all = contexts::each(stacks.iter().copied(), status::AT_ONCE, global, async |stack, look| {
-            status::of_entry(&stack.entry, look, global).await.map(|(status, _)| status)
-        });
+        let is_last = started.elapsed() >= time;
+        let statuses =
+            contexts::each(stacks.iter().copied(), status::AT_ONCE, global, async |stack, look| {
+                status::of_entry(&stack.entry, look, global).await.map(|(status, _)| status)
+            });
         let mut now = Vec::new();
-        for (index, (stack, status)) in stacks.iter().zip(all.await).enumerate() {
+        for (index, (stack, status)) in stacks.iter().zip(statuses.await).enumerate() {
             let status =
                 status.map_err(|reason| format!("{} cannot be checked: {reason}", stack.describe()))?;
-            if let Some(objection) = waves::objection(&status, before.get(index)) {
+            if let Some(objection) = waves::objection(&status, previous.get(index)) {
                 return Err(format!("{} {objection}", stack.describe()));
             }
             now.push(status);
@@ -43,7 +44,7 @@ pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &O
             output.say(&format!("All stacks up to {wave} are healthy."));
             return Ok(());
         }
-        before = now;
-        sleep_until(Instant::now() + EVERY.min(time.saturating_sub(began.elapsed()))).await;
+        previous = now;
+        sleep_until(Instant::now() + POLL_INTERVAL.min(time.saturating_sub(started.elapsed()))).await;
     }
 }

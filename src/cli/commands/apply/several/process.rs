@@ -31,7 +31,7 @@ pub struct Job<'a> {
     /// The plan that the child may apply.
     pub terms: &'a Terms,
     /// Whether the parent has already printed the stack file's warnings.
-    pub is_warned: bool,
+    pub warnings_shown: bool,
     /// The recording to update, or `None` for the default.
     pub record: Option<PathBuf>,
 }
@@ -52,7 +52,7 @@ pub fn describe(exit: Exit) -> &'static str {
 
 /// Builds the `apply --child` command for one stack.
 pub fn command(
-    one: &Job<'_>,
+    job: &Job<'_>,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
@@ -65,7 +65,7 @@ pub fn command(
     };
     flag("--context", global.context.as_ref().map(OsString::from));
     flag("--kubeconfig", global.kubeconfig.as_ref().map(OsString::from));
-    match one.terms {
+    match job.terms {
         Terms::Saved => {}
         Terms::Digest(digest) => flag("--expect", Some(digest.into())),
         Terms::Any { shown, subject } => {
@@ -73,16 +73,16 @@ pub fn command(
             flag("--subject", Some(subject.into()));
         }
     }
-    flag("--record", one.record.as_ref().map(OsString::from));
-    flags.extend(matches!(one.terms, Terms::Any { .. }).then(|| "--auto-approve".into()));
-    flags.extend(one.is_warned.then(|| "--warned".into()));
+    flag("--record", job.record.as_ref().map(OsString::from));
+    flags.extend(matches!(job.terms, Terms::Any { .. }).then(|| "--auto-approve".into()));
+    flags.extend(job.warnings_shown.then(|| "--warned".into()));
     flags.extend(arguments.for_each_run());
     let mut command = Command::new(program);
     command
         .arg0(process::NAME)
         .args(flags)
         .arg("--")
-        .arg(one.file)
+        .arg(job.file)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
@@ -107,10 +107,10 @@ pub async fn apply(
     output: &Output,
     on_event: impl FnMut(String),
 ) -> io::Result<Exit> {
-    let room = output.progress.width.saturating_sub(label.chars().count() + 2);
-    let mut child = command?.env("COLUMNS", room.to_string()).spawn()?;
-    let said = lines(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
-    let events = lines(child.stdout.take(), on_event);
+    let columns = output.progress.width.saturating_sub(label.chars().count() + 2);
+    let mut child = command?.env("COLUMNS", columns.to_string()).spawn()?;
+    let progress = for_each_line(child.stderr.take(), |line| output.say(&format!("{label}  {line}")));
+    let events = for_each_line(child.stdout.take(), on_event);
     // Keep stdin open until the child exits. `wait` would close it, which the child treats as a request to stop.
     let mut requests = child.stdin.take().expect("it is piped");
     let ended = async {
@@ -125,19 +125,19 @@ pub async fn apply(
             }
         }
     };
-    let ((), (), status) = tokio::join!(said, events, ended);
-    status.map(exit)
+    let ((), (), status) = tokio::join!(progress, events, ended);
+    status.map(exit_from_status)
 }
 
-async fn lines(from: Option<impl AsyncRead + Unpin>, mut tell: impl FnMut(String)) {
+async fn for_each_line(from: Option<impl AsyncRead + Unpin>, mut on_line: impl FnMut(String)) {
     let Some(from) = from else { return };
     let mut lines = BufReader::new(from).lines();
     while let Ok(Some(line)) = lines.next_line().await {
-        tell(line);
+        on_line(line);
     }
 }
 
-fn exit(status: ExitStatus) -> Exit {
+fn exit_from_status(status: ExitStatus) -> Exit {
     match status.code().and_then(|code| u8::try_from(code).ok()) {
         Some(0) => Exit::Success,
         Some(3) => Exit::Blocked,
@@ -158,7 +158,7 @@ mod tests {
     use crate::cli::arguments;
 
     #[test]
-    fn each_run_accepts_the_flags_that_it_is_given() {
+    fn child_command_parses_and_keeps_the_allowances() {
         let all = arguments::Arguments::parse_from([
             "x",
             "apply",
@@ -173,16 +173,17 @@ mod tests {
             "Secret/a-reader",
         ]);
         let arguments::Command::Apply(applies) = &all.command else { panic!("it is apply") };
-        let one = Job {
+        let job = Job {
             file: Path::new("a.toml"),
             terms: &Terms::Any { shown: "7f3a91c2".into(), subject: "1b02".into() },
-            is_warned: true,
+            warnings_shown: true,
             record: Some("state/a.json".into()),
         };
-        let child = command(&one, applies, &all.global, &Output::new(&all.global)).expect("this program");
+        let child = command(&job, applies, &all.global, &Output::new(&all.global)).expect("this program");
         let typed = [child.as_std().get_program()].into_iter().chain(child.as_std().get_args());
-        let its = arguments::Arguments::try_parse_from(typed).expect("a good command line").command;
-        let arguments::Command::Apply(its) = its else { panic!("it is apply") };
-        assert_eq!(its.intents.allowances(), applies.intents.allowances());
+        let child_arguments =
+            arguments::Arguments::try_parse_from(typed).expect("a good command line").command;
+        let arguments::Command::Apply(child_arguments) = child_arguments else { panic!("it is apply") };
+        assert_eq!(child_arguments.intents.allowances(), applies.intents.allowances());
     }
 }

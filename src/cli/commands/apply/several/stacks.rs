@@ -45,7 +45,7 @@ impl fmt::Display for Wave {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stage {
     /// The stack has not been planned yet, or must be planned again once another stack has created its namespace.
-    Later,
+    Unplanned,
     /// There is nothing to do.
     Unchanged,
     /// The stack cannot be applied. The text follows the stack's name in messages, as in "is blocked".
@@ -73,7 +73,7 @@ impl Stage {
     pub fn exit(&self) -> Option<Exit> {
         match self {
             Stage::Refused(exit, _) | Stage::Ended(exit) => Some(*exit),
-            Stage::Later | Stage::Unchanged | Stage::Approved(_) => None,
+            Stage::Unplanned | Stage::Unchanged | Stage::Approved(_) => None,
         }
     }
 }
@@ -85,7 +85,7 @@ pub struct SavedPlan {
     /// Whether `apply` has anything to do.
     pub has_work: bool,
     /// Whether the plan destroys or releases the stack.
-    pub ends: bool,
+    pub ends_stack: bool,
 }
 
 /// A stack in a rollout.
@@ -123,7 +123,7 @@ impl Stack {
             entry,
             saved,
             run: RefCell::default(),
-            stage: RefCell::new(Stage::Later),
+            stage: RefCell::new(Stage::Unplanned),
         }
     }
 
@@ -133,13 +133,13 @@ impl Stack {
     }
 
     /// Moves the stack to a new stage.
-    pub fn set(&self, stage: Stage) {
+    pub fn set_stage(&self, stage: Stage) {
         self.stage.replace(stage);
     }
 
     /// Returns true if the stack still has to be planned or applied.
     pub fn is_waiting(&self) -> bool {
-        matches!(self.stage(), Stage::Later | Stage::Approved(_))
+        matches!(self.stage(), Stage::Unplanned | Stage::Approved(_))
     }
 
     /// Formats the stack's label and wave for use in a sentence.
@@ -177,7 +177,7 @@ pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<V
     let (mut files, mut plans) = (Vec::new(), Vec::new());
     for found in folders::files(&arguments.files, Kind::Either, arguments.depth, output)? {
         match plan_file::peek(&found.path) {
-            Some(saved) => plans.push(of_plan(found, saved.ok())),
+            Some(saved) => plans.push(stack_from_saved_plan(found, saved.ok())),
             None => files.push(found),
         }
     }
@@ -199,7 +199,7 @@ pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<V
 }
 
 /// Builds a `Stack` from a saved plan. If the plan is invalid, the child process reports the error later.
-fn of_plan(found: Found, saved: Option<Saved>) -> Stack {
+fn stack_from_saved_plan(found: Found, saved: Option<Saved>) -> Stack {
     let made = saved.as_ref().and_then(Saved::made);
     let loaded = saved.as_ref().zip(made).and_then(|(Saved { file, .. }, made)| {
         Some(StackFile {
@@ -213,7 +213,7 @@ fn of_plan(found: Found, saved: Option<Saved>) -> Stack {
     let loaded = loaded.or_else(|| StackFile::peek(Path::new(&saved.as_ref()?.file)));
     let saved = SavedPlan {
         has_work: made.is_none_or(|made| plan::has_work(&made.plan, made.unfinished.as_ref())),
-        ends: made.is_some_and(|made| made.intent.end.is_some()),
+        ends_stack: made.is_some_and(|made| made.intent.end.is_some()),
         file: saved.as_ref().map(|saved| saved.file.clone()),
     };
     Stack::new(Entry { found, loaded: loaded.ok_or_else(Vec::new) }, Some(saved))
