@@ -117,7 +117,8 @@ async fn plan_and_apply(
     let approval = approving.given(output)?;
     let events = Events::of(arguments, output);
     events.line(&render::version_json(output.now()));
-    let (how, folder) = (&arguments.how, arguments.how.snapshot_dir.as_deref());
+    let how = &arguments.how;
+    let folder = arguments.how.snapshot_dir.as_deref();
     let (intent, notes) = match &saved {
         Some(made) => (made.intent.clone(), Vec::new()),
         None => snapshots::resolved(&arguments.intents, &loaded, folder, Some(global), output)
@@ -199,8 +200,11 @@ fn show(
     output: &Output,
 ) -> Result<(), Exit> {
     let planned = &proposal.planned;
-    let (plan, now, arguments) = (&planned.plan, output.now(), approving.arguments);
-    let (given, allowances) = (arguments.intents.allowances(), approving.possible_allowances());
+    let plan = &planned.plan;
+    let now = output.now();
+    let arguments = approving.arguments;
+    let given = arguments.intents.allowances();
+    let allowances = approving.possible_allowances();
     let unfinished = unfinished(plan, &planned.observed.live, now);
     let about = About { file: &loaded.file, permissions: &allowances, unfinished: unfinished.as_ref() };
     // In a rollout, the parent process has already shown a plan and does not forward text from stdout. If the plan

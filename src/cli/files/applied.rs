@@ -74,7 +74,7 @@ pub async fn find(
     };
     let read = read(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
     Ok(read.map(|(loaded, run)| {
-        let (target, who) = (stacks::target(&loaded, global), inert(short_name(&run.who)));
+        let target = stacks::target(&loaded, global); let who = inert(short_name(&run.who));
         output.say(&output.progress.wrap(
             "",
             0,
@@ -90,11 +90,11 @@ pub async fn find(
 /// Prints the failures that the Helm chart's Jobs recorded for one stack or the whole namespace. This includes
 /// stacks that were never created.
 pub async fn say_refusals(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
-    let (true, Ok(cluster)) =
-        (is_valid_name(namespace) && stack.is_none_or(is_valid_name), global.cluster().await)
-    else {
+    let has_valid_names = is_valid_name(namespace) && stack.is_none_or(is_valid_name);
+    let Ok(cluster) = global.cluster().await else { return };
+    if !has_valid_names {
         return;
-    };
+    }
     for reason in cluster.reader().refusals(namespace, stack).await {
         output.say(&output.progress.wrap(&output.progress.mind("warning: "), 2, &reason));
     }

@@ -43,7 +43,9 @@ impl Out {
         let mut sources: BTreeMap<PathBuf, &Found> = BTreeMap::new();
         for file in stack_files {
             if let Some(other) = sources.insert(relative_plan_path(file), file) {
-                let (other, file, name) = (other.name(), file.name(), relative_plan_path(file));
+                let other = other.name();
+                let name = relative_plan_path(file);
+                let file = file.name();
                 let what = format!(
                     "the plans of `{other}` and `{file}` would both be saved as `{}`",
                     name.display()

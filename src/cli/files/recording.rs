@@ -30,6 +30,12 @@ use crate::{
 /// Where recordings are kept by default.
 pub const DEFAULT_FOLDER: &str = "state";
 
+/// A failure to read or write a recording.
+struct FileError {
+    reason: String,
+    help: String,
+}
+
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
@@ -40,8 +46,8 @@ pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Res
     if file == Path::new("-") {
         return Ok(output.answer(&recording.text()));
     }
-    let what =
-        write_recording(&recording, &file).map_err(|(reason, help)| output.error(&reason, Some(&help)))?;
+    let what = write_recording(&recording, &file)
+        .map_err(|FileError { reason, help }| output.error(&reason, Some(&help)))?;
     output.say(&what);
     Ok(Exit::Success)
 }
@@ -60,9 +66,8 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, requested: Option
         Ok(recording) if requested.is_none() && is_of_another_stack(file, &recording) => {
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
         }
-        Ok(recording) => {
-            write_recording(&recording, file).map_err(|(reason, help)| format!("{reason}; {help}"))
-        }
+        Ok(recording) => write_recording(&recording, file)
+            .map_err(|FileError { reason, help }| format!("{reason}; {help}")),
         Err(reason) => Err(format!("`{}` was not updated: {reason}", file.display())),
     };
     match what {
@@ -94,11 +99,12 @@ async fn capture(loaded: &StackFile, cluster: &Handle) -> Result<Recording, Stri
 
 /// Writes a recording and returns a confirmation to print. Only overwrites an empty file, or a recording of the
 /// same stack on the same cluster.
-fn write_recording(recording: &Recording, file: &Path) -> Result<String, (String, String)> {
+fn write_recording(recording: &Recording, file: &Path) -> Result<String, FileError> {
     let shown = file.display();
     let text = recording.text();
-    let not_written =
-        |why: &str, help: &str| Err((format!("`{shown}` was not written: {why}"), help.to_owned()));
+    let not_written = |why: &str, help: &str| {
+        Err(FileError { reason: format!("`{shown}` was not written: {why}"), help: help.to_owned() })
+    };
     match input::text(file, limit::RECORDING) {
         Ok(existing) if existing == text => return Ok(format!("Recorded: {shown} has not changed.")),
         Ok(existing) => match Recording::read(&existing) {
@@ -143,7 +149,7 @@ pub fn plan(
     output: &Output,
 ) -> Result<Planned, String> {
     let file = if means_folder(path) { in_folder(path, below, loaded) } else { path.to_owned() };
-    let recording = read(loaded, &file).map_err(|(reason, help)| {
+    let recording = read(loaded, &file).map_err(|FileError { reason, help }| {
         output.error(&reason, Some(&help));
         reason
     })?;
@@ -159,7 +165,7 @@ pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> 
     Some(crate::stack::helm::as_running(live.object(&loaded.names().stateful_set())?))
 }
 
-fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> {
+fn read(loaded: &StackFile, file: &Path) -> Result<Recording, FileError> {
     let shown = file.display();
     let out = (file != default_path(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
     let record = format!("etcdctl-stack record {}{}", quoted(&loaded.file), out.unwrap_or_default());
@@ -168,10 +174,12 @@ fn read(loaded: &StackFile, file: &Path) -> Result<Recording, (String, String)> 
             ErrorKind::NotFound => format!("there is no recording `{shown}`"),
             _ => format!("cannot read `{shown}`: {error}"),
         };
-        (reason, format!("create one with `{record}`"))
+        FileError { reason, help: format!("create one with `{record}`") }
     })?;
-    let unusable =
-        |why: String, help: &str| (format!("cannot plan against `{shown}`: {why}"), help.to_owned());
+    let unusable = |why: String, help: &str| FileError {
+        reason: format!("cannot plan against `{shown}`: {why}"),
+        help: help.to_owned(),
+    };
     let recording = Recording::read(&text).map_err(|why| unusable(why.to_string(), why.help()))?;
     let stack = &loaded.checked.stack;
     if (&recording.stack, &recording.namespace) != (&stack.name, &stack.namespace) {

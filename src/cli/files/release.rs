@@ -75,34 +75,42 @@ pub async fn complete_from_cluster(
     cluster: &Handle,
 ) -> Result<(Release, Option<String>), String> {
     let Some((namespace, name)) = release.stack() else { return Ok((release, None)) };
-    let (last, is_running) =
+    let StackState { last_file, is_running } =
         read_stack_state(&cluster.reader(), &Names::by_default(&name, &namespace)).await?;
-    let mut release = release.after(last.as_deref(), is_running);
+    let mut release = release.after(last_file.as_deref(), is_running);
     let loaded = StackFile::of(RENDERED, &release.text());
-    if let (Some(settings), Ok(loaded)) =
-        (release.settings.as_mut().filter(|settings| !settings.allow.once.is_empty()), loaded)
+    if let Some(settings) = &mut release.settings
+        && !settings.allow.once.is_empty()
+        && let Ok(loaded) = loaded
     {
         let planned = cluster.plan(&loaded, &Intent::default()).await.map_err(|error| error.to_string())?;
         settings.granted =
             helm::granted(&settings.allow.once, &loaded.checked.stack, &planned.plan, &planned.observed.live);
     }
-    Ok((release, last))
+    Ok((release, last_file))
+}
+
+struct StackState {
+    /// The text of the last applied stack file.
+    last_file: Option<String>,
+    /// Whether the StatefulSet exists, or the journal has a run that neither destroys nor releases the stack.
+    is_running: bool,
 }
 
 /// Reads the last applied stack file and whether the stack exists. The release's other Job may be creating the
 /// stack right now. It writes the journal before the StatefulSet, so reading them in the opposite order ensures
 /// that we never see its StatefulSet without its journal.
-async fn read_stack_state(reader: &Reader, names: &Names) -> Result<(Option<String>, bool), String> {
+async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, String> {
     let stateful_set = reader.object(&names.stateful_set()).await;
     let journal = reader.journal(names).await.map_err(|error| error.to_string())?;
     if let (Lookup::Failed(reason), _) | (_, Lookup::Failed(reason)) = (&stateful_set, &journal) {
         return Err(reason.clone());
     }
     let run = journal.found().and_then(|(journal, _)| journal.run.as_ref());
-    Ok((
-        run.map(|run| run.stack.clone()),
-        !stateful_set.is_absent() || run.is_some_and(|run| run.intended.end.is_none()),
-    ))
+    Ok(StackState {
+        last_file: run.map(|run| run.stack.clone()),
+        is_running: !stateful_set.is_absent() || run.is_some_and(|run| run.intended.end.is_none()),
+    })
 }
 
 /// Adds allowances as if they had been passed on the command line.

@@ -67,7 +67,7 @@ pub fn check_folder(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>)
     let route = Route::of(stack, Saver::Run(folder_from(snapshot_dir), Risk::of(plan, |_| true)));
     plan.blocked.extend(route.refusal(plan, folder(snapshot_dir).as_deref()));
     let is_sent = route != Route::Folder && plan.steps.iter().any(Step::saves_snapshot);
-    if let Some(Err(why)) = stack.backup.as_ref().filter(|_| is_sent).map(may_get_database) {
+    if is_sent && let Some(Err(why)) = stack.backup.as_ref().map(may_get_database) {
         let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
         plan.blocked.push(Blocked::because(Code::NoSnapshot, why.to_string(), help));
     }
@@ -80,14 +80,19 @@ pub fn check_resumed(
     snapshot_dir: Option<&Path>,
     is_strict: bool,
 ) {
-    let run =
-        observed.live.journal.found().and_then(Journal::unfinished).filter(|_| observed.live.has_snapshot);
+    if !observed.live.has_snapshot {
+        return;
+    }
+    let run = observed.live.journal.found().and_then(Journal::unfinished);
     let local_snapshot =
         run.and_then(|run| run.snapshot.as_ref()).filter(|saved| Cloud::of(&saved.path).is_none());
     let expects_bucket =
         Route::of(&desired.stack, Saver::Run(folder_from(snapshot_dir), Risk::None)) != Route::Folder;
     let reuses_snapshot = !plan.steps.is_empty() && !plan.steps.iter().any(Step::saves_snapshot);
-    let Some(saved) = local_snapshot.filter(|_| expects_bucket && reuses_snapshot) else { return };
+    if !expects_bucket || !reuses_snapshot {
+        return;
+    }
+    let Some(saved) = local_snapshot else { return };
     let what =
         format!("the snapshot of the unfinished run is not in the bucket, but only in `{}`", saved.path);
     if is_strict {
@@ -132,7 +137,8 @@ pub async fn with_pod<T>(
     reads: Reads,
     work: impl Future<Output = T>,
 ) -> T {
-    let (stack, work) = (&loaded.checked.stack, Box::pin(work));
+    let stack = &loaded.checked.stack;
+    let work = Box::pin(work);
     let pods = async {
         let image = stack.backup.as_ref().and_then(|backup| Some(backup.pods()?.image));
         let image = image.or_else(|| Release::of(&loaded.text)?.settings?.image)?;

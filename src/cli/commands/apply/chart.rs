@@ -37,7 +37,10 @@ mod expect;
 
 /// Returns the Helm release in `file`, or `None` if this process is not one of the chart's Jobs.
 pub fn release_in(file: &Path) -> Option<Release> {
-    let text = (file == Path::new(IN_JOBS)).then(|| input::peek(file, limit::STACK_FILE))??;
+    if file != Path::new(IN_JOBS) {
+        return None;
+    }
+    let text = input::peek(file, limit::STACK_FILE)?;
     Release::of(&text).filter(|release| release.settings.is_some())
 }
 
@@ -80,7 +83,8 @@ pub async fn apply(
         },
     };
     let Some((namespace, stack)) = release.stack() else { return Ok(exit) };
-    let (writer, hash) = (cluster.writer(), release.hash());
+    let writer = cluster.writer();
+    let hash = release.hash();
     let written = match reason {
         Some(reason) => {
             let reason = format!(
@@ -124,7 +128,8 @@ async fn explain_failure(
     }
     commands.in_planned(&mut planned, cluster.now());
     let Planned { plan, observed, desired } = planned;
-    let (given, live) = (arguments.intents.allowances(), &observed.live);
+    let given = arguments.intents.allowances();
+    let live = &observed.live;
     let mut reasons = unread(&plan);
     reasons.extend(
         plan.blocked

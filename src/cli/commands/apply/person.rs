@@ -33,7 +33,8 @@ pub fn for_plan(
         let help = "nothing was changed; run this at a terminal, or add `--stop-source COMMAND`";
         return Err(output.error("a move needs someone to stop the source", Some(help)));
     }
-    let (output, address) = (output.clone(), desired.address());
+    let output = output.clone();
+    let address = desired.address();
     Ok(Some(Box::new(move |question| match (question, command.clone()) {
         (Question::MayFence, Some(_)) => async { Ok(()) }.boxed(),
         (Question::StopSource, Some(command)) => run_stop_command(command).boxed(),

@@ -31,6 +31,8 @@ use crate::{
     report::{Approved, Event, Report, reasons},
 };
 
+const SIGINT: u8 = 2;
+
 const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
 const NOT_WAITING: &str = "Not waiting any longer. Press Ctrl-C again to abort immediately.";
 const ABORTED: &str = "Aborted. The current step may be half done; the next apply checks and resumes.";
@@ -92,7 +94,7 @@ impl Applying<'_> {
         output.live &= locked.world.person.is_none();
         let progress = Progress::new(&output, self.approving.arguments.how.json, ready.intent().end);
         let reader = self.cluster.reader();
-        let mut stopped_by = 2;
+        let mut stopped_by = SIGINT;
         let (report, plan) = {
             let running = self.carry_out(locked, ready, &stop, &progress);
             let refreshing = progress.refresh(&reader, &ready.planned().desired);
@@ -185,7 +187,8 @@ impl Applying<'_> {
         let Applying { loaded, approving, global, output, .. } = *self;
         let events = Events::of(approving.arguments, output);
         let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
-        let (first, now) = (&ready.planned().plan, &planned.plan);
+        let first = &ready.planned().plan;
+        let now = &planned.plan;
         let destroys_other_data =
             destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
         if destroys_other_data || !approving.takes_any_plan() {
@@ -206,8 +209,8 @@ impl Applying<'_> {
 
     /// Reports why the plan was rejected after the lock was taken.
     fn report_refusal(&self, refused: &Refused, steps_before: usize) -> Exit {
-        let (events, allowances) =
-            (Events::of(self.approving.arguments, self.output), &self.settings.allowances);
+        let events = Events::of(self.approving.arguments, self.output);
+        let allowances = &self.settings.allowances;
         match refused {
             Refused::Cluster(error) => events.failed(error),
             Refused::Blocked(planned) => {

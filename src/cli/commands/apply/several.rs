@@ -48,8 +48,8 @@ enum HoldReason {
 /// Applies every stack in the given files and folders.
 pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let expect_flag = arguments.how.expect.as_ref().map(|_| "--expect".to_owned());
-    if let Some(flag) =
-        expect_flag.or_else(|| arguments.intents.single_stack_flag()).filter(|_| !is_one_file(arguments))
+    if let Some(flag) = expect_flag.or_else(|| arguments.intents.single_stack_flag())
+        && !is_one_file(arguments)
     {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
         return Err(output.error(&what, Some("name only the file of that stack")));
@@ -94,7 +94,8 @@ impl Rollout<'_> {
     /// result is stored in its `Stage`.
     async fn apply_waves(&self, approver: &mut Approver<'_>) -> Result<(), Exit> {
         // Share one listener between all waves, so that a signal that arrives between two runs is not lost.
-        let (mut wave_start, mut signals) = (0, Signals::listen());
+        let mut wave_start = 0;
+        let mut signals = Signals::listen();
         for wave in self.stacks.chunk_by(|left, right| left.wave == right.wave) {
             let (earlier, rest) = self.stacks.split_at(wave_start);
             wave_start += wave.len();
@@ -146,7 +147,10 @@ impl Rollout<'_> {
     async fn check_health(&self, earlier: &[Stack], signals: &mut Signals) -> Result<(), Exit> {
         tokio::select! {
             ended = health::soak(earlier, self.arguments.soak, self.global, self.output) => {
-                ended.map_err(|reason| self.hold(HoldReason::Failure(reason))).map_err(|()| Exit::Blocked)
+                ended.map_err(|reason| {
+                    self.hold(HoldReason::Failure(reason));
+                    Exit::Blocked
+                })
             }
             signal = signals.next() => Err(self.interrupted(signal)),
         }
@@ -164,8 +168,8 @@ impl Rollout<'_> {
         let ready: Vec<&Stack> =
             wave.iter().filter(|stack| matches!(stack.stage(), Stage::Approved(_))).collect();
         let width = ready.iter().map(|stack| stack.label.chars().count()).max().unwrap_or(0);
-        if let Some(first) =
-            ready.first().filter(|_| self.stacks.iter().any(|stack| matches!(stack.wave, Wave::Number(_))))
+        if let Some(first) = ready.first()
+            && self.stacks.iter().any(|stack| matches!(stack.wave, Wave::Number(_)))
         {
             output.say(&format!("Applying {}: {}.", first.wave, count(ready.len(), "stack")));
         }
@@ -181,8 +185,8 @@ impl Rollout<'_> {
                 warnings_shown: stack.saved.is_none(),
                 record: self.recording_path(stack),
             };
-            let (label, command) =
-                (padded(&stack.label, width), process::command(&job, arguments, global, output));
+            let label = padded(&stack.label, width);
+            let command = process::command(&job, arguments, global, output);
             let on_event = |line: String| {
                 stack.run.borrow_mut().line(&line);
                 if arguments.how.json {
@@ -211,7 +215,8 @@ impl Rollout<'_> {
 
     /// Returns the `--record` path for a child process, or `None` to let the child use its default.
     fn recording_path(&self, stack: &Stack) -> Option<PathBuf> {
-        let (loaded, below) = (stack.entry.loaded.as_ref().ok()?, &stack.entry.found.below);
+        let loaded = stack.entry.loaded.as_ref().ok()?;
+        let below = &stack.entry.found.below;
         match self.arguments.record.as_deref() {
             Some(file) if is_one_file(self.arguments) => Some(file.to_owned()),
             Some(folder) => Some(recording::in_folder(folder, below, loaded)),
@@ -249,7 +254,10 @@ impl Rollout<'_> {
             }
         }
         let held: Vec<&Stack> = self.stacks.iter().filter(|stack| stack.is_waiting()).collect();
-        let Some(reason) = self.reason.take().filter(|_| !held.is_empty()) else { return };
+        let Some(reason) = self.reason.take() else { return };
+        if held.is_empty() {
+            return;
+        }
         let help = &self.help(&reason);
         let reason = match &reason {
             HoldReason::Interrupted => "the command was interrupted",
@@ -265,7 +273,10 @@ impl Rollout<'_> {
             ));
         }
         self.output.say(&self.output.progress.wrap("  help: ", 8, help));
-        for stack in held.iter().filter(|_| self.arguments.how.json) {
+        if !self.arguments.how.json {
+            return;
+        }
+        for stack in &held {
             let what = format!("held back, because {reason}");
             let mut line = render::stopped_json("apply::held_back", &what, Some(help), self.output.now());
             line["@stack"] = json!(stack.label);

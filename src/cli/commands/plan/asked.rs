@@ -173,7 +173,7 @@ impl<'a> PlanOptions<'a> {
         look: &Look<'_>,
         output: &Output,
     ) -> Result<PlanOfFile<'e>, PlanError> {
-        let global = Some(self.global).filter(|_| self.against.is_none());
+        let global = if self.against.is_none() { Some(self.global) } else { None };
         let resolved = snapshots::resolved(&self.intents, loaded, None, global, output).await;
         let (mut intent, notes) = resolved.map_err(|error| {
             snapshots::not_found(&error, output);
@@ -202,7 +202,7 @@ impl<'a> PlanOptions<'a> {
         snapshots::announce(&mut planned.plan, &loaded.checked.stack, None, false);
         let commands = Commands::of(loaded, self.global);
         commands.in_planned(&mut planned, now);
-        let advice = (self.format == Format::Text).then(|| planned.advice(&intent, now)).flatten();
+        let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
         let live = &planned.observed.live;
         let mut made = PlanOfFile {
             loaded,
@@ -265,7 +265,8 @@ impl<'a> PlanOptions<'a> {
             None => Hint::File { whole_digest, target: &target, asked: &asked },
         };
         let hint = (self.hints && !made.loaded.is_rendered()).then_some(hint);
-        let (about, detail) = (self.about(made), Detail::asked(self.global.verbose));
+        let about = self.about(made);
+        let detail = Detail::asked(self.global.verbose);
         let advice = made.advice.as_ref().map(|advice| render::advice(advice, &target, style));
         let plan = made.full_plan();
         let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);

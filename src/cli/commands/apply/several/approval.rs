@@ -48,17 +48,19 @@ impl<'a> Approver<'a> {
         }
         for (stack, planned) in ready {
             let shown = planned.plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
-            let terms = match self.arguments.how.auto_approve {
-                true => Terms::Any { shown, subject: subject(planned.loaded, &planned.plan) },
-                false => Terms::Digest(shown),
+            let terms = if self.arguments.how.auto_approve {
+                Terms::Any { shown, subject: subject(planned.loaded, &planned.plan) }
+            } else {
+                Terms::Digest(shown)
             };
             stack.set_stage(self.approval_stage(stack, terms).await?);
             self.reviewed.extend(self.arguments.approved.then(|| planned.for_document()));
         }
         for stack in plans {
-            match stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
-                true => stack.set_stage(Stage::Unchanged),
-                false => stack.set_stage(self.approval_stage(stack, Terms::Saved).await?),
+            if stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
+                stack.set_stage(Stage::Unchanged);
+            } else {
+                stack.set_stage(self.approval_stage(stack, Terms::Saved).await?);
             }
         }
         Ok(())
@@ -80,7 +82,9 @@ impl<'a> Approver<'a> {
         let plans =
             plan::plan_together(stacks.iter().map(|stack| &stack.entry), arguments, global, output).await?;
         let allowances = arguments.intents.allowances();
-        let (mut ready, mut deferred, mut new_namespaces) = (Vec::new(), Vec::new(), BTreeSet::new());
+        let mut ready = Vec::new();
+        let mut deferred = Vec::new();
+        let mut new_namespaces = BTreeSet::new();
         for (stack, planned) in stacks.into_iter().zip(plans) {
             let Ok(planned) = planned else {
                 stack.set_stage(Stage::Refused(Exit::Error, "could not be planned"));

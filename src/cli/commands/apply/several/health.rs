@@ -24,7 +24,8 @@ pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &O
         let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
         output.say(&format!("Checking that {wave} stays healthy for {time:#}."));
     }
-    let (started, mut previous) = (Instant::now(), Vec::new());
+    let started = Instant::now();
+    let mut previous = Vec::new();
     loop {
         let is_last = started.elapsed() >= time;
         let statuses =

@@ -112,9 +112,9 @@ impl AsRef<Entry> for Stack {
 impl Stack {
     fn new(entry: Entry, saved: Option<SavedPlan>) -> Self {
         let Found { path, below } = &entry.found;
-        let name = match entry.stack().filter(|_| saved.is_none()) {
-            Some(stack) => stack.name.as_ref(),
-            None => path.file_stem().unwrap_or_default(),
+        let name = match entry.stack() {
+            Some(stack) if saved.is_none() => stack.name.as_ref(),
+            _ => path.file_stem().unwrap_or_default(),
         };
         let wave = entry.stack().map_or(Wave::Unknown, |stack| stack.wave.map_or(Wave::Last, Wave::Number));
         Stack {
@@ -174,7 +174,8 @@ impl Stack {
 
 /// Reads the stack files and saved plans of a command, and sorts them by wave.
 pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<Vec<Stack>, Exit> {
-    let (mut files, mut plans) = (Vec::new(), Vec::new());
+    let mut files = Vec::new();
+    let mut plans = Vec::new();
     for found in folders::files(&arguments.files, Kind::Either, arguments.depth, output)? {
         match plan_file::peek(&found.path) {
             Some(saved) => plans.push(stack_from_saved_plan(found, saved.ok())),
