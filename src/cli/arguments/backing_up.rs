@@ -33,11 +33,11 @@ pub struct Drill {
     /// The stack file
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The snapshot: a file, an s3://, gs://, az:// or pvc:// address, or a point as for --restore; defaults to the
-    /// newest snapshot
+    /// The snapshot to test: a file, an s3://, gs://, az:// or pvc:// address, or an @POINT as in --restore;
+    /// defaults to the newest snapshot
     #[arg(value_name = "SNAPSHOT|@POINT")]
     pub snapshot: Option<Data>,
-    /// Accept a database without the checksum that a snapshot ends with
+    /// Accept a database file that lacks a snapshot's trailing checksum
     #[arg(long, requires = "snapshot")]
     pub skip_hash_check: bool,
     #[command(flatten)]
@@ -72,10 +72,11 @@ pub struct Changes {
     /// Only keys with this prefix; write \xNN for any byte, and \\ for a backslash
     #[arg(long, value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]
     pub prefix: Option<Key>,
-    /// Only keys that were deleted, or whose lease ended
+    /// Only keys that were deleted, or whose lease expired or was revoked
     #[arg(long)]
     pub deleted: bool,
-    /// Begin after this revision; with a continuous backup, also after a time such as 2026-12-29T14:03:10Z
+    /// Show changes after this revision; with a continuous backup, you can also give a time such as
+    /// 2026-12-29T14:03:10Z
     #[arg(long, value_name = "POINT", value_parser = |typed: &str| typed.trim_start_matches('@').parse::<Point>())]
     pub since: Option<Point>,
     /// How many of the newest revisions to show
@@ -86,7 +87,7 @@ pub struct Changes {
     pub json: bool,
 }
 
-/// Where snapshots are.
+/// The location of snapshots.
 #[derive(Debug, Default, Args)]
 pub struct Folder {
     /// Use the snapshots in this folder, not those in the stack file's bucket
@@ -97,10 +98,10 @@ pub struct Folder {
     pub snapshot_dir: Option<PathBuf>,
 }
 
-/// How a snapshot is proven.
+/// Options for the trial restore.
 #[derive(Debug, Args)]
 pub struct DrillOptions {
-    /// How long to wait for a pod, such as 90s, 10m or 1h; a transfer can take any time
+    /// How long to wait for a pod, such as 90s, 10m or 1h; does not limit transfers
     #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = duration)]
     pub step_timeout: Duration,
     /// Print JSON
@@ -115,14 +116,14 @@ pub struct Image {
     pub file: PathBuf,
 }
 
-/// What the pods that move snapshots start this program with.
+/// Internal commands that run in backup and restore pods.
 #[derive(Debug, Parser)]
 pub enum Scheduled {
     /// Save a snapshot of a healthy member.
     Save {
         #[command(flatten)]
         of: OfMembers,
-        /// Ask the first one, although it has no quorum
+        /// Use the first endpoint even if it has no quorum
         #[arg(long)]
         no_quorum: bool,
     },
@@ -132,10 +133,11 @@ pub enum Scheduled {
         from: Address,
         #[arg(long)]
         sha256: String,
-        /// Build this revision from it and the change log; the SHA-256 then stands for all of that
+        /// Replay the change log onto the snapshot up to this revision; --sha256 then covers the snapshot and the
+        /// log
         #[arg(long)]
         revision: Option<i64>,
-        /// The snapshot is compressed. An earlier image refuses this flag, instead of calling the snapshot damaged
+        /// The snapshot is compressed. Older images reject this flag instead of reporting the snapshot as damaged
         #[arg(long)]
         compressed: bool,
     },
@@ -146,7 +148,7 @@ pub enum Scheduled {
         #[command(flatten)]
         storing: StorageOptions,
     },
-    /// Compare the copy, and store the snapshot.
+    /// Verify the trial restore and store the snapshot.
     Store {
         #[command(flatten)]
         of: OfMembers,
@@ -156,33 +158,33 @@ pub enum Scheduled {
         storing: StorageOptions,
         #[arg(long)]
         keep: Option<usize>,
-        /// An earlier image refuses this flag, instead of deleting the daily snapshots
+        /// How many daily snapshots to keep. Older images reject this flag instead of deleting those snapshots
         #[arg(long)]
         keep_daily: Option<usize>,
-        /// There is no copy to compare
+        /// Store the snapshot without verifying a trial restore
         #[arg(long)]
         no_drill: bool,
-        /// Prove the change log, and keep this many seconds of it
+        /// Verify the change log and keep this many seconds of it
         #[arg(long)]
         continuous: Option<u32>,
     },
-    /// Try out the way of a backup.
+    /// Test that a backup pod can use the bucket.
     Test {
         #[command(flatten)]
         of: OfMembers,
         #[arg(long)]
         bucket: Address,
-        /// Also check that what is encrypted to these can be read
+        /// Also check that data encrypted to these recipients can be decrypted
         #[arg(long)]
         encrypt_to: Vec<String>,
-        /// Also ask a member for a snapshot. An earlier image refuses this flag, instead of passing half a test
+        /// Also request a snapshot from a member. Older images reject this flag instead of skipping that check
         #[arg(long)]
         ask_members: bool,
-        /// Seconds to wait before the first connection. An earlier image refuses this flag too
+        /// Seconds to wait before the first connection. Older images reject this flag
         #[arg(long, default_value_t = 0)]
         delay: u64,
     },
-    /// Record which data a person has chosen.
+    /// Record in the bucket which data the user chose.
     Record {
         #[command(flatten)]
         of: OfMembers,
@@ -191,11 +193,11 @@ pub enum Scheduled {
         #[arg(long, value_parser = |json: &str| serde_json::from_str::<Choice>(json))]
         choice: Choice,
     },
-    /// Read the bucket for the tool that has created this pod.
+    /// Read the bucket on behalf of the process that created this pod.
     Relay {
         #[arg(long)]
         bucket: Address,
-        /// The SHA-256 of that tool's token
+        /// The SHA-256 of the token that the client must present
         #[arg(long)]
         hash: String,
     },
@@ -222,17 +224,17 @@ impl Scheduled {
 pub struct Stream {
     #[command(flatten)]
     pub of: OfMembers,
-    /// The name that has the addresses of all members
+    /// The DNS name that resolves to all members
     #[arg(long)]
     pub service: Option<String>,
     #[arg(long)]
     pub bucket: Address,
     #[command(flatten)]
     pub storing: StorageOptions,
-    /// Where segments wait
+    /// The folder that buffers change log segments until they are uploaded
     #[arg(long, default_value = SHARED)]
     pub folder: PathBuf,
-    /// For /metrics and /readyz
+    /// The port for /metrics and /readyz
     #[arg(long, default_value_t = PORT)]
     pub port: u16,
 }
@@ -252,7 +254,7 @@ impl StorageOptions {
     }
 }
 
-/// Which members, and of which stack.
+/// The stack and the members to connect to.
 #[derive(Debug, Args)]
 pub struct OfMembers {
     #[arg(long)]
@@ -264,7 +266,7 @@ pub struct OfMembers {
     /// The folder with the operator's certificate
     #[arg(long)]
     pub certificate: Option<PathBuf>,
-    /// Tell whoever created the pod about progress and the result
+    /// Report progress and the result to the process that created the pod
     #[arg(long)]
     pub report: bool,
 }

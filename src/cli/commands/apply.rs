@@ -46,9 +46,10 @@ use running::{Applying, RunResult};
 pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
     if let Some(namespace) = &global.namespace {
         if arguments.approved {
-            return Err(
-                output.error("`--approved` needs the stack files", Some("name them instead of a namespace"))
-            );
+            return Err(output.error(
+                "`--approved` needs the stack files",
+                Some("pass the stack files instead of `--namespace`"),
+            ));
         }
         let loaded = applied::one(&arguments.files, namespace, global, output).await?;
         return apply_loaded(loaded, None, &arguments.of(PathBuf::new()), global, output).await;

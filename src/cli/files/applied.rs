@@ -68,7 +68,7 @@ pub async fn find(
         [] => return Ok(None),
         [name] => name,
         all => {
-            let what = format!("this command takes one stack of namespace `{namespace}`");
+            let what = format!("this command works on a single stack in namespace `{namespace}`");
             return Err(output.error(&what, Some(&format!("name one of {}", all.join(", ")))));
         }
     };
@@ -145,13 +145,16 @@ pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option
     };
     let file = format!("{namespace}/{name}");
     let unusable = |why: &str| format!("the journal of {file} {why}: name its stack file instead");
-    let run = run.ok_or_else(|| unusable("has no file"))?;
+    let run = run.ok_or_else(|| unusable("contains no stack file"))?;
     let mut checked = parse_stored(&file, &run.stack).map_err(|findings| {
         unusable(&format!("has a file that this version does not accept ({findings})"))
     })?;
     // A backup tool may have restored another stack's journal into this namespace.
     if (checked.stack.namespace.as_str(), checked.stack.name.as_str()) != (namespace, name) {
-        return Err(unusable(&format!("is that of {}/{}", checked.stack.namespace, checked.stack.name)));
+        return Err(unusable(&format!(
+            "belongs to stack {}/{}",
+            checked.stack.namespace, checked.stack.name
+        )));
     }
     // Context names are local to a kubeconfig, so the stored name may be wrong on this machine.
     checked.stack.context = None;

@@ -41,7 +41,9 @@ pub async fn read_from_stdin(
         [] => {
             let help =
                 "pipe the output of `helm template RELEASE CHART --namespace NAMESPACE` into this command";
-            return Err(output.error("standard input has no Job of this tool's Helm chart", Some(help)));
+            return Err(
+                output.error("standard input contains no Job from this tool's Helm chart", Some(help))
+            );
         }
         several => {
             let what = format!(

@@ -104,7 +104,7 @@ pub async fn apply(
         }
     };
     if let Err(error) = written {
-        output.warning(&format!("`status` will not know how this Job has ended: {error}"), "keep this log");
+        output.warning(&format!("`status` will not show the result of this Job: {error}"), "keep this log");
     }
     Ok(exit)
 }
@@ -168,7 +168,7 @@ pub async fn uninstall(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let Some(namespace) = &global.namespace else {
-        return Err(output.error("`--of-release` is for a stack that is named", Some("add `-n NAMESPACE`")));
+        return Err(output.error("`--of-release` needs the stack's namespace", Some("add `-n NAMESPACE`")));
     };
     let keep_stack = |why: &str| {
         output.say(&format!("Release {name} {why}, so nothing was destroyed."));

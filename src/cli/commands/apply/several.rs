@@ -229,16 +229,16 @@ impl Rollout<'_> {
     /// Explains how to continue with the stacks that were held back.
     fn help(&self, reason: &HoldReason) -> String {
         if let HoldReason::Interrupted = reason {
-            return "nothing was changed in them. Run the command again to continue".to_owned();
+            return "these stacks were not changed. Run the command again to continue".to_owned();
         }
         let instead = if self.arguments.soak.is_zero() { "" } else { " instead of --soak" };
         let contexts: BTreeSet<_> = self.stacks.iter().filter_map(|stack| stack.entry.context()).collect();
         let context_hint = match contexts.len() {
             0 | 1 => "",
-            _ => ", or --context NAME for only the stacks of one cluster",
+            _ => ", or --context NAME to apply only the stacks of one cluster",
         };
         format!(
-            "nothing was changed in them. Fix that or revert the change, and run the command again. If the \
+            "these stacks were not changed. Fix the problem or revert the change, and run the command again. If the \
              change is not the cause, as in an outage, pass --keep-going{instead}{context_hint}"
         )
     }

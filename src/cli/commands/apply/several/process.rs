@@ -43,7 +43,7 @@ pub fn describe(exit: Exit) -> &'static str {
             "nothing was changed, because the plan has changed since it was shown; run `plan` to see the \
              new one"
         }
-        5 => "stopped part way; its last lines above say why, and what to do",
+        5 => "stopped part way; see its output above for the reason and what to do",
         6 => "nothing was changed, because another run holds the lock",
         128.. => "interrupted; apply it again to resume",
         _ => "not applied; see the errors above",
