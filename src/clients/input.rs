@@ -136,9 +136,9 @@ pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8
     limit.admit(body.size_hint().lower()).map_err(Cut::Exceeded)?;
     let (mut body, mut bytes) = (pin!(body), Vec::new());
     while let Some(frame) = body.frame().await {
-        let Ok(piece) = frame.map_err(Cut::Broken)?.into_data() else { continue };
-        limit.admit((bytes.len() + piece.len()) as u64).map_err(Cut::Exceeded)?;
-        bytes.extend_from_slice(&piece);
+        let Ok(chunk) = frame.map_err(Cut::Broken)?.into_data() else { continue };
+        limit.admit((bytes.len() + chunk.len()) as u64).map_err(Cut::Exceeded)?;
+        bytes.extend_from_slice(&chunk);
     }
     Ok(bytes)
 }
@@ -151,15 +151,15 @@ pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8
 /// Returns `InvalidData` if the bytes are not UTF-8.
 pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     let invalid = |why: String| io::Error::new(io::ErrorKind::InvalidData, why);
-    let has_mark = matches!(bytes[..], [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..]);
+    let has_utf16_bom = matches!(bytes[..], [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..]);
     let has_wide_ascii = matches!(bytes[..], [a, 0, b, 0, ..] | [0, a, 0, b, ..] if a != 0 && b != 0);
-    if has_mark || has_wide_ascii {
+    if has_utf16_bom || has_wide_ascii {
         return Err(invalid("it is encoded as UTF-16, not UTF-8".to_owned()));
     }
     let text = String::from_utf8(bytes).map_err(|error| {
-        let good = error.utf8_error().valid_up_to();
-        let line = error.as_bytes()[..good].iter().filter(|byte| **byte == b'\n').count() + 1;
-        invalid(format!("byte {good}, on line {line}, is not UTF-8"))
+        let offset = error.utf8_error().valid_up_to();
+        let line = error.as_bytes()[..offset].iter().filter(|byte| **byte == b'\n').count() + 1;
+        invalid(format!("byte {offset}, on line {line}, is not UTF-8"))
     })?;
     Ok(match text.strip_prefix('\u{feff}') {
         Some(json) if json.starts_with('{') => json.to_owned(),
@@ -177,36 +177,39 @@ mod tests {
 
     use super::*;
 
-    const FOUR: Limit = Limit { what: "a test", most: 4, unit: None };
-    const TOO_MUCH: &str = "it exceeds the limit of 4 bytes for a test";
+    const FOUR_BYTES: Limit = Limit { what: "a test", most: 4, unit: None };
+    const LIMIT_ERROR: &str = "it exceeds the limit of 4 bytes for a test";
 
     #[tokio::test]
     async fn the_limit_itself_is_accepted_and_endless_input_is_not() {
-        assert_eq!(all(&b"abcd"[..], FOUR).unwrap(), b"abcd");
-        assert_eq!(all(io::repeat(0), FOUR).unwrap_err().to_string(), TOO_MUCH);
-        assert_eq!(output(&b"abcd"[..], FOUR).await.unwrap(), b"abcd");
-        assert_eq!(output(tokio::io::repeat(0), FOUR).await.unwrap_err().to_string(), TOO_MUCH);
-        assert_eq!(body(Full::from("abcd"), FOUR).await.unwrap(), b"abcd");
+        assert_eq!(all(&b"abcd"[..], FOUR_BYTES).unwrap(), b"abcd");
+        assert_eq!(all(io::repeat(0), FOUR_BYTES).unwrap_err().to_string(), LIMIT_ERROR);
+        assert_eq!(output(&b"abcd"[..], FOUR_BYTES).await.unwrap(), b"abcd");
+        assert_eq!(output(tokio::io::repeat(0), FOUR_BYTES).await.unwrap_err().to_string(), LIMIT_ERROR);
+        assert_eq!(body(Full::from("abcd"), FOUR_BYTES).await.unwrap(), b"abcd");
         let endless = stream::repeat_with(|| Ok::<_, Infallible>(Frame::data(Bytes::from("a"))));
-        assert_eq!(body(StreamBody::new(endless), FOUR).await, Err(Cut::Exceeded(Exceeded(FOUR))));
+        assert_eq!(
+            body(StreamBody::new(endless), FOUR_BYTES).await,
+            Err(Cut::Exceeded(Exceeded(FOUR_BYTES)))
+        );
     }
 
     #[test]
     fn lines_share_one_limit() {
-        let read = |text: &str| lines(text.as_bytes(), FOUR).collect::<io::Result<Vec<_>>>();
+        let read = |text: &str| lines(text.as_bytes(), FOUR_BYTES).collect::<io::Result<Vec<_>>>();
         assert_eq!(read("a\n\nb").unwrap(), ["a", "", "b"]);
-        assert_eq!(read("a\nb\nc").unwrap_err().to_string(), TOO_MUCH);
+        assert_eq!(read("a\nb\nc").unwrap_err().to_string(), LIMIT_ERROR);
     }
 
     #[test]
-    fn only_what_has_no_size_is_read_for_a_library() {
+    fn screen_reads_devices_but_only_checks_the_size_of_files() {
         let file = tempfile::NamedTempFile::new().unwrap();
         fs::write(&file, "abcd").unwrap();
-        assert_eq!(screen(&file, FOUR).unwrap(), None);
-        assert_eq!(screen("/dev/null", FOUR).unwrap(), Some(Vec::new()));
+        assert_eq!(screen(&file, FOUR_BYTES).unwrap(), None);
+        assert_eq!(screen("/dev/null", FOUR_BYTES).unwrap(), Some(Vec::new()));
         fs::write(&file, "abcde").unwrap();
         for path in [file.path(), Path::new("/dev/zero")] {
-            assert_eq!(screen(path, FOUR).unwrap_err().to_string(), TOO_MUCH);
+            assert_eq!(screen(path, FOUR_BYTES).unwrap_err().to_string(), LIMIT_ERROR);
         }
     }
 }

@@ -6,28 +6,32 @@ use tokio::time::{Instant, sleep};
 
 use crate::value::policy_delay::{POLICY_DELAY, may_be_filtered};
 
-const PAUSE: Duration = Duration::from_secs(1);
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// All waits in this process share one deadline, because the delay only occurs once per pod.
-static END: LazyLock<Instant> = LazyLock::new(|| Instant::now() + POLICY_DELAY);
+static DEADLINE: LazyLock<Instant> = LazyLock::new(|| Instant::now() + POLICY_DELAY);
 
 /// Retries `attempt` until the deadline, as long as its error could be caused by a packet filter.
 ///
 /// The final error is discarded, because the caller's real request will report it.
 pub async fn until_admitted<T, E: Display>(attempt: impl AsyncFn() -> Result<T, E>, say: impl FnOnce(&str)) {
-    until(*END, attempt, say).await;
+    retry_until(*DEADLINE, attempt, say).await;
 }
 
-async fn until<T, E: Display>(end: Instant, attempt: impl AsyncFn() -> Result<T, E>, say: impl FnOnce(&str)) {
+async fn retry_until<T, E: Display>(
+    deadline: Instant,
+    attempt: impl AsyncFn() -> Result<T, E>,
+    say: impl FnOnce(&str),
+) {
     let mut say = Some(say);
     while let Err(error) = attempt().await
-        && Instant::now() < end
+        && Instant::now() < deadline
         && may_be_filtered(&error.to_string())
     {
         if let Some(say) = say.take() {
             say(&format!("Trying again, because a NetworkPolicy may admit this pod late: {error}"));
         }
-        sleep(PAUSE).await;
+        sleep(RETRY_INTERVAL).await;
     }
 }
 
@@ -38,17 +42,17 @@ mod tests {
     use super::*;
 
     /// Returns the number of attempts when the first fails with `error` and the second would succeed.
-    async fn attempts(error: &'static str, time_left: Duration) -> u32 {
-        let made = Cell::new(0);
-        let attempt = async || if made.replace(made.get() + 1) == 0 { Err(error) } else { Ok(()) };
-        until(Instant::now() + time_left, attempt, |_| {}).await;
-        made.get()
+    async fn count_attempts(error: &'static str, time_left: Duration) -> u32 {
+        let count = Cell::new(0);
+        let attempt = async || if count.replace(count.get() + 1) == 0 { Err(error) } else { Ok(()) };
+        retry_until(Instant::now() + time_left, attempt, |_| {}).await;
+        count.get()
     }
 
     #[tokio::test]
-    async fn a_pod_waits_for_a_filter_but_not_for_ever_and_not_after_an_answer() {
-        assert_eq!(attempts("Connection refused", POLICY_DELAY).await, 2);
-        assert_eq!(attempts("Connection refused", Duration::ZERO).await, 1);
-        assert_eq!(attempts("AccessDenied", POLICY_DELAY).await, 1);
+    async fn only_possibly_filtered_connections_are_retried_until_the_deadline() {
+        assert_eq!(count_attempts("Connection refused", POLICY_DELAY).await, 2);
+        assert_eq!(count_attempts("Connection refused", Duration::ZERO).await, 1);
+        assert_eq!(count_attempts("AccessDenied", POLICY_DELAY).await, 1);
     }
 }

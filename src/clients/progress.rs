@@ -23,32 +23,32 @@ use crate::value::transfer::{Transfer, Update};
 /// How often a running transfer is reported, even if it has stalled.
 const TICK: Duration = Duration::from_secs(1);
 /// The number of samples over which the transfer rate is averaged.
-const RECENT: usize = 10;
+const RATE_SAMPLES: usize = 10;
 
 tokio::task_local! {
-    static BOARD: Arc<Mutex<Board>>;
+    static WATCHER: Arc<Mutex<Watcher>>;
 }
 
 /// The pending updates and current transfer of one [`watched`] call.
 #[derive(Default)]
-struct Board {
+struct Watcher {
     unread: Vec<Update>,
     running: Weak<Meter>,
 }
 
 /// Runs `work` and calls `show` for each progress update.
 pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Update)) -> T {
-    let board: Arc<Mutex<Board>> = Arc::default();
-    let mut work = pin!(BOARD.scope(board.clone(), work));
+    let watcher: Arc<Mutex<Watcher>> = Arc::default();
+    let mut work = pin!(WATCHER.scope(watcher.clone(), work));
     // Create the timer lazily, so that work without a transfer does not need a Tokio runtime.
     let mut ticks: Option<Interval> = None;
     poll_fn(|context| {
         let done = work.as_mut().poll(context);
-        let unread = mem::take(&mut locked(&board).unread);
+        let unread = mem::take(&mut locked(&watcher).unread);
         unread.into_iter().for_each(&mut show);
-        let running = locked(&board).running.upgrade().filter(|_| done.is_pending());
+        let running = locked(&watcher).running.upgrade().filter(|_| done.is_pending());
         if let Some(meter) = running {
-            while ticks.get_or_insert_with(every_tick).poll_tick(context).is_ready() {
+            while ticks.get_or_insert_with(report_timer).poll_tick(context).is_ready() {
                 // Only `finish` reports completion, because the other side still has to confirm the transfer.
                 Some(meter.read())
                     .filter(|now| !now.is_done())
@@ -62,7 +62,7 @@ pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Upda
     .await
 }
 
-fn every_tick() -> Interval {
+fn report_timer() -> Interval {
     let mut ticks = tokio::time::interval_at(Instant::now() + TICK, TICK);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     ticks
@@ -70,7 +70,7 @@ fn every_tick() -> Interval {
 
 /// Sends an update to the innermost enclosing [`watched`] call, if there is one.
 pub fn report(update: Update) {
-    let _unwatched = BOARD.try_with(|board| locked(board).unread.push(update));
+    let _unwatched = WATCHER.try_with(|watcher| locked(watcher).unread.push(update));
 }
 
 /// Counts the bytes of one transfer. Progress is reported until the meter is dropped or another transfer
@@ -92,7 +92,7 @@ impl Meter {
         let readings = Mutex::new([(began, 0)].into());
         let meter =
             Arc::new(Meter { what: what.into(), bytes: 0.into(), total: total.into(), began, readings });
-        let _unwatched = BOARD.try_with(|board| locked(board).running = Arc::downgrade(&meter));
+        let _unwatched = WATCHER.try_with(|watcher| locked(watcher).running = Arc::downgrade(&meter));
         meter
     }
 
@@ -113,22 +113,23 @@ impl Meter {
 
     /// Reports the final byte count and the average rate of the whole transfer.
     pub fn finish(&self) {
-        report(Update::Moved(self.since(self.began, 0)));
+        report(Update::Moved(self.progress_since(self.began, 0)));
     }
 
     fn read(&self) -> Transfer {
         let mut readings = locked(&self.readings);
         readings.push_back((Instant::now(), self.bytes()));
-        if readings.len() > RECENT {
+        if readings.len() > RATE_SAMPLES {
             readings.pop_front();
         }
-        let (then, had) = readings.front().copied().unwrap_or((self.began, 0));
-        self.since(then, had)
+        let (start, previous_bytes) = readings.front().copied().unwrap_or((self.began, 0));
+        self.progress_since(start, previous_bytes)
     }
 
-    fn since(&self, then: Instant, had: u64) -> Transfer {
+    fn progress_since(&self, start: Instant, previous_bytes: u64) -> Transfer {
         let bytes = self.bytes();
-        let rate = u128::from(bytes.saturating_sub(had)) * 1000 / then.elapsed().as_millis().max(1);
+        let rate =
+            u128::from(bytes.saturating_sub(previous_bytes)) * 1000 / start.elapsed().as_millis().max(1);
         Transfer {
             what: self.what.clone(),
             bytes,
@@ -139,11 +140,11 @@ impl Meter {
 
     /// Waits until the transfer has made no progress for `time`.
     pub async fn silence(&self, time: Duration) {
-        let (mut had, mut since) = (self.bytes(), Instant::now());
-        while since.elapsed() < time {
+        let (mut previous_bytes, mut last_progress) = (self.bytes(), Instant::now());
+        while last_progress.elapsed() < time {
             tokio::time::sleep(TICK.min(time)).await;
-            if self.bytes() != had {
-                (had, since) = (self.bytes(), Instant::now());
+            if self.bytes() != previous_bytes {
+                (previous_bytes, last_progress) = (self.bytes(), Instant::now());
             }
         }
     }
@@ -159,7 +160,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_transfer_is_reported_while_it_stalls_and_once_when_it_is_done() {
-        let mut heard = Vec::new();
+        let mut updates = Vec::new();
         let work = async {
             let meter = Meter::begin("sending", 100);
             meter.add(40);
@@ -167,28 +168,28 @@ mod tests {
             meter.add(60);
             meter.finish();
         };
-        watched(work, |update| heard.push(update)).await;
+        watched(work, |update| updates.push(update)).await;
         let percent = |update: &Update| match update {
             Update::Moved(transfer) => transfer.percent(),
             other => panic!("{other:?}"),
         };
-        let mut percents: Vec<u64> = heard.iter().map(percent).collect();
+        let mut percents: Vec<u64> = updates.iter().map(percent).collect();
         assert_eq!(percents.pop(), Some(100));
         assert!(!percents.is_empty() && percents.iter().all(|percent| *percent == 40), "{percents:?}");
     }
 
     #[tokio::test]
-    async fn two_watchers_in_one_task_hear_only_their_own_work() {
-        let heard = async |name: &str| {
-            let mut heard = Vec::new();
+    async fn two_watchers_in_one_task_receive_only_their_own_updates() {
+        let updates = async |name: &str| {
+            let mut updates = Vec::new();
             let work = async {
                 tokio::task::yield_now().await;
                 report(Update::Note(name.to_owned()));
             };
-            watched(work, |update| heard.push(update)).await;
-            heard
+            watched(work, |update| updates.push(update)).await;
+            updates
         };
         let note = |name: &str| vec![Update::Note(name.to_owned())];
-        assert_eq!(tokio::join!(heard("a"), heard("b")), (note("a"), note("b")));
+        assert_eq!(tokio::join!(updates("a"), updates("b")), (note("a"), note("b")));
     }
 }

@@ -41,7 +41,7 @@ pub fn dial(reader: &Reader, pod: ObjectKey, port: u16) -> etcd::Dial {
 }
 
 /// Direct connections need a timeout, because the IP address of a deleted pod does not respond at all.
-const NEARBY: Duration = Duration::from_millis(1500);
+const DIRECT_CONNECT_TIMEOUT: Duration = Duration::from_millis(1500);
 
 /// Returns a plain TCP dialer. `host` is `None` if the pod has no IP address yet, in which case dialling
 /// fails.
@@ -50,7 +50,8 @@ fn dial_directly(host: Option<String>, port: u16) -> etcd::Dial {
         let host = host.clone();
         async move {
             let host = host.ok_or_else(|| io::Error::other("its pod has no address yet"))?;
-            let stream = tokio::time::timeout(NEARBY, TcpStream::connect((host, port))).await??;
+            let stream =
+                tokio::time::timeout(DIRECT_CONNECT_TIMEOUT, TcpStream::connect((host, port))).await??;
             stream.set_nodelay(true)?;
             Ok::<Box<dyn etcd::Stream>, io::Error>(Box::new(stream))
         }
@@ -92,12 +93,13 @@ pub fn client(
     pod: &Pod,
     operator: &Operator,
 ) -> Result<etcd::Client, etcd::Error> {
-    let at =
-        |one: usize| (names.client_host(one), dial_member(reader, names, one, pod, client_port(names, pod)));
-    let (host, dial) = at(ordinal);
+    let endpoint_of = |member: usize| {
+        (names.client_host(member), dial_member(reader, names, member, pod, client_port(names, pod)))
+    };
+    let (host, dial) = endpoint_of(ordinal);
     match &operator.credentials {
         _ if pod.plain.contains(&Side::Client) => {
-            let others = (0..ORDINALS).filter(|one| *one != ordinal).map(at);
+            let others = (0..ORDINALS).filter(|member| *member != ordinal).map(endpoint_of);
             etcd::Client::plain(&host, dial, operator.password.clone())?.among(others)
         }
         Some(credentials) => etcd::Client::new(&host, dial, credentials),
@@ -130,14 +132,14 @@ pub async fn said(
     etcd::hello(&dial_member(reader, names, ordinal, pod, port), credentials)
         .await
         .ok()
-        .map(|hello| describe(&hello))
+        .map(|hello| parse_handshake(&hello))
 }
 
 /// The pod's UID and restart count, which identify an etcd process, and the PEM certificate that we
 /// presented.
-type Asked = (String, i32, Option<String>);
+type HandshakeKey = (String, i32, Option<String>);
 
-static SAID: Mutex<BTreeMap<Asked, Handshake>> = Mutex::new(BTreeMap::new());
+static PEER_HANDSHAKES: Mutex<BTreeMap<HandshakeKey, Handshake>> = Mutex::new(BTreeMap::new());
 
 /// Performs a [handshake](said) on a member's peer port, and caches the result per etcd process and
 /// certificate.
@@ -150,20 +152,20 @@ pub async fn said_to_peers(
     credentials: Option<&Credentials>,
 ) -> Option<Handshake> {
     let presented = credentials.map(|credentials| credentials.certificate_pem.clone());
-    let asked: Asked = (pod.uid.clone(), pod.restarts, presented);
-    if let Some(said) = SAID.lock().unwrap_or_else(PoisonError::into_inner).get(&asked) {
+    let cache_key: HandshakeKey = (pod.uid.clone(), pod.restarts, presented);
+    if let Some(said) = PEER_HANDSHAKES.lock().unwrap_or_else(PoisonError::into_inner).get(&cache_key) {
         return Some(said.clone());
     }
-    let answer = said(reader, names, pod, Side::Peer, credentials).await?;
-    SAID.lock().unwrap_or_else(PoisonError::into_inner).insert(asked, answer.clone());
-    Some(answer)
+    let handshake = said(reader, names, pod, Side::Peer, credentials).await?;
+    PEER_HANDSHAKES.lock().unwrap_or_else(PoisonError::into_inner).insert(cache_key, handshake.clone());
+    Some(handshake)
 }
 
 /// Returns the details of the TLS handshake that `client` has already made.
 pub fn heard(client: &etcd::Client) -> Handshake {
-    describe(&client.hello())
+    parse_handshake(&client.hello())
 }
 
-fn describe(Hello { presents, accepts, refused }: &Hello) -> Handshake {
+fn parse_handshake(Hello { presents, accepts, refused }: &Hello) -> Handshake {
     pki::handshake(presents.as_deref(), accepts.as_deref(), *refused)
 }

@@ -30,15 +30,15 @@ use crate::{
 /// Saves a snapshot and, unless `--no-drill` is given, tests that it can be restored.
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let (cluster, desired, observed) = looked(&loaded, global, output).await?;
-    let (given, is_proven) = (arguments.folder.snapshot_dir.as_deref(), !arguments.no_drill);
+    let (cluster, desired, observed) = observe_stack(&loaded, global, output).await?;
+    let (given, should_drill) = (arguments.folder.snapshot_dir.as_deref(), !arguments.no_drill);
     let (route, folder) = (Route::of(&desired.stack, Saver::Backup(folder_from(given))), folder(given));
-    let mut watched = Watched::new(&cluster, &desired, arguments.how.step_timeout, global, output);
+    let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let taken =
-        watched.run(async |work| work.take(&observed, route, folder.as_deref(), is_proven).await).await?;
-    announce(&taken, &observed, output);
+        runner.run(async |work| work.take(&observed, route, folder.as_deref(), should_drill).await).await?;
+    announce_snapshot(&taken, &observed, output);
     let stored =
-        watched.run(async |work| work.keep(taken, route, is_proven, |text| output.say(text)).await).await?;
+        runner.run(async |work| work.keep(taken, route, should_drill, |text| output.say(text)).await).await?;
     if stored.proven_at.is_some() {
         output.say("A copy of it was restored and read");
     }
@@ -46,15 +46,15 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     Ok(output.answer(&format!("{text}\n")))
 }
 
-fn announce(taken: &Taken, observed: &Observed, output: &Output) {
+fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
     let (member, bytes) = match taken {
         Taken::ByPod(member, stored) => (member, stored.bytes),
         Taken::Here(made) => (&made.member, made.saved.bytes),
     };
     output.say(&format!("Saved a snapshot of {member} ({})", render::size(bytes)));
     if let Members::Read(reading) = &observed.members {
-        let stays = reading.alarms.iter().filter(|alarm| !alarm.is_of_space());
-        for alarm in stays.map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
+        let persistent_alarms = reading.alarms.iter().filter(|alarm| !alarm.is_of_space());
+        for alarm in persistent_alarms.map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
             output.say(&format!("It includes the active {alarm} alarm, which a restore brings back"));
         }
     }
@@ -63,11 +63,16 @@ fn announce(taken: &Taken, observed: &Observed, output: &Output) {
 /// Tests that an existing snapshot can be restored. Defaults to the newest snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    snapshots::with_pod(&loaded, global, snapshots::Reads::Data, prove(&loaded, arguments, global, output))
-        .await
+    snapshots::with_pod(
+        &loaded,
+        global,
+        snapshots::Reads::Data,
+        run_drill(&loaded, arguments, global, output),
+    )
+    .await
 }
 
-async fn prove(
+async fn run_drill(
     loaded: &StackFile,
     arguments: &Drill,
     global: &Global,
@@ -80,42 +85,48 @@ async fn prove(
         Some(data) => {
             shown(finder.locate(data), output).await.map_err(|error| snapshots::not_found(&error, output))?
         }
-        None => Location::named(&newest(loaded, &arguments.folder, output).await?)
+        None => Location::named(&newest_snapshot_path(loaded, &arguments.folder, output).await?)
             .map_err(|error| snapshots::failed(&error, output))?,
     };
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
-    let named = location.to_string();
+    let display_path = location.to_string();
     // Verify a local file first, so that damage is reported even if the cluster is unreachable.
-    let known = if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
-    let known = known.transpose().map_err(|error| failed(&Failure::Damaged(error), output))?;
-    let (cluster, desired, _) = looked(loaded, global, output).await?;
-    let mut watched = Watched::new(&cluster, &desired, arguments.how.step_timeout, global, output);
+    let local_sha256 =
+        if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
+    let local_sha256 =
+        local_sha256.transpose().map_err(|error| report_failure(&Failure::Damaged(error), output))?;
+    let (cluster, desired, _) = observe_stack(loaded, global, output).await?;
+    let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let Stored { revision, sha256, proven_at, .. } =
-        watched.run(async |work| work.drill(location, known).await).await?;
+        runner.run(async |work| work.drill(location, local_sha256).await).await?;
     if arguments.how.json {
-        let value = json!({ "path": named, "revision": revision, "sha256": sha256, "proven_at": proven_at });
+        let value =
+            json!({ "path": display_path, "revision": revision, "sha256": sha256, "proven_at": proven_at });
         return Ok(output.answer(&format!("{value:#}\n")));
     }
-    Ok(output.answer(&format!("{named} can be restored: all data up to revision {revision} was read\n")))
+    Ok(output
+        .answer(&format!("{display_path} can be restored: all data up to revision {revision} was read\n")))
 }
 
-async fn newest(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
+async fn newest_snapshot_path(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
     let (all, place) = snapshots::all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
-    all.snapshots.first().map(|one| one.path.display().to_string()).ok_or_else(|| {
+    all.snapshots.first().map(|snapshot| snapshot.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
         output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))
     })
 }
 
 /// Connects to Kubernetes and returns the stack's desired and observed state.
-async fn looked(
+async fn observe_stack(
     loaded: &StackFile,
     global: &Global,
     output: &Output,
 ) -> Result<(Handle, Desired, Observed), Exit> {
     let cluster = global.cluster_for(loaded).await.map_err(|error| output.cluster_error(&error))?;
     let stack = &loaded.checked.stack;
-    if let Some(pods) = stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|it| it.pods()) {
+    if let Some(pods) =
+        stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|backup| backup.pods())
+    {
         let account = pods.service_account.map(|name| format!(" as ServiceAccount `{name}`"));
         output.say(&format!("Its pods for snapshots run `{}`{}", pods.image, account.unwrap_or_default()));
     }
@@ -125,41 +136,41 @@ async fn looked(
 }
 
 /// Runs backup operations with a progress display, and cleans up if a signal interrupts them.
-struct Watched<'a> {
+struct InterruptibleWork<'a> {
     work: Work<'a>,
     signals: Signals,
     output: &'a Output,
 }
 
-impl<'a> Watched<'a> {
+impl<'a> InterruptibleWork<'a> {
     fn new(
         cluster: &Handle,
         desired: &'a Desired,
-        time: Duration,
+        step_timeout: Duration,
         global: &Global,
         output: &'a Output,
     ) -> Self {
         let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
-        let work = Work::new(source, global.connection.clock.clone(), time);
-        Watched { work, signals: Signals::listen(), output }
+        let work = Work::new(source, global.connection.clock.clone(), step_timeout);
+        InterruptibleWork { work, signals: Signals::listen(), output }
     }
 
     async fn run<T>(
         &mut self,
-        part: impl AsyncFnOnce(&mut Work<'a>) -> Result<T, Failure>,
+        operation: impl AsyncFnOnce(&mut Work<'a>) -> Result<T, Failure>,
     ) -> Result<T, Exit> {
-        let Watched { work, signals, output } = self;
+        let InterruptibleWork { work, signals, output } = self;
         let signal = tokio::select! {
-            done = shown(part(work), output) => return done.map_err(|failure| failed(&failure, output)),
+            done = shown(operation(work), output) => return done.map_err(|failure| report_failure(&failure, output)),
             signal = signals.next() => signal,
         };
-        let left = work.abandon().await;
+        let leftover = work.abandon().await;
         output.say("Interrupted.");
-        left.iter().for_each(|left| output.say(left));
+        leftover.iter().for_each(|leftover| output.say(leftover));
         Err(Exit::Signal(signal))
     }
 }
 
-fn failed(failure: &Failure, output: &Output) -> Exit {
+fn report_failure(failure: &Failure, output: &Output) -> Exit {
     output.error(&failure.to_string(), failure.help().as_deref())
 }

@@ -45,31 +45,35 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     };
     let mut reasons = reasons.into_iter().flatten();
     let Catalog { snapshots, timelines, known } = catalog;
-    let all = Vec::from_iter(snapshots.iter().map(|snapshot| Row { snapshot, kept_for: reasons.next() }));
+    let all =
+        Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow { snapshot, kept_for: reasons.next() }));
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
-    let timelines: Vec<Span> =
-        judged.map(|((one, known), abandoned)| Span::of(one, known, abandoned)).collect();
-    let of_log = || spans(&timelines, output.answer);
+    let timelines: Vec<TimelineSummary> = judged
+        .map(|((timeline, known), abandoned)| TimelineSummary::of(timeline, known, abandoned))
+        .collect();
+    let timelines_text = || format_timelines(&timelines, output.answer);
     let text = match (arguments.json, arguments.timelines) {
         (true, true) => format!("{:#}\n", json!(timelines)),
         (true, false) => format!("{:#}\n", json!(all)),
-        (false, true) => of_log(),
-        (false, false) if timelines.is_empty() => listed(&all, &place, now, output.answer),
-        (false, false) => format!("{}\n{}", listed(&all, &place, now, output.answer), of_log()),
+        (false, true) => timelines_text(),
+        (false, false) if timelines.is_empty() => format_snapshots(&all, &place, now, output.answer),
+        (false, false) => {
+            format!("{}\n{}", format_snapshots(&all, &place, now, output.answer), timelines_text())
+        }
     };
     let printed = output.answer(&text);
-    let is_young = |one: &Kept| {
+    let is_recent_and_tested = |snapshot: &Kept| {
         let age =
             SignedDuration::try_from(arguments.max_age.unwrap_or_default()).unwrap_or(SignedDuration::MAX);
-        one.proven_at.is_some() && now.duration_since(one.saved_at) <= age
+        snapshot.proven_at.is_some() && now.duration_since(snapshot.saved_at) <= age
     };
-    let is_late = arguments.max_age.is_some() && !snapshots.iter().any(is_young);
-    Ok(if is_late { Exit::Changes } else { Exit::Success }.worse(printed))
+    let is_overdue = arguments.max_age.is_some() && !snapshots.iter().any(is_recent_and_tested);
+    Ok(if is_overdue { Exit::Changes } else { Exit::Success }.worse(printed))
 }
 
 /// One snapshot in the list.
 #[derive(Serialize)]
-struct Row<'a> {
+struct SnapshotRow<'a> {
     #[serde(flatten)]
     snapshot: &'a Kept,
     /// Empty if the snapshot is due to be deleted. `None` if no retention policy applies.
@@ -106,7 +110,7 @@ fn describe_reasons(reasons: &[Reason]) -> String {
 
 /// The range of revisions that can be restored from one timeline.
 #[derive(Serialize)]
-struct Span {
+struct TimelineSummary {
     cluster_id: Id,
     /// The earliest restorable point. `None` if the timeline has no base snapshot.
     from: Option<Moment>,
@@ -129,20 +133,20 @@ struct Moment {
     time: Timestamp,
 }
 
-impl Span {
-    fn of(one: &Timeline, known: &KnownTimeline, abandoned: bool) -> Self {
+impl TimelineSummary {
+    fn of(timeline: &Timeline, known: &KnownTimeline, abandoned: bool) -> Self {
         let moment = |(revision, time)| Moment { revision, time };
         let origin = known.origin.as_ref().map(|origin| match origin {
             Origin::First => "first",
             Origin::Gap(_) => "gap",
             Origin::Branch => "branch",
         });
-        Span {
-            cluster_id: one.name.cluster_id,
-            from: one.beginning().map(moment),
-            to: moment(one.end()),
-            proven: one.proven().map(moment),
-            broken: one.broken(),
+        TimelineSummary {
+            cluster_id: timeline.name.cluster_id,
+            from: timeline.beginning().map(moment),
+            to: moment(timeline.end()),
+            proven: timeline.proven().map(moment),
+            broken: timeline.broken(),
             origin,
             abandoned,
             end: known.typed.clone(),
@@ -150,17 +154,17 @@ impl Span {
     }
 }
 
-fn spans(all: &[Span], style: Style) -> String {
+fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
     let mut text =
         format!("{}\n", style.bold(&format!("{} in the change log", count(all.len(), "timeline"))));
-    for Span { cluster_id, from, to, proven, broken, origin, abandoned, end } in all {
+    for TimelineSummary { cluster_id, from, to, proven, broken, origin, abandoned, end } in all {
         let until = to_the_second(to.time);
         let mut first = match from {
             Some(from) => vec![
                 style.bold(&format!("{} to {until}", to_the_second(from.time))),
                 format!("revisions {} to {}", from.revision, to.revision),
-                proven.map_or(style.mind("not proven yet"), |it| {
-                    style.good(&format!("proven up to {}", it.revision))
+                proven.map_or(style.mind("not proven yet"), |moment| {
+                    style.good(&format!("proven up to {}", moment.revision))
                 }),
             ],
             None => vec![style.bold(&format!("until {until}")), style.bad("no snapshot to begin from")],
@@ -178,10 +182,10 @@ fn spans(all: &[Span], style: Style) -> String {
 }
 
 /// Formats a heading, followed by one paragraph per snapshot.
-fn listed(all: &[Row<'_>], folder: &str, now: Timestamp, style: Style) -> String {
+fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style: Style) -> String {
     let parts = [style.bold(&count(all.len(), "snapshot")), folder.to_owned()];
     let mut text = format!("{}\n", style.join(2, &parts));
-    for Row { snapshot, kept_for } in all {
+    for SnapshotRow { snapshot, kept_for } in all {
         let proven = match snapshot.proven_at {
             Some(at) => style.good(&format!("restore tested {}", when(at))),
             None if snapshot.unreadable.is_some() => style.bad("cannot be read"),
@@ -189,7 +193,7 @@ fn listed(all: &[Row<'_>], folder: &str, now: Timestamp, style: Style) -> String
         };
         let first = [
             style.bold(&when(snapshot.saved_at)),
-            age(now.duration_since(snapshot.saved_at)),
+            format_age(now.duration_since(snapshot.saved_at)),
             format!("revision {}", snapshot.revision),
             size(snapshot.bytes),
             proven,
@@ -208,7 +212,7 @@ fn listed(all: &[Row<'_>], folder: &str, now: Timestamp, style: Style) -> String
     text
 }
 
-fn age(age: SignedDuration) -> String {
+fn format_age(age: SignedDuration) -> String {
     let hours = usize::try_from(age.as_hours()).unwrap_or(0);
     match hours {
         0 => "less than an hour old".to_owned(),

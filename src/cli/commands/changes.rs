@@ -31,7 +31,7 @@ use crate::{
 pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let Arguments { file, prefix, deleted, since, limit, json } = arguments;
     let loaded = applied::load(file, global, output).await?;
-    let (stack, member) = (&loaded.checked.stack, member(&loaded, global).await);
+    let (stack, member) = (&loaded.checked.stack, watchable_member(&loaded, global).await);
     let (prefix, most) = (prefix.clone().unwrap_or_default(), usize::try_from(*limit).unwrap_or(usize::MAX));
     let mut found = Changes { prefix, only_deleted: *deleted, most, ..Changes::default() };
     let needs_log = !matches!(since, None | Some(Point::Revision(_)));
@@ -53,7 +53,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     }
     let revision = if let Some(Point::Revision(revision)) = since { Some(*revision) } else { None };
     let history = match member {
-        Ok((_, member)) => found.read_history(&member, revision).await.map_err(|ended| ended.to_string()),
+        Ok((_, member)) => found.read_history(&member, revision).await.map_err(|error| error.to_string()),
         Err(why) => Err(why),
     };
     match history.map_err(|why| format!("etcd's history cannot be read: {why}")) {
@@ -87,7 +87,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
             json!({ "after": after, "up_to": up_to, "skipped": found.skipped, "gap": found.gap, "count": found.count, "revisions": found.rows })
         ),
         false => {
-            table(&found, output.answer) + &undo(&found, &stacks::target(&loaded, global)).unwrap_or_default()
+            format_table(&found, output.answer) + &undo_hint(&found, &stacks::target(&loaded, global)).unwrap_or_default()
         }
     }))
 }
@@ -95,8 +95,8 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
 /// Returns a client for a healthy member, preferring a follower.
 pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Client, String> {
     let (cluster, desired) =
-        (global.cluster_for(loaded).await.map_err(text)?, &desired(&loaded.checked.stack));
-    let observed = glance(&cluster.reader(), desired).await.map_err(text)?;
+        (global.cluster_for(loaded).await.map_err(error_text)?, &desired(&loaded.checked.stack));
+    let observed = glance(&cluster.reader(), desired).await.map_err(error_text)?;
     let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
     let (_, member) = source.follower(&observed).await.map_err(|error| match error {
         backup::Error::Nobody(why) => format!("no member is healthy: {why}"),
@@ -105,20 +105,20 @@ pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Clien
     Ok(member)
 }
 
-async fn member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), String> {
+async fn watchable_member(loaded: &StackFile, global: &Global) -> Result<(Id, Client), String> {
     let member = healthy_member(loaded, global).await?;
-    let status = member.status().await.map_err(text)?;
+    let status = member.status().await.map_err(error_text)?;
     if status.version.parse().is_ok_and(|version| WATCHES_FROM > version) {
         return Err(format!("that needs etcd {WATCHES_FROM} or newer, not {}", status.version));
     }
     Ok((status.cluster_id, member))
 }
 
-fn text(error: impl ToString) -> String {
+fn error_text(error: impl ToString) -> String {
     error.to_string()
 }
 
-fn table(found: &Changes, style: Style) -> String {
+fn format_table(found: &Changes, style: Style) -> String {
     let (after, up_to) = found.range.unwrap_or_default();
     let what = if found.only_deleted { "deleted" } else { "changed" };
     let range = format!("{what} keys{} after revision {after}, up to {up_to}", found.prefix.under());
@@ -131,7 +131,7 @@ fn table(found: &Changes, style: Style) -> String {
     let mut text = format!("{}\n", style.bold(&format!("{:>width$}  {}keys", "revision", time("time"))));
     for row in &found.rows {
         let when = time(&row.time.map_or("not in the log yet".to_owned(), to_the_second));
-        let _infallible = writeln!(text, "{:>width$}  {when}{}", row.revision, keys(row));
+        let _infallible = writeln!(text, "{:>width$}  {when}{}", row.revision, format_keys(row));
     }
     let hidden = found.count - found.rows.len();
     let hidden = if hidden > 0 {
@@ -146,12 +146,16 @@ fn table(found: &Changes, style: Style) -> String {
     )
 }
 
-fn keys(row: &Row) -> String {
-    let some = |(Keys { count, first, .. }, verb): (&Keys, &str)| {
+fn format_keys(row: &Row) -> String {
+    let describe = |(Keys { count, first, .. }, verb): (&Keys, &str)| {
         let more = if *count > 1 { format!(" and {} more", count - 1) } else { String::new() };
         Some(format!("{count} {verb}: {}{more}", first.as_ref()?))
     };
-    [(&row.deleted, "deleted"), (&row.put, "put")].into_iter().filter_map(some).collect::<Vec<_>>().join("; ")
+    [(&row.deleted, "deleted"), (&row.put, "put")]
+        .into_iter()
+        .filter_map(describe)
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 /// Suggests a command that undoes the largest delete.
@@ -159,12 +163,13 @@ fn keys(row: &Row) -> String {
 /// `--prefix` is the common prefix of the deleted keys. For several keys it is cut back to the last `/`, but
 /// is never shorter than the prefix that the user searched for. Returns `None` if nothing was deleted or the
 /// prefix is empty.
-fn undo(found: &Changes, target: &str) -> Option<String> {
-    let Row { revision, deleted: Keys { count: keys, prefix: Key(shared), .. }, .. } =
+fn undo_hint(found: &Changes, target: &str) -> Option<String> {
+    let Row { revision, deleted: Keys { count: keys, prefix: Key(common_prefix), .. }, .. } =
         found.worst.as_ref()?;
-    let folder = shared.iter().rposition(|byte| *byte == b'/').filter(|last| *keys > 1 && *last > 0);
-    let length = folder.map_or(shared.len(), |last| last + 1).max(found.prefix.0.len());
-    let prefix = Key(shared[..length].to_vec()).to_string();
+    let last_slash =
+        common_prefix.iter().rposition(|byte| *byte == b'/').filter(|last| *keys > 1 && *last > 0);
+    let length = last_slash.map_or(common_prefix.len(), |last| last + 1).max(found.prefix.0.len());
+    let prefix = Key(common_prefix[..length].to_vec()).to_string();
     let first = format!("To put back the {} of revision {revision}:", count(*keys, "deleted key"));
     (!prefix.is_empty()).then(|| {
         format!(

@@ -27,7 +27,8 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
     let style = if arguments.print { output.progress } else { output.answer };
     let (mut exit, mut reported) = (Exit::Success, Reported::default());
-    let (mut all, mut text, mut merged, mut good) = (Vec::new(), String::new(), Vec::new(), Vec::new());
+    let (mut all, mut text, mut merged, mut valid_stacks) =
+        (Vec::new(), String::new(), Vec::new(), Vec::new());
     for file in &files {
         let name = file.name();
         let content = match stacks::read(&file.path, Wanted::Stack, output) {
@@ -66,7 +67,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                     (finding["severity"], finding["key"]) = (json!("warning"), json!(key));
                     all.push(finding);
                 }
-                good.push((name.clone(), read.checked.stack));
+                valid_stacks.push((name.clone(), read.checked.stack));
                 (read.checked.warnings, verdict)
             }
             Err(_) if is_shared_file(&file.path) => {
@@ -84,14 +85,15 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         text.push_str(&format!("{}{name}: {verdict}\n", stacks::diagnostics(&findings, style)));
         all.extend(findings.iter().map(|finding| json!(finding)));
     }
-    let good: Vec<(&str, &Stack)> = good.iter().map(|(file, stack)| (file.as_str(), stack)).collect();
-    let twice = clashes::same_stack(&good).map(|clash| ("stack::same_stack", clash));
-    let snapshots = clashes::same_snapshots(&good).map(|clash| ("stack::same_snapshots", clash));
-    for (code, (file, Refusal { what, help })) in twice.chain(snapshots) {
+    let valid_stacks: Vec<(&str, &Stack)> =
+        valid_stacks.iter().map(|(file, stack)| (file.as_str(), stack)).collect();
+    let duplicates = clashes::same_stack(&valid_stacks).map(|clash| ("stack::same_stack", clash));
+    let snapshots = clashes::same_snapshots(&valid_stacks).map(|clash| ("stack::same_snapshots", clash));
+    for (code, (file, Refusal { what, help })) in duplicates.chain(snapshots) {
         exit = output.error(&what, Some(help));
         all.push(stacks::unplaced(code, file, what, help));
     }
-    if let Some((file, what)) = contexts::mixed(&good, "whichever context is current") {
+    if let Some((file, what)) = contexts::mixed(&valid_stacks, "whichever context is current") {
         output.warning(&what, contexts::NAME_ALL);
         let mut finding = stacks::unplaced("stack::no_context", file, what, contexts::NAME_ALL);
         finding["severity"] = json!("warning");

@@ -28,37 +28,41 @@ mod outputs;
 pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
     let plans = plan_file::plans(&arguments.plans, arguments.depth, output)?;
     let mut job = CiJob::find(&arguments.place, output)?;
-    let task = Task { arguments, plans, run: run(arguments, &job), output };
-    task.check()?;
-    let follows = arguments.events.as_ref().is_some_and(|file| file.as_os_str() == "-");
-    let fate = match &arguments.outdated {
-        Some(reason) => Fate { state: State::Outdated(reason.clone()), snapshots: Vec::new() },
-        None if follows || arguments.events.is_none() => Fate::default(),
+    let task = Task { arguments, plans, run: ci_run(arguments, &job), output };
+    task.validate()?;
+    let follows_stdin = arguments.events.as_ref().is_some_and(|file| file.as_os_str() == "-");
+    let progress = match &arguments.outdated {
+        Some(reason) => Progress { state: State::Outdated(reason.clone()), snapshots: Vec::new() },
+        None if follows_stdin || arguments.events.is_none() => Progress::default(),
         None => task.read_events()?,
     };
     let mut forge = job.connect(&arguments.place).map_err(|error| failed(&error, output))?;
     if arguments.dry_run {
-        return task.print(&job, &forge, &fate);
+        return task.print_dry_run(&job, &forge, &progress);
     }
     if !job.has_token() {
-        return if job.is_read_only { task.without_comment(&fate) } else { Err(job.without_token(output)) };
+        return if job.is_read_only {
+            task.fall_back_to_summary(&progress)
+        } else {
+            Err(job.without_token(output))
+        };
     }
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
     job.resolve(&mut forge, file, output).await?;
-    let written = if follows {
+    let written = if follows_stdin {
         follow::follow(&task, &forge).await
     } else {
-        task.write(&forge, &fate).await.map(|url| (url, fate.clone()))
+        task.write(&forge, &progress).await.map(|url| (url, progress.clone()))
     };
     match written {
-        Ok((url, fate)) => {
+        Ok((url, progress)) => {
             if arguments.summary {
-                task.summary(&fate);
+                task.write_summary(&progress);
             }
-            task.outputs(url.as_deref());
+            task.write_outputs(url.as_deref());
             Ok(Exit::Success)
         }
-        Err(error) if is_read_only(&error, &job, &forge).await => task.without_comment(&fate),
+        Err(error) if is_read_only(&error, &job, &forge).await => task.fall_back_to_summary(&progress),
         Err(error) => Err(failed(&error, output)),
     }
 }
@@ -72,7 +76,7 @@ async fn is_read_only(error: &Error, job: &CiJob, forge: &Forge) -> bool {
 }
 
 /// Describes the current CI run. Flags override the job's environment. `Task::body` sets `started_at`.
-fn run(arguments: &Arguments, job: &CiJob) -> Run {
+fn ci_run(arguments: &Arguments, job: &CiJob) -> Run {
     Run {
         head: arguments.head.clone().or_else(|| job.head.clone()),
         base: arguments.base.clone().or_else(|| job.base.clone()),
@@ -85,19 +89,19 @@ fn run(arguments: &Arguments, job: &CiJob) -> Run {
 
 /// The current state of the plans, such as applying, applied or outdated.
 #[derive(Clone, Default)]
-struct Fate {
+struct Progress {
     state: State,
     /// The locations of the snapshots that the apply has saved.
     snapshots: Vec<String>,
 }
 
-impl Fate {
+impl Progress {
     fn so_far(followed: &Followed) -> Self {
-        Fate { state: followed.state().clone(), snapshots: followed.snapshots().to_vec() }
+        Progress { state: followed.state().clone(), snapshots: followed.snapshots().to_vec() }
     }
 
     fn at_end(followed: Followed) -> Self {
-        Fate { snapshots: followed.snapshots().to_vec(), state: followed.end() }
+        Progress { snapshots: followed.snapshots().to_vec(), state: followed.end() }
     }
 }
 
@@ -112,7 +116,7 @@ struct Task<'a> {
 impl Task<'_> {
     /// Checks that there is a plan, that each comment gets a unique name, and that `--events` has only one
     /// plan.
-    fn check(&self) -> Result<(), Exit> {
+    fn validate(&self) -> Result<(), Exit> {
         let files: Vec<&str> = self.plans.iter().map(|plan| plan.file.as_str()).collect();
         if files.is_empty() {
             return Err(self.output.error("there are no plans", None));
@@ -121,8 +125,8 @@ impl Task<'_> {
             let what = "--events is for a single plan, but you named several";
             return Err(self.output.error(what, Some("name only the plan that is being applied")));
         }
-        let twice = files.iter().enumerate().find(|(index, file)| files[..*index].contains(file));
-        match (twice, &self.arguments.combine) {
+        let duplicate = files.iter().enumerate().find(|(index, file)| files[..*index].contains(file));
+        match (duplicate, &self.arguments.combine) {
             (Some((_, file)), None) => {
                 let what = format!("two of these plans are for `{file}`, but each comment is about one plan");
                 Err(self.output.error(&what, Some("pass --combine, or name only one of them")))
@@ -132,7 +136,7 @@ impl Task<'_> {
     }
 
     /// Reads the `--events` file to find out how the apply finished.
-    fn read_events(&self) -> Result<Fate, Exit> {
+    fn read_events(&self) -> Result<Progress, Exit> {
         let path = self.arguments.events.clone().unwrap_or_default();
         let failed =
             |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
@@ -141,19 +145,22 @@ impl Task<'_> {
         for line in input::lines(file, EVENTS) {
             followed.line(&line.map_err(failed)?);
         }
-        Ok(Fate::at_end(followed))
+        Ok(Progress::at_end(followed))
     }
 
     /// Builds one comment per plan, or a single comment with `--combine`.
-    fn wanted(&self, fate: &Fate, limit: Limit) -> Vec<Wanted> {
-        let parts = self.parts(fate);
+    fn wanted_comments(&self, progress: &Progress, limit: Limit) -> Vec<Wanted> {
+        let parts = self.parts(progress);
         if let Some(name) = &self.arguments.combine {
             return self.wanted_comment(&parts, name, limit).into_iter().collect();
         }
-        parts.chunks(1).filter_map(|one| self.wanted_comment(one, &one[0].0.saved.file, limit)).collect()
+        parts
+            .chunks(1)
+            .filter_map(|single_part| self.wanted_comment(single_part, &single_part[0].0.saved.file, limit))
+            .collect()
     }
 
-    fn parts<'a>(&'a self, Fate { state, snapshots }: &'a Fate) -> Vec<(Part<'a>, &'a [String])> {
+    fn parts<'a>(&'a self, Progress { state, snapshots }: &'a Progress) -> Vec<(Part<'a>, &'a [String])> {
         self.plans.iter().map(|saved| (Part { saved, state }, snapshots.as_slice())).collect()
     }
 
@@ -165,32 +172,32 @@ impl Task<'_> {
     fn wanted_comment(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Option<Wanted> {
         let Body { text, .. } = self.body(parts, name, limit);
         let marker = Marker::read(&text)?;
-        let says = parts.iter().any(|(part, _)| match part.state {
+        let is_worth_posting = parts.iter().any(|(part, _)| match part.state {
             State::Planned => part.saved.made().is_none_or(|made| !made.plan.is_empty()),
             State::Outdated(_) => false,
             State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
         });
         let missing = match self.arguments.when {
-            When::Changes if !says => Missing::Leave,
+            When::Changes if !is_worth_posting => Missing::Leave,
             When::Changes | When::Always => Missing::Create,
         };
         Some(Wanted { marker, text, missing })
     }
 
     /// Posts the comments. If there is only one, returns its URL.
-    async fn write(&self, forge: &Forge, fate: &Fate) -> Result<Option<String>, Error> {
+    async fn write(&self, forge: &Forge, progress: &Progress) -> Result<Option<String>, Error> {
         let me = forge.me().await?;
-        write(forge, &me, &self.wanted(fate, limit(forge)), self.output).await
+        write(forge, &me, &self.wanted_comments(progress, limit(forge)), self.output).await
     }
 
     /// Prints each request that would be sent, as `METHOD URL` and a line of JSON.
-    fn print(&self, job: &CiJob, forge: &Forge, fate: &Fate) -> Result<Exit, Exit> {
+    fn print_dry_run(&self, job: &CiJob, forge: &Forge, progress: &Progress) -> Result<Exit, Exit> {
         if job.number.is_none() {
             let help = "pass its number with --number; --dry-run does not look it up";
             return Err(self.output.error("cannot tell which pull request this is", Some(help)));
         }
         let mut text = String::new();
-        for wanted in self.wanted(fate, limit(forge)) {
+        for wanted in self.wanted_comments(progress, limit(forge)) {
             let sent = forge.would_create(&wanted.text);
             let body = sent.body.map(|body| body.to_string()).unwrap_or_default();
             text.push_str(&format!("{} {}\n{body}\n", sent.method, sent.url));
@@ -202,34 +209,38 @@ impl Task<'_> {
     }
 
     /// Handles a read-only token by writing the plans to the job summary or, failing that, to stdout.
-    fn without_comment(&self, fate: &Fate) -> Result<Exit, Exit> {
-        let is_written = self.summary(fate);
-        self.outputs(None);
+    fn fall_back_to_summary(&self, progress: &Progress) -> Result<Exit, Exit> {
+        let is_written = self.write_summary(progress);
+        self.write_outputs(None);
         let shown_in = if is_written { "the job summary" } else { "standard output" };
         let why = "the token of this run is read-only, as on a pull request from a fork";
         let notice = format!("no comment was written: {why}. The plan is in {shown_in} instead");
         let prefix = if variable("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
         self.output.say(&format!("{prefix}{notice}"));
-        if is_written { Ok(Exit::Success) } else { Ok(self.output.answer(&self.text(fate, Limit::NONE))) }
+        if is_written {
+            Ok(Exit::Success)
+        } else {
+            Ok(self.output.answer(&self.text_without_marker(progress, Limit::NONE)))
+        }
     }
 
     /// Renders all plans as one document, without the marker line that identifies a comment.
-    fn text(&self, fate: &Fate, limit: Limit) -> String {
-        let Body { text, .. } = self.body(&self.parts(fate), "", limit);
+    fn text_without_marker(&self, progress: &Progress, limit: Limit) -> String {
+        let Body { text, .. } = self.body(&self.parts(progress), "", limit);
         text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
     }
 
     /// Appends the plans to the GitHub job summary. Returns true on success.
-    fn summary(&self, fate: &Fate) -> bool {
+    fn write_summary(&self, progress: &Progress) -> bool {
         let Some(path) = variable("GITHUB_STEP_SUMMARY") else { return false };
-        let written = outputs::summary(path.as_ref(), |limit| self.text(fate, limit));
+        let written = outputs::summary(path.as_ref(), |limit| self.text_without_marker(progress, limit));
         if let Err(error) = &written {
             self.output.say(&format!("cannot write the job summary: {error}"));
         }
         written.is_ok()
     }
 
-    fn outputs(&self, url: Option<&str>) {
+    fn write_outputs(&self, url: Option<&str>) {
         let Some(path) = variable("GITHUB_OUTPUT") else { return };
         if let Err(error) = outputs::outputs(path.as_ref(), &self.plans, url) {
             self.output.say(&format!("cannot write the outputs of the step: {error}"));

@@ -14,7 +14,7 @@ mod credentials;
 mod forward;
 
 pub use attached::{ATTACHED, become_command};
-use attached::{attached, not_run};
+use attached::{attached, report_start_failure};
 use credentials::Files;
 use forward::forward;
 
@@ -35,7 +35,7 @@ use crate::{
     world::observed::Lookup,
 };
 
-const DESTROYED: &str = "`destroy` has disconnected all clients";
+const CLIENTS_DISCONNECTED: &str = "`destroy` has disconnected all clients";
 
 /// Runs the user's command and returns its exit code.
 pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -43,8 +43,8 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     let desired = desired(&loaded.checked.stack);
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let reader = cluster.reader();
-    let secret = secret(arguments, &desired, output)?;
-    let ordinals = ordinals(arguments, &desired, output)?;
+    let secret = credentials_secret(arguments, &desired, output)?;
+    let ordinals = selected_ordinals(arguments, &desired, output)?;
     let pods = reader.pods(&desired.names).await.ok();
     let pods = pods.as_ref().and_then(Lookup::found);
     let is_plain = pods.is_some_and(|pods| pods.iter().any(|pod| pod.plain.contains(&Side::Client)));
@@ -72,19 +72,20 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
             "to let them connect again, run `etcdctl-stack apply {} --abandon`",
             stacks::target(&loaded, global)
         );
-        return Err(output.error(DESTROYED, Some(&help)));
+        return Err(output.error(CLIENTS_DISCONNECTED, Some(&help)));
     }
     // From here on, signals go to the command, so that we can remove the credential files after it exits.
     let mut signals = Signals::listen();
     let failed = |error: std::io::Error| output.error(&format!("cannot prepare the command: {error}"), None);
     let verbose = global.verbose > 0;
-    let endpoints = endpoints(&reader, &desired, &ordinals, verbose, output).await.map_err(failed)?;
+    let endpoints = forward_endpoints(&reader, &desired, &ordinals, verbose, output).await.map_err(failed)?;
     let files = credentials.as_ref().map(Files::new).transpose().map_err(failed)?;
     let mut environment = vec![("ETCDCTL_ENDPOINTS", endpoints.into())];
     environment.extend(files.iter().flat_map(Files::environment));
     let command = attached(&arguments.command, output);
-    let ended = child::run(&command, environment, async || signals.next().await).await;
-    let exit = ended.map_or_else(|error| not_run(&arguments.command[0], &error, output), Exit::Command);
+    let result = child::run(&command, environment, async || signals.next().await).await;
+    let exit = result
+        .map_or_else(|error| report_start_failure(&arguments.command[0], &error, output), Exit::Command);
     files.map_or(Ok(()), Files::close).map_err(|error| {
         let what = format!("cannot remove the credentials: {error}");
         output.error(&what, Some("delete the folder by hand"))
@@ -92,7 +93,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     Ok(exit)
 }
 
-fn secret(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<ObjectKey, Exit> {
+fn credentials_secret(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<ObjectKey, Exit> {
     let Some(name) = &arguments.user else { return Ok(desired.names.operator_secret()) };
     let users = &desired.stack.tls.users;
     match users.iter().find(|user| user.name == *name) {
@@ -114,13 +115,15 @@ fn secret(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<O
 
 /// Wraps `dial` to refuse connections once `destroy` has disconnected the clients. Any later write would be
 /// missing from the final snapshot.
-fn while_open(reader: &Reader, pod: ObjectKey, dial: Dial) -> Dial {
+fn refuse_during_destroy(reader: &Reader, pod: ObjectKey, dial: Dial) -> Dial {
     let reader = reader.clone();
     Arc::new(move || {
         let (reader, pod, stream) = (reader.clone(), pod.clone(), dial());
         async move {
             match reader.object(&pod).await {
-                Lookup::Found(found) if is_without_clients(&found) => Err(std::io::Error::other(DESTROYED)),
+                Lookup::Found(found) if is_without_clients(&found) => {
+                    Err(std::io::Error::other(CLIENTS_DISCONNECTED))
+                }
                 _ => stream.await,
             }
         }
@@ -128,7 +131,7 @@ fn while_open(reader: &Reader, pod: ObjectKey, dial: Dial) -> Dial {
     })
 }
 
-fn ordinals(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<Vec<usize>, Exit> {
+fn selected_ordinals(arguments: &Arguments, desired: &Desired, output: &Output) -> Result<Vec<usize>, Exit> {
     let all = 0..usize::from(desired.stack.members);
     let Some(name) = &arguments.member else { return Ok(all.collect()) };
     match desired.names.ordinal_named(name) {
@@ -143,7 +146,7 @@ fn ordinals(arguments: &Arguments, desired: &Desired, output: &Output) -> Result
 }
 
 /// Listens on a local port for each member in `ordinals`, and returns the comma-separated URLs.
-async fn endpoints(
+async fn forward_endpoints(
     reader: &Reader,
     desired: &Desired,
     ordinals: &[usize],
@@ -163,15 +166,15 @@ async fn endpoints(
         // If the pod does not exist yet, take its TLS setting from the stack file.
         let is_plain = live.map_or(!desired.uses_tls(), |live| live.plain.contains(&Side::Client));
         let scheme = if is_plain { "http" } else { "https" };
-        let dial = while_open(reader, pod.clone(), dial(reader, pod, port));
+        let dial = refuse_during_destroy(reader, pod.clone(), dial(reader, pod, port));
         let (member, output) = (names.member(ordinal), output.clone());
         // The command reports connection failures itself, so we only print the cause with `--verbose`.
-        let complain = move |error: &std::io::Error| {
+        let on_error = move |error: &std::io::Error| {
             if verbose {
                 output.say(&format!("cannot reach {member}: {error}"));
             }
         };
-        endpoints.push(format!("{scheme}://{}", forward(dial, Arc::new(complain)).await?));
+        endpoints.push(format!("{scheme}://{}", forward(dial, Arc::new(on_error)).await?));
     }
     Ok(endpoints.join(","))
 }

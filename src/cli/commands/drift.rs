@@ -30,18 +30,18 @@ pub async fn drift(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let all = contexts::each(&entries, arguments.parallelism, global, async |entry, look| {
-        of(entry, look, output).await
+        detect_drift(entry, look, output).await
     })
     .await;
     let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
     contexts::report(failed, output);
     let found = all
         .into_iter()
-        .map(|found| found.unwrap_or_else(|error| Err(no_drift(&error.to_string(), error.help()))));
-    let mut all: Vec<(String, Result<Found, Value>)> =
+        .map(|found| found.unwrap_or_else(|error| Err(error_diagnostics(&error.to_string(), error.help()))));
+    let mut all: Vec<(String, Result<StackDrift, Value>)> =
         entries.iter().map(|entry| entry.found.name()).zip(found).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
-    let exit = all.iter().map(|(_, found)| ended(found)).fold(Exit::Success, Exit::worse);
+    let exit = all.iter().map(|(_, found)| exit_code(found)).fold(Exit::Success, Exit::worse);
     let text = if arguments.printed.format() == Format::Json {
         let mut values: Vec<Value> = all.iter().map(as_json).collect();
         let value = if as_list { json!(values) } else { values.pop().unwrap_or_default() };
@@ -53,7 +53,7 @@ pub async fn drift(
     Ok(exit.worse(output.answer(&text)))
 }
 
-struct Found {
+struct StackDrift {
     stack: String,
     since: LastApply,
     drift: Drift,
@@ -63,48 +63,51 @@ struct Found {
 ///
 /// If the stack file or the journal is unusable, the result holds JSON diagnostics for an error that has
 /// already been printed. Kubernetes errors are left for the caller to report.
-async fn of(
+async fn detect_drift(
     entry: &Entry,
     look: &Look<'_>,
     output: &Output,
-) -> Result<Result<Found, Value>, kubernetes::Error> {
+) -> Result<Result<StackDrift, Value>, kubernetes::Error> {
     let loaded = match &entry.loaded {
         Ok(loaded) => loaded,
         Err(findings) => return Ok(Err(json!(findings))),
     };
-    let stopped = |reason: &str, help: &str| {
+    let report_unknown = |reason: &str, help: &str| {
         output.error(&format!("{}: {reason}", loaded.file), Some(help));
-        Ok(Err(no_drift(reason, Some(help))))
+        Ok(Err(error_diagnostics(reason, Some(help))))
     };
     let reader = look.cluster_for(loaded).await?.reader();
     // This result is shared by all stacks in a context, so an unreachable API server only times out once.
     reader.target().await?;
     let since = match last_apply(&reader.journal(&loaded.names()).await?) {
         Ok(since) => since,
-        Err((reason, help)) => return stopped(&reason, help),
+        Err((reason, help)) => return report_unknown(&reason, help),
     };
     if since.destroyed {
-        return Ok(Ok(Found { stack: loaded.names().stack, since, drift: Drift::default() }));
+        return Ok(Ok(StackDrift { stack: loaded.names().stack, since, drift: Drift::default() }));
     }
-    let applied = match applied(loaded, &since) {
+    let applied = match applied_stack_file(loaded, &since) {
         Ok(applied) => applied,
         Err(reason) => {
-            return stopped(&reason, "`plan` compares the cluster with the current stack file instead");
+            return report_unknown(
+                &reason,
+                "`plan` compares the cluster with the current stack file instead",
+            );
         }
     };
     // The operations of an unfinished run do not matter here.
     let intent = Intent { abandon: true, ..Intent::default() };
     let planned = with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
     let drift = plan::drift(&planned.desired, &planned.observed, since.finished_at);
-    Ok(Ok(Found { stack: loaded.names().stack, since, drift }))
+    Ok(Ok(StackDrift { stack: loaded.names().stack, since, drift }))
 }
 
-fn no_drift(reason: &str, help: Option<&str>) -> Value {
+fn error_diagnostics(reason: &str, help: Option<&str>) -> Value {
     json!([{ "severity": "error", "code": "plan::no_drift", "summary": reason, "detail": help }])
 }
 
 /// Parses the stack file that the last apply recorded.
-fn applied(loaded: &StackFile, since: &LastApply) -> Result<StackFile, String> {
+fn applied_stack_file(loaded: &StackFile, since: &LastApply) -> Result<StackFile, String> {
     let text = since.stack.clone();
     match parse_stored(&loaded.file, &text) {
         Ok(checked) => Ok(StackFile { file: loaded.file.clone(), text, checked }),
@@ -114,18 +117,18 @@ fn applied(loaded: &StackFile, since: &LastApply) -> Result<StackFile, String> {
     }
 }
 
-fn ended(found: &Result<Found, Value>) -> Exit {
+fn exit_code(found: &Result<StackDrift, Value>) -> Exit {
     match found {
-        Ok(Found { drift, .. }) if !drift.unread.is_empty() => Exit::Error,
-        Ok(Found { drift, .. }) if drift.is_none() => Exit::Success,
+        Ok(StackDrift { drift, .. }) if !drift.unread.is_empty() => Exit::Error,
+        Ok(StackDrift { drift, .. }) if drift.is_none() => Exit::Success,
         Ok(_) => Exit::Changes,
         Err(_) => Exit::Error,
     }
 }
 
-fn as_json((file, found): &(String, Result<Found, Value>)) -> Value {
+fn as_json((file, found): &(String, Result<StackDrift, Value>)) -> Value {
     match found {
-        Ok(Found { stack, since, drift }) => render::drift_json(file, stack, since, drift),
+        Ok(StackDrift { stack, since, drift }) => render::drift_json(file, stack, since, drift),
         Err(findings) => render::json_without_drift(file, findings.as_array().map_or(&[], Vec::as_slice)),
     }
 }

@@ -49,17 +49,17 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
         .map_err(|error| output.error(&format!("cannot serve metrics: {error}"), None))?;
     let log = |line: &str| output.say(&format!("{:.0} {line}", output.now()));
     log(&format!("etcdctl-stack {} guards {namespace}/{stack}", env!("CARGO_PKG_VERSION")));
-    let (end, ends) = watch::channel(false);
+    let (stop_sender, stop_receiver) = watch::channel(false);
     let until_signal = async {
         signals.next().await;
-        end.send_replace(true);
+        stop_sender.send_replace(true);
     };
-    tokio::join!(guard::run(&cluster, &status, &log, ends), until_signal);
+    tokio::join!(guard::run(&cluster, &status, &log, stop_receiver), until_signal);
     Ok(Exit::Success)
 }
 
 async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let (cluster, names, target) = guarded(file, global, output).await?;
+    let (cluster, names, target) = require_guard(file, global, output).await?;
     let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
     let pause = cluster.pause_guard(&names, time).await.map_err(|error| output.cluster_error(&error))?;
     let (stack, until) = (&names.stack, when(pause.until));
@@ -69,22 +69,28 @@ async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) ->
 }
 
 async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let (cluster, names, _) = guarded(file, global, output).await?;
+    let (cluster, names, _) = require_guard(file, global, output).await?;
     let (closed, paused) =
         cluster.resume_guard(&names).await.map_err(|error| output.cluster_error(&error))?;
     let stack = &names.stack;
     let paused = paused.map(|_| "is no longer paused".to_owned());
     let closed = closed.iter().map(|repair| format!("may make the repair `{repair}` again"));
-    let mut news: Vec<String> = paused.into_iter().chain(closed).collect();
-    if news.is_empty() {
-        news.push("is not paused, and has stopped no repair".to_owned());
+    let mut outcomes: Vec<String> = paused.into_iter().chain(closed).collect();
+    if outcomes.is_empty() {
+        outcomes.push("is not paused, and has stopped no repair".to_owned());
     }
-    Ok(output.answer(&news.iter().map(|one| format!("The guard of {stack} {one}.\n")).collect::<String>()))
+    Ok(output.answer(
+        &outcomes.iter().map(|outcome| format!("The guard of {stack} {outcome}.\n")).collect::<String>(),
+    ))
 }
 
 /// Fails unless the stack has a guard. Returns the cluster, the stack's object names, and the arguments that
 /// identify the stack in suggested commands.
-async fn guarded(file: &Path, global: &Global, output: &Output) -> Result<(Handle, Names, String), Exit> {
+async fn require_guard(
+    file: &Path,
+    global: &Global,
+    output: &Output,
+) -> Result<(Handle, Names, String), Exit> {
     let loaded = applied::load(file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
     let (names, target) = (loaded.names(), stacks::target(&loaded, global));

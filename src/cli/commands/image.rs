@@ -8,9 +8,9 @@ use crate::{
     output::render::size,
 };
 
-const ON_LINUX: &str = "use the image of a release, or run this in a clone to write dist/image.tar: \
+const NEEDS_LINUX_HELP: &str = "use the image of a release, or run this in a clone to write dist/image.tar: \
                         docker run --rm -v \"$PWD:/src\" -w /src rust:1.95 make image";
-const STATIC: &str = "use the Linux binary of a release, which needs no libraries, or build one: cargo rustc \
+const STATIC_BINARY_HELP: &str = "use the Linux binary of a release, which needs no libraries, or build one: cargo rustc \
                       --release --bin etcdctl-stack -- -C target-feature=+crt-static";
 
 /// Writes the image archive to a file, or to stdout for `-`.
@@ -20,22 +20,22 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
         return Err(output.error("refusing to write an image to the terminal", Some("name a file")));
     }
     if !cfg!(target_os = "linux") {
-        return Err(output.error("an image needs a binary for Linux", Some(ON_LINUX)));
+        return Err(output.error("an image needs a binary for Linux", Some(NEEDS_LINUX_HELP)));
     }
     let name = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
-    let made = make(name, output)?;
+    let archive = build_archive(name, output)?;
     if arguments.file == Path::new("-") {
-        return output.write(&made).map(|()| Exit::Success);
+        return output.write(&archive).map(|()| Exit::Success);
     }
     let file = arguments.file.display();
-    fs::write(&arguments.file, &made)
+    fs::write(&arguments.file, &archive)
         .map_err(|error| output.error(&format!("cannot write `{file}`: {error}"), None))?;
-    output.say(&format!("Wrote {name} to {file} ({})", size(made.len() as u64)));
+    output.say(&format!("Wrote {name} to {file} ({})", size(archive.len() as u64)));
     Ok(Exit::Success)
 }
 
 /// Builds an image archive from the running executable and its shared libraries.
-fn make(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
+fn build_archive(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
     let unreadable = |error| output.error(&format!("cannot read this program: {error}"), None);
     let path = env::current_exe().map_err(unreadable)?;
     // If we were started as `ld.so PROGRAM`, `current_exe` returns the dynamic loader.
@@ -45,7 +45,7 @@ fn make(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
     }
     let program = fs::read(&path).map_err(unreadable)?;
     let needed = libraries::needed_by(&path, &program).map_err(|error| {
-        output.error(&format!("cannot read the libraries of this program: {error}"), Some(STATIC))
+        output.error(&format!("cannot read the libraries of this program: {error}"), Some(STATIC_BINARY_HELP))
     })?;
     archive_with(&program, &needed, name)
         .map_err(|error| output.error(&format!("cannot make the image: {error}"), None))

@@ -29,7 +29,7 @@ pub fn running_cluster(arguments: &Init, output: &Output) -> Result<Option<Objec
         ([], Some(_)) => refuse("--chart needs the values of the chart", "add `--from values.yaml`"),
         ([_, _, ..], None) => refuse("--from can only be repeated for files with values", &add_chart()),
         ([from], None) => {
-            match chart_values::refuse_other_files(from, output).map(|()| stateful_set(from))? {
+            match chart_values::refuse_other_files(from, output).map(|()| parse_stateful_set(from))? {
                 Some(key) if name.is_none() && namespace.is_none() => Ok(Some(key)),
                 Some(_) => refuse(
                     "a running cluster keeps its name and its namespace",
@@ -46,7 +46,7 @@ pub fn init(arguments: &Init, output: &Output) -> Result<Exit, Exit> {
     if let Some(chart) = &arguments.chart {
         return chart_values::init(arguments, chart, output);
     }
-    let text = starter(arguments).map_err(|reason| {
+    let text = render_template(arguments).map_err(|reason| {
         let help = "choose other names with --name and --namespace";
         output.error(&format!("cannot create a stack file: {reason}"), Some(help))
     })?;
@@ -82,7 +82,7 @@ pub async fn adopt_cluster(
 }
 
 fn write(path: &Path, text: &str, next: &str, output: &Output) -> Result<Exit, Exit> {
-    if to_stdout(path) {
+    if is_stdout(path) {
         return Ok(output.answer(text));
     }
     let file = path.display();
@@ -99,13 +99,13 @@ fn write(path: &Path, text: &str, next: &str, output: &Output) -> Result<Exit, E
     Ok(output.answer(&format!("Created `{file}`. Review it{end}, then run: etcdctl-stack {next}\n")))
 }
 
-fn to_stdout(path: &Path) -> bool {
+fn is_stdout(path: &Path) -> bool {
     path == Path::new("-")
 }
 
 /// What is wrong with the names. A default namespace is derived from the name, so
 /// it is only wrong if the name is. The data folder is named after the namespace.
-fn why(findings: &[Finding], name: &str, namespace_given: bool) -> String {
+fn describe_invalid_names(findings: &[Finding], name: &str, namespace_given: bool) -> String {
     let meant = |finding: &&Finding| {
         finding.key != "cluster.data_folder" && (namespace_given || finding.key != "stack.namespace")
     };
@@ -118,7 +118,7 @@ fn why(findings: &[Finding], name: &str, namespace_given: bool) -> String {
 }
 
 /// A stack file with the requested names, or what is wrong with them.
-fn starter(arguments: &Init) -> Result<String, String> {
+fn render_template(arguments: &Init) -> Result<String, String> {
     let Init { file, name, namespace, production, from: _, chart: _, values_path: _, values_of: _ } =
         arguments;
     let name = name.clone().unwrap_or_else(|| default_name(file));
@@ -128,20 +128,20 @@ fn starter(arguments: &Init) -> Result<String, String> {
     }
     match parse_and_check("the new file", &text) {
         Ok(_) => Ok(text),
-        Err(findings) => Err(why(&findings.all, &name, namespace.is_some())),
+        Err(findings) => Err(describe_invalid_names(&findings.all, &name, namespace.is_some())),
     }
 }
 
 /// The name of a stack whose file has this name.
 fn default_name(file: &Path) -> String {
     match file.file_stem() {
-        Some(stem) if !to_stdout(file) => stem.to_string_lossy().into_owned(),
+        Some(stem) if !is_stdout(file) => stem.to_string_lossy().into_owned(),
         _ => "orders".to_owned(),
     }
 }
 
 /// The StatefulSet that `NAMESPACE/NAME` names. The path of a file may look like that, too.
-fn stateful_set(typed: &str) -> Option<ObjectKey> {
+fn parse_stateful_set(typed: &str) -> Option<ObjectKey> {
     let is_file = [".yaml", ".yml"].iter().any(|ending| typed.ends_with(ending));
     match typed.split('/').collect::<Vec<_>>().as_slice() {
         [namespace, name] if !namespace.is_empty() && !name.is_empty() && !is_file => {

@@ -30,8 +30,9 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
             .error(&format!("the probe failed: {why}"), Some("`etcdctl-stack status FILE` shows the members"))
     };
     let member = healthy_member(&loaded, global).await.map_err(|why| failed(&why))?;
-    let (key, began) = (format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond()), Instant::now());
-    if !comes_back(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
+    let (key, started_at) =
+        (format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond()), Instant::now());
+    if !round_trip_key(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
         return Err(failed(&format!("another client has changed {key}")));
     }
     let hint = probes::command(&desired(&loaded.checked.stack))
@@ -39,10 +40,10 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
     output.say(
         &output.with_commands(&format!("This went through a port-forward.{}", hint.unwrap_or_default())),
     );
-    Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", began.elapsed().as_millis())))
+    Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", started_at.elapsed().as_millis())))
 }
 
-async fn comes_back(member: &Client, key: &str) -> Result<bool, Error> {
+async fn round_trip_key(member: &Client, key: &str) -> Result<bool, Error> {
     let seen = member.put(key, key).await?;
     let read = member.get(key, true).await?;
     let deleted = member.write_keys(&[KeyWrite { key: Key(key.into()), value: None, seen }]).await?;

@@ -44,49 +44,49 @@ pub fn main() -> ExitCode {
         connection: Default::default(),
     };
     let output = Output::new(&global);
-    let part = match Scheduled::try_parse_from(std::env::args_os().skip(1)) {
-        Ok(part) => part,
+    let command = match Scheduled::try_parse_from(std::env::args_os().skip(1)) {
+        Ok(command) => command,
         Err(error) => return ExitCode::from(output.error(&error.to_string(), None).code()),
     };
-    let reports = match &part {
+    let reports = match &command {
         Scheduled::Save { of, .. } | Scheduled::Store { of, .. } => of.report,
         Scheduled::Fetch { .. } | Scheduled::Forward { .. } => true,
         Scheduled::Test { .. } | Scheduled::Record { .. } | Scheduled::Relay { .. } => false,
         Scheduled::Stream(arguments) => {
-            let done = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
-            return ExitCode::from(done.unwrap_or_else(|exit| exit).code());
+            let result = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
+            return ExitCode::from(result.unwrap_or_else(|exit| exit).code());
         }
     };
-    let work = play(&part, &global.connection.clock, &output);
+    let work = run_command(&command, &global.connection.clock, &output);
     let until_signal = async {
         let mut signals = Signals::listen();
         tokio::select! {
-            done = reporting::run(work, reports, &output) => done,
+            result = reporting::run(work, reports, &output) => result,
             signal = signals.next() => Err(Exit::Signal(signal)),
         }
     };
-    let done = runtime(until_signal, &output);
-    ExitCode::from(done.unwrap_or_else(|exit| exit).code())
+    let result = runtime(until_signal, &output);
+    ExitCode::from(result.unwrap_or_else(|exit| exit).code())
 }
 
 /// Runs a one-shot command and returns what it stored or built. `main` handles `Stream` separately.
-async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Reported, Exit> {
+async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Result<Reported, Exit> {
     let say = |text: &str| output.say(text);
     let failed = |failure: Failure| {
         let exit = output.error(&failure.to_string(), None);
         if failure.is_damage() { Exit::Command(DAMAGED) } else { exit }
     };
-    if let Scheduled::Test { delay, .. } = part {
+    if let Scheduled::Test { delay, .. } = command {
         tokio::time::sleep(Duration::from_secs(*delay)).await;
     }
-    if let Some(bucket) = part.bucket() {
+    if let Some(bucket) = command.bucket() {
         in_pod::await_bucket(bucket, say).await.map_err(failed)?;
     }
-    match part {
+    match command {
         Scheduled::Stream(_) => {}
         Scheduled::Relay { bucket, hash } => in_pod::relay(bucket, hash).await.map_err(failed)?,
         Scheduled::Test { of, bucket, encrypt_to, ask_members, delay: _ } => {
-            let credentials = if *ask_members { credentials(of, output)? } else { None };
+            let credentials = if *ask_members { load_credentials(of, output)? } else { None };
             let members =
                 ask_members.then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             if let Some(members) = &members {
@@ -110,7 +110,7 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
             in_pod::forward(to, storing.encoding()).await.map_err(failed)?
         }
         Scheduled::Save { of, no_quorum } => {
-            let credentials = credentials(of, output)?;
+            let credentials = load_credentials(of, output)?;
             let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
             let place = Place { folder: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
             let confirmed = if *no_quorum { Confirmed::No } else { Confirmed::ByQuorum };
@@ -119,7 +119,7 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }
         Scheduled::Store { of, bucket, storing, keep, keep_daily, no_drill, continuous } => {
-            let credentials = if *no_drill { None } else { credentials(of, output)? };
+            let credentials = if *no_drill { None } else { load_credentials(of, output)? };
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
@@ -138,6 +138,6 @@ async fn play(part: &Scheduled, clock: &Clock, output: &Output) -> Result<Report
     Ok(Reported::default())
 }
 
-fn credentials(of: &OfMembers, output: &Output) -> Result<Option<Credentials>, Exit> {
+fn load_credentials(of: &OfMembers, output: &Output) -> Result<Option<Credentials>, Exit> {
     of.certificate.as_deref().map(certificate_in).transpose().map_err(|why| output.error(&why, None))
 }

@@ -52,7 +52,7 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
         }
         Content::NoPlan(diagnostics) => {
             let line = format!("{file} could not be planned at {made_at}:");
-            let reasons = diagnostics.iter().filter_map(|one| one["summary"].as_str());
+            let reasons = diagnostics.iter().filter_map(|diagnostic| diagnostic["summary"].as_str());
             let reasons: String = reasons
                 .map(|reason| format!("{}\n", style.wrap(&format!("{} ", style.bad("✗")), 2, reason)))
                 .collect();

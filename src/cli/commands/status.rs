@@ -54,11 +54,11 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             return Err(output.error(&what, Some("leave out `--watch`")));
         }
     }
-    let is_for_one = arguments.watch || arguments.against.against.is_some();
+    let needs_single_stack = arguments.watch || arguments.against.against.is_some();
     match (&global.namespace, arguments.files.as_slice()) {
         (namespace, _)
             if arguments.all_namespaces
-                || namespace.is_some() && arguments.files.is_empty() && !is_for_one =>
+                || namespace.is_some() && arguments.files.is_empty() && !needs_single_stack =>
         {
             let entries = fleet::running::all(
                 namespace.as_deref().filter(|_| !arguments.all_namespaces),
@@ -72,7 +72,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             // Setting a namespace, even an empty one, makes suggested commands use each stack's own
             // namespace.
             let global = Global { namespace: Some(String::new()), ..global.clone() };
-            return several(&entries, arguments, &global, output).await;
+            return status_of_several(&entries, arguments, &global, output).await;
         }
         (Some(namespace), names) => {
             let loaded = applied::one(names, namespace, global, output).await;
@@ -89,11 +89,12 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
     match folders::only(&files, &named) {
         Some(Found { path, .. }) => {
             let loaded = applied::load(path, global, output).await;
-            let loaded =
-                loaded.inspect_err(|_| unread(&path.display().to_string(), None, arguments, output))?;
+            let loaded = loaded.inspect_err(|_| {
+                print_unreadable_metric(&path.display().to_string(), None, arguments, output)
+            })?;
             status_of_one(loaded, arguments, global, output).await
         }
-        _ if is_for_one => {
+        _ if needs_single_stack => {
             let what =
                 "--watch and --against are for a single stack, but you named several files or a folder";
             Err(output.error(what, Some("name only the file of that stack")))
@@ -105,7 +106,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
                     fleet::running::name_others(&entries, global, output).await;
                 }
             };
-            futures::join!(several(&entries, arguments, global, output), others).0
+            futures::join!(status_of_several(&entries, arguments, global, output), others).0
         }
     }
 }
@@ -117,24 +118,24 @@ async fn status_of_one(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let failed = |error: &kubernetes::Error| {
-        unread(&loaded.file, Some(&loaded.checked.stack), arguments, output);
+        print_unreadable_metric(&loaded.file, Some(&loaded.checked.stack), arguments, output);
         output.cluster_error(error)
     };
     let target = stacks::target(&loaded, global);
     if let Some(path) = &arguments.against.against {
         let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
             .map_err(|_| Exit::Error)?;
-        return show(&loaded, &planned, arguments, global, output);
+        return print_status(&loaded, &planned, arguments, global, output);
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| failed(&error))?;
     let mut signals = Signals::listen();
     let redraws = arguments.watch && output.redraws && arguments.format() == Format::Text;
-    let mut picture = String::new();
+    let mut screen = String::new();
     let look = async {
         loop {
             let (planned, output) = (read(&loaded, &cluster).await, output.clone().resized());
             if redraws {
-                picture = match planned {
+                screen = match planned {
                     Ok(planned) => render::status_with(
                         &status_of(&loaded, &planned, global, output.now()),
                         &target,
@@ -144,11 +145,11 @@ async fn status_of_one(
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
                 };
                 // Show the time, because a hanging API server leaves stale output on the screen.
-                picture.push_str(&format!("{:<14}{}\n", "checked at", output.now().strftime("%H:%M:%S UTC")));
-                output.draw(&picture);
+                screen.push_str(&format!("{:<14}{}\n", "checked at", output.now().strftime("%H:%M:%S UTC")));
+                output.draw(&screen);
             } else {
                 let exit = match planned {
-                    Ok(planned) => show(&loaded, &planned, arguments, global, &output)?,
+                    Ok(planned) => print_status(&loaded, &planned, arguments, global, &output)?,
                     // With `--watch`, report the error and continue.
                     Err(error) => failed(&error),
                 };
@@ -159,15 +160,15 @@ async fn status_of_one(
             tokio::time::sleep(Duration::from_secs(2)).await;
         }
     };
-    let ended = tokio::select! {
-        ended = look => ended,
+    let result = tokio::select! {
+        result = look => result,
         signal = signals.next() => Ok(Exit::Signal(signal)),
     };
     if redraws {
         output.draw("");
-        output.answer_on(&picture)?;
+        output.answer_on(&screen)?;
     }
-    ended
+    result
 }
 
 /// Plans the stack and fetches the additional data that `status` needs.
@@ -189,10 +190,10 @@ fn samples_of(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
 }
 
 /// A stack's status and metrics, or an error message.
-type Asked = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
+type StatusResult = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
 
 /// Reads the status and metrics of one stack in a fleet.
-pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked {
+pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> StatusResult {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
     let planned = read(loaded, &cluster).await.map_err(|error| error.to_string())?;
@@ -200,24 +201,24 @@ pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> Asked 
 }
 
 /// Reads and prints the status of several stacks, and returns the worst exit code.
-async fn several(
+async fn status_of_several(
     entries: &[Entry],
     arguments: &Arguments,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let asked =
+    let fetched =
         contexts::each(entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
             .await;
-    let all: Vec<(String, &Entry, Asked)> =
-        entries.iter().zip(asked).map(|(entry, asked)| (entry.found.name(), entry, asked)).collect();
-    let exits = all.iter().map(|(.., asked)| match asked {
-        Ok((status, _)) => exit(status, arguments),
+    let all: Vec<(String, &Entry, StatusResult)> =
+        entries.iter().zip(fetched).map(|(entry, fetched)| (entry.found.name(), entry, fetched)).collect();
+    let exits = all.iter().map(|(.., fetched)| match fetched {
+        Ok((status, _)) => exit_code(status, arguments),
         Err(_) => Exit::Error,
     });
     let exit = exits.fold(Exit::Success, Exit::worse);
-    let rows = all.iter().map(|(file, entry, asked)| {
-        (file.as_str(), asked.as_ref().map(|(status, _)| status).map_err(Clone::clone), entry.context())
+    let rows = all.iter().map(|(file, entry, fetched)| {
+        (file.as_str(), fetched.as_ref().map(|(status, _)| status).map_err(Clone::clone), entry.context())
     });
     let text = match arguments.format() {
         Format::Json => {
@@ -232,12 +233,12 @@ async fn several(
         Format::Html => render::clusters_in_contexts_html(&Vec::from_iter(rows), output.now()),
         Format::Prometheus => {
             let mut samples = Vec::new();
-            for (file, entry, asked) in &all {
-                if let Err(reason) = asked {
+            for (file, entry, fetched) in &all {
+                if let Err(reason) = fetched {
                     output.error(&format!("{file}: {reason}"), None);
                 }
-                let asked = asked.as_ref().ok().map(|(status, samples)| (status, samples.as_slice()));
-                samples.extend(metrics::of_file(file, entry.stack(), asked));
+                let fetched = fetched.as_ref().ok().map(|(status, samples)| (status, samples.as_slice()));
+                samples.extend(metrics::of_file(file, entry.stack(), fetched));
             }
             render::prometheus(&samples)
         }
@@ -249,14 +250,14 @@ async fn several(
 }
 
 /// With `--format prometheus`, prints the metric that marks a stack as unreadable.
-fn unread(file: &str, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
+fn print_unreadable_metric(file: &str, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
     if arguments.format() == Format::Prometheus {
         output.answer(&render::prometheus(&metrics::of_file(file, stack, None)));
     }
 }
 
 /// An unknown state is always an error. Other problems only affect the exit code with `--detailed-exitcode`.
-fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
+fn exit_code(status: &ClusterStatus, arguments: &Arguments) -> Exit {
     match status.state {
         State::Unknown => Exit::Error,
         _ if arguments.detailed_exitcode && status.needs_attention() => Exit::Changes,
@@ -265,7 +266,7 @@ fn exit(status: &ClusterStatus, arguments: &Arguments) -> Exit {
 }
 
 /// Prints one stack's status in the requested format.
-fn show(
+fn print_status(
     loaded: &StackFile,
     planned: &Planned,
     arguments: &Arguments,
@@ -288,8 +289,8 @@ fn show(
         value["context"] = json!(context);
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {
-        let between = if arguments.watch { "\n" } else { "" };
-        format!("{}{between}", render::status_with(&status, target, global.verbose > 0, output.answer))
+        let separator = if arguments.watch { "\n" } else { "" };
+        format!("{}{separator}", render::status_with(&status, target, global.verbose > 0, output.answer))
     };
-    output.answer_on(&text).map(|()| exit(&status, arguments))
+    output.answer_on(&text).map(|()| exit_code(&status, arguments))
 }

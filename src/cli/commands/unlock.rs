@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// The longest that a live run takes to notice that it has lost the lock.
-const NOTICE: u32 = UNRENEWED_SECONDS;
+const TAKEOVER_SECONDS: u32 = UNRENEWED_SECONDS;
 
 /// Frees a stack's lock. Does nothing if the lock is already free or has expired.
 pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
@@ -36,17 +36,17 @@ pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> 
         let text = format!("Nobody holds the lock: the lock of {} has expired.\n", held.identity);
         return Ok(output.answer(&text));
     }
-    let life = identity::liveness(&held.identity);
-    output.answer_on(&describe_lock(&held, life, output))?;
-    confirmed(arguments, &held, &names, output)?;
-    free(&cluster, &names, &held, life, output).await
+    let liveness = identity::liveness(&held.identity);
+    output.answer_on(&describe_lock(&held, liveness, output))?;
+    require_confirmation(arguments, &held, &names, output)?;
+    break_and_free_lock(&cluster, &names, &held, liveness, output).await
 }
 
 /// Describes the lock's holder and the consequences of breaking the lock.
-fn describe_lock(held: &Held, life: Liveness, output: &Output) -> String {
+fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
     let Held { identity, since, .. } = held;
     let since = since.map(|since| format!(", which took it at {}", when(since))).unwrap_or_default();
-    let known = match life {
+    let liveness_text = match liveness {
         Liveness::Over => "That run is dead: its process on this machine has ended.".to_owned(),
         Liveness::Alive => "That run is alive: its process is running on this machine.".to_owned(),
         Liveness::Unknown => format!(
@@ -54,18 +54,25 @@ fn describe_lock(held: &Held, life: Liveness, output: &Output) -> String {
              lock that has not been renewed for {LOCK_SECONDS} s."
         ),
     };
-    let breaks = format!(
-        "If you take the lock away from a run that is alive, it stops within {NOTICE} s, possibly in the middle of \
+    let consequences = format!(
+        "If you take the lock away from a run that is alive, it stops within {TAKEOVER_SECONDS} s, possibly in the middle of \
          a step. No other run can start before that, and the next apply resumes."
     );
     let style = output.answer;
-    let lines =
-        [style.wrap("The lock is held by ", 2, &format!("{identity}{since}.")), style.wrap("", 0, &known)];
-    let breaks = (life != Liveness::Over).then(|| style.wrap("", 0, &breaks));
-    lines.into_iter().chain(breaks).map(|line| format!("{line}\n")).collect()
+    let lines = [
+        style.wrap("The lock is held by ", 2, &format!("{identity}{since}.")),
+        style.wrap("", 0, &liveness_text),
+    ];
+    let consequences = (liveness != Liveness::Over).then(|| style.wrap("", 0, &consequences));
+    lines.into_iter().chain(consequences).map(|line| format!("{line}\n")).collect()
 }
 
-fn confirmed(arguments: &Arguments, held: &Held, names: &Names, output: &Output) -> Result<(), Exit> {
+fn require_confirmation(
+    arguments: &Arguments,
+    held: &Held,
+    names: &Names,
+    output: &Output,
+) -> Result<(), Exit> {
     let Held { identity, .. } = held;
     match &arguments.force_unlock_of {
         Some(named) if named == identity => Ok(()),
@@ -93,11 +100,11 @@ fn confirmed(arguments: &Arguments, held: &Held, names: &Names, output: &Output)
 
 /// Takes the lock, holds it until the previous holder must have noticed, then frees it. If this process is
 /// killed in the meantime, the lock expires.
-async fn free(
+async fn break_and_free_lock(
     cluster: &Handle,
     names: &Names,
     held: &Held,
-    life: Liveness,
+    liveness: Liveness,
     output: &Output,
 ) -> Result<Exit, Exit> {
     let failed = |error: kubernetes::Error| {
@@ -106,10 +113,11 @@ async fn free(
     };
     let writer = cluster.writer();
     let me = identity::outliving_this_run(cluster.now());
-    let lock = writer.break_lock(names, held, &me, output.now(), NOTICE + 5).await.map_err(failed)?;
-    if life != Liveness::Over {
-        output.say(&format!("Waiting {NOTICE} s for that run to notice, if it is still alive."));
-        tokio::time::sleep(Duration::from_secs(u64::from(NOTICE))).await;
+    let lock =
+        writer.break_lock(names, held, &me, output.now(), TAKEOVER_SECONDS + 5).await.map_err(failed)?;
+    if liveness != Liveness::Over {
+        output.say(&format!("Waiting {TAKEOVER_SECONDS} s for that run to notice, if it is still alive."));
+        tokio::time::sleep(Duration::from_secs(u64::from(TAKEOVER_SECONDS))).await;
     }
     writer.unlock(lock).await.map_err(failed)?;
     Ok(output.answer("The lock is free.\n"))

@@ -10,7 +10,7 @@ use tokio::{
     time::{Instant, sleep_until},
 };
 
-use super::{Fate, Task};
+use super::{Progress, Task};
 use crate::{
     clients::input,
     review::{
@@ -21,43 +21,43 @@ use crate::{
 };
 
 /// Updates the comment from the events on stdin. Returns the comment's URL and the final state.
-pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, Fate), Error> {
+pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, Progress), Error> {
     let mut followed = Followed::default();
-    let mut lines = lines();
-    let (mut is_new, mut next) = (false, Instant::now());
+    let mut lines = stdin_lines();
+    let (mut needs_update, mut next_update) = (false, Instant::now());
     loop {
         tokio::select! {
             line = lines.recv() => match line {
-                Some(Ok(line)) => is_new |= followed.line(&line),
+                Some(Ok(line)) => needs_update |= followed.line(&line),
                 Some(Err(error)) => {
                     task.output.error(&format!("cannot read standard input: {error}"), None);
                     break;
                 }
                 None => break,
             },
-            () = sleep_until(next), if is_new => {
-                is_new = false;
-                if let Err(error) = task.write(forge, &Fate::so_far(&followed)).await {
+            () = sleep_until(next_update), if needs_update => {
+                needs_update = false;
+                if let Err(error) = task.write(forge, &Progress::so_far(&followed)).await {
                     task.output.say(&format!("cannot update the comment: {error}"));
                 }
-                next = Instant::now() + task.arguments.every;
+                next_update = Instant::now() + task.arguments.every;
             }
         }
     }
-    let fate = Fate::at_end(followed);
-    task.write(forge, &fate).await.map(|page| (page, fate))
+    let progress = Progress::at_end(followed);
+    task.write(forge, &progress).await.map(|url| (url, progress))
 }
 
 /// Reads lines from stdin on a separate thread, until the end of the input or the first error.
-fn lines() -> UnboundedReceiver<io::Result<String>> {
-    let (tell, told) = unbounded_channel();
+fn stdin_lines() -> UnboundedReceiver<io::Result<String>> {
+    let (sender, receiver) = unbounded_channel();
     std::thread::spawn(move || {
         for line in input::lines(io::stdin(), limit::EVENTS) {
             let is_last = line.is_err();
-            if tell.send(line).is_err() || is_last {
+            if sender.send(line).is_err() || is_last {
                 break;
             }
         }
     });
-    told
+    receiver
 }

@@ -21,9 +21,9 @@ use crate::{
 
 /// Appends to the step summary. `text` renders the content to fit the remaining space.
 pub fn summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
-    let there = std::fs::metadata(path).map_or(0, |file| file.len());
-    let there = usize::try_from(there).unwrap_or(usize::MAX);
-    let limit = Limit { most: Limit::STEP_SUMMARY.most.saturating_sub(there), ..Limit::STEP_SUMMARY };
+    let used_bytes = std::fs::metadata(path).map_or(0, |file| file.len());
+    let used_bytes = usize::try_from(used_bytes).unwrap_or(usize::MAX);
+    let limit = Limit { most: Limit::STEP_SUMMARY.most.saturating_sub(used_bytes), ..Limit::STEP_SUMMARY };
     let text = text(limit);
     if !limit.holds(&text) {
         return Err(io::Error::other("it is full"));
@@ -35,7 +35,7 @@ pub fn summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
 pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()> {
     let made = || plans.iter().filter_map(Saved::made).map(|made| &made.plan);
     let counts: Vec<Counts> = made().map(Plan::counts).collect();
-    let all = |number: fn(&Counts) -> usize| counts.iter().map(number).sum::<usize>().to_string();
+    let total = |number: fn(&Counts) -> usize| counts.iter().map(number).sum::<usize>().to_string();
     let data_loss: usize = made().map(|plan| plan.needs().data_loss.len()).sum();
     let digest = match plans {
         [only] => only.made().and_then(|made| made.plan.digest.clone()).map(|digest| digest.0),
@@ -43,22 +43,22 @@ pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()
     };
     let lines = [
         ("changes", made().any(|plan| !plan.is_empty()).to_string()),
-        ("creates", all(|one| one.create)),
-        ("updates", all(|one| one.change + one.recreate + one.release)),
-        ("deletes", all(|one| one.delete)),
+        ("creates", total(|counts| counts.create)),
+        ("updates", total(|counts| counts.change + counts.recreate + counts.release)),
+        ("deletes", total(|counts| counts.delete)),
         ("data_loss", data_loss.to_string()),
         ("plan_digest", digest.unwrap_or_default()),
-        ("exit_code", exit(plans).code().to_string()),
+        ("exit_code", worst_exit(plans).code().to_string()),
         ("comment_url", url.unwrap_or_default().to_owned()),
     ];
-    let plain = |text: &str| text.chars().all(|c| !c.is_control());
-    let shown = lines.iter().filter(|(_, value)| plain(value));
+    let is_printable = |text: &str| text.chars().all(|c| !c.is_control());
+    let shown = lines.iter().filter(|(_, value)| is_printable(value));
     append(path, &shown.map(|(name, value)| format!("{name}={value}\n")).collect::<String>())
 }
 
 /// Returns the worst exit code that `plan --detailed-exitcode` would give for these plans without allowances.
-fn exit(plans: &[Saved]) -> Exit {
-    let one = |saved: &Saved| match saved.made() {
+fn worst_exit(plans: &[Saved]) -> Exit {
+    let exit_of = |saved: &Saved| match saved.made() {
         Some(made) => plan::exit(
             &made.plan,
             &Allowances::default(),
@@ -66,7 +66,7 @@ fn exit(plans: &[Saved]) -> Exit {
         ),
         None => Exit::Error,
     };
-    plans.iter().map(one).fold(Exit::Success, Exit::worse)
+    plans.iter().map(exit_of).fold(Exit::Success, Exit::worse)
 }
 
 fn append(path: &Path, text: &str) -> io::Result<()> {

@@ -14,11 +14,11 @@ pub const ATTACHED: &str = "attached";
 /// Wraps `command` in a call to the [`ATTACHED`] subcommand. Returns `command` unchanged on unsupported
 /// systems.
 pub fn attached(command: &[OsString], output: &Output) -> Vec<OsString> {
-    let Some(this) = process::this_program() else { return command.to_vec() };
+    let Some(executable) = process::this_program() else { return command.to_vec() };
     let color = if output.progress.color { "always" } else { "never" };
     let parent = std::process::id().to_string();
-    let own = [ATTACHED, "--color", color, "--to", &parent, "--"].map(OsString::from);
-    [this.into()].into_iter().chain(own).chain(command.iter().cloned()).collect()
+    let wrapper_arguments = [ATTACHED, "--color", color, "--to", &parent, "--"].map(OsString::from);
+    [executable.into()].into_iter().chain(wrapper_arguments).chain(command.iter().cloned()).collect()
 }
 
 /// Replaces this process with the user's command. Only returns on failure.
@@ -27,15 +27,15 @@ pub fn become_command(arguments: &Attached, output: &Output) -> Exit {
     if !process::end_with(arguments.to) {
         return Exit::Signal(process::HANG_UP);
     }
-    not_run(program, &Command::new(program).args(rest).exec(), output)
+    report_start_failure(program, &Command::new(program).args(rest).exec(), output)
 }
 
 /// Reports that a command could not start. As in a shell, the exit code is 127 if it was not found, otherwise
 /// 126.
-pub fn not_run(program: &OsString, error: &io::Error, output: &Output) -> Exit {
+pub fn report_start_failure(program: &OsString, error: &io::Error, output: &Output) -> Exit {
     let program = program.to_string_lossy();
-    let missing = error.kind() == io::ErrorKind::NotFound;
-    let what = if missing { "it is not on PATH".to_owned() } else { error.to_string() };
+    let is_missing = error.kind() == io::ErrorKind::NotFound;
+    let what = if is_missing { "it is not on PATH".to_owned() } else { error.to_string() };
     output.error(&format!("cannot run `{program}`: {what}"), None);
-    Exit::Command(if missing { 127 } else { 126 })
+    Exit::Command(if is_missing { 127 } else { 126 })
 }

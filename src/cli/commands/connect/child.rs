@@ -18,10 +18,10 @@ pub async fn run(
         return Err(io::Error::from(io::ErrorKind::InvalidInput));
     };
     let inherited = std::env::vars_os().map(|(name, _)| name);
-    let mut child = self::command(program, inherited, environment).args(arguments).spawn()?;
+    let mut child = self::build_command(program, inherited, environment).args(arguments).spawn()?;
     loop {
         tokio::select! {
-            status = child.wait() => return Ok(code(status?)),
+            status = child.wait() => return Ok(shell_exit_code(status?)),
             number = signals() => forward_signal(&child, number),
         }
     }
@@ -29,14 +29,14 @@ pub async fn run(
 
 /// Builds the command without inherited `ETCDCTL_*` variables. Those are meant for another cluster, and some
 /// of them disable TLS verification.
-fn command(
+fn build_command(
     program: &OsString,
     inherited: impl Iterator<Item = OsString>,
     environment: Vec<(&'static str, OsString)>,
 ) -> Command {
     let mut command = Command::new(program);
-    let foreign = |name: &OsString| name.as_encoded_bytes().starts_with(b"ETCDCTL_");
-    for name in inherited.filter(foreign) {
+    let is_etcdctl_variable = |name: &OsString| name.as_encoded_bytes().starts_with(b"ETCDCTL_");
+    for name in inherited.filter(is_etcdctl_variable) {
         command.env_remove(name);
     }
     command.envs(environment);
@@ -50,7 +50,7 @@ fn forward_signal(child: &Child, number: u8) {
     }
 }
 
-fn code(status: ExitStatus) -> u8 {
+fn shell_exit_code(status: ExitStatus) -> u8 {
     let code = status.code().or_else(|| status.signal().map(|signal| 128 + signal)).unwrap_or(1);
     u8::try_from(code).unwrap_or(1)
 }
@@ -63,17 +63,17 @@ mod tests {
         ["sh", "-c", script].map(OsString::from).to_vec()
     }
 
-    async fn never() -> u8 {
+    async fn no_signals() -> u8 {
         std::future::pending().await
     }
 
     #[tokio::test]
-    async fn it_returns_the_exit_code_of_the_command() {
-        assert_eq!(run(&shell("exit 7"), Vec::new(), never).await.unwrap(), 7);
-        assert_eq!(run(&shell("kill -TERM $$"), Vec::new(), never).await.unwrap(), 143);
+    async fn run_returns_the_exit_code_of_the_command() {
+        assert_eq!(run(&shell("exit 7"), Vec::new(), no_signals).await.unwrap(), 7);
+        assert_eq!(run(&shell("kill -TERM $$"), Vec::new(), no_signals).await.unwrap(), 143);
         let environment = vec![("ETCDCTL_KEY", OsString::from("here"))];
-        assert_eq!(run(&shell("test $ETCDCTL_KEY = here"), environment, never).await.unwrap(), 0);
-        let missing = run(&["no-such-command-here".into()], Vec::new(), never).await;
+        assert_eq!(run(&shell("test $ETCDCTL_KEY = here"), environment, no_signals).await.unwrap(), 0);
+        let missing = run(&["no-such-command-here".into()], Vec::new(), no_signals).await;
         assert_eq!(missing.unwrap_err().kind(), io::ErrorKind::NotFound);
     }
 
@@ -81,7 +81,7 @@ mod tests {
     fn etcdctl_variables_of_the_callers_shell_are_not_passed_on() {
         let inherited = ["ETCDCTL_USER", "PATH", "ETCDCTL_KEY", "ETCD_NAME"].map(OsString::from);
         let environment = vec![("ETCDCTL_KEY", OsString::from("here"))];
-        let command = command(&"etcdctl".into(), inherited.into_iter(), environment);
+        let command = build_command(&"etcdctl".into(), inherited.into_iter(), environment);
         let changed: Vec<_> = command.as_std().get_envs().collect();
         assert_eq!(
             changed,

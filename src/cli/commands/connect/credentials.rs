@@ -18,9 +18,9 @@ use tempfile::TempDir;
 
 use crate::{cli::process, value::certificate::Credentials};
 
-const PREFIX: &str = "etcdctl-stack-";
-const NAMES: [&str; 3] = [KEY, "client.crt", "ca.crt"];
-const KEY: &str = "client.key";
+const DIRECTORY_PREFIX: &str = "etcdctl-stack-";
+const NAMES: [&str; 3] = [KEY_FILE, "client.crt", "ca.crt"];
+const KEY_FILE: &str = "client.key";
 
 /// Credential files, which are removed when this value is dropped.
 pub struct Files {
@@ -40,7 +40,7 @@ impl Files {
     /// Returns `None` if in-memory files are unavailable.
     fn in_memory(credentials: &Credentials) -> Option<Self> {
         let open: Vec<_> =
-            texts(credentials).into_iter().map(process::file_in_memory).collect::<Option<_>>()?;
+            file_contents(credentials).into_iter().map(process::file_in_memory).collect::<Option<_>>()?;
         let (open, paths): (Vec<File>, Vec<PathBuf>) = open.into_iter().unzip();
         Some(Files { paths: paths.try_into().ok()?, _open: open, folder: None })
     }
@@ -49,9 +49,9 @@ impl Files {
     /// file without a lock must have been abandoned.
     fn in_folder(credentials: &Credentials) -> io::Result<Self> {
         let private = fs::Permissions::from_mode(0o700);
-        let folder = tempfile::Builder::new().prefix(PREFIX).permissions(private).tempdir()?;
+        let folder = tempfile::Builder::new().prefix(DIRECTORY_PREFIX).permissions(private).tempdir()?;
         let mut open = Vec::new();
-        for (name, text) in NAMES.into_iter().zip(texts(credentials)) {
+        for (name, text) in NAMES.into_iter().zip(file_contents(credentials)) {
             let mut options = fs::OpenOptions::new();
             let mut file = options.write(true).create_new(true).mode(0o600).open(folder.path().join(name))?;
             file.lock()?;
@@ -66,8 +66,8 @@ impl Files {
     /// Only add variables that etcdctl knows. It warns about unknown `ETCDCTL_*` variables and prints their
     /// values.
     pub fn environment(&self) -> Vec<(&'static str, OsString)> {
-        let [key, certificate, authority] = self.paths.clone().map(OsString::from);
-        vec![("ETCDCTL_CACERT", authority), ("ETCDCTL_CERT", certificate), ("ETCDCTL_KEY", key)]
+        let [key, certificate, ca] = self.paths.clone().map(OsString::from);
+        vec![("ETCDCTL_CACERT", ca), ("ETCDCTL_CERT", certificate), ("ETCDCTL_KEY", key)]
     }
 
     /// Removes the files. Unlike dropping them, this reports errors.
@@ -79,7 +79,7 @@ impl Files {
 }
 
 /// Returns the file contents in the order of [`NAMES`].
-fn texts(credentials: &Credentials) -> [&str; 3] {
+fn file_contents(credentials: &Credentials) -> [&str; 3] {
     let Credentials { ca_pem, certificate_pem, key_pem, next: _ } = credentials;
     [key_pem, certificate_pem, ca_pem]
 }
@@ -88,7 +88,7 @@ fn texts(credentials: &Credentials) -> [&str; 3] {
 /// retries.
 fn remove_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
-        let is_ours = entry.file_name().as_encoded_bytes().starts_with(PREFIX.as_bytes());
+        let is_ours = entry.file_name().as_encoded_bytes().starts_with(DIRECTORY_PREFIX.as_bytes());
         let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
         if is_ours && is_folder && is_abandoned(&entry.path()) {
             for name in NAMES {
@@ -100,8 +100,8 @@ fn remove_abandoned(folder: &Path) {
 }
 
 fn is_abandoned(folder: &Path) -> bool {
-    let key = File::open(folder.join(KEY));
-    key.is_ok_and(|key| key.metadata().is_ok_and(|facts| facts.len() > 0) && key.try_lock().is_ok())
+    let key = File::open(folder.join(KEY_FILE));
+    key.is_ok_and(|key| key.metadata().is_ok_and(|metadata| metadata.len() > 0) && key.try_lock().is_ok())
 }
 
 #[cfg(test)]
@@ -127,7 +127,7 @@ mod tests {
             .collect()
     }
 
-    fn held() -> Vec<(&'static str, String)> {
+    fn expected_contents() -> Vec<(&'static str, String)> {
         [("ETCDCTL_CACERT", "ca"), ("ETCDCTL_CERT", "certificate"), ("ETCDCTL_KEY", "key")]
             .map(|(name, text)| (name, text.to_owned()))
             .to_vec()
@@ -137,14 +137,14 @@ mod tests {
     #[test]
     fn files_in_memory_can_be_read_more_than_once_and_by_grandchildren() {
         let files = Files::in_memory(&credentials()).unwrap();
-        assert_eq!([read(&files), read(&files)], [held(), held()]);
+        assert_eq!([read(&files), read(&files)], [expected_contents(), expected_contents()]);
         let script = "sh -c 'cat \"$1\" \"$1\"' - \"$0\"";
         let mut shell = std::process::Command::new("sh");
-        let said = shell.args(["-c", script]).arg(&files.paths[0]).output().unwrap();
-        assert_eq!(String::from_utf8_lossy(&said.stdout), "keykey");
+        let output = shell.args(["-c", script]).arg(&files.paths[0]).output().unwrap();
+        assert_eq!(String::from_utf8_lossy(&output.stdout), "keykey");
         // Compare inodes, because another thread may reuse the closed file descriptor.
         let path = files.paths[0].clone();
-        let file = || fs::metadata(&path).ok().map(|facts| (facts.dev(), facts.ino()));
+        let file = || fs::metadata(&path).ok().map(|metadata| (metadata.dev(), metadata.ino()));
         let open = file();
         files.close().unwrap();
         assert_ne!(file(), open);
@@ -156,28 +156,28 @@ mod tests {
         let path = files.folder.as_ref().unwrap().path().to_owned();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
         assert_eq!((mode(&path), files.paths.each_ref().map(|file| mode(file))), (0o700, [0o600; 3]));
-        assert_eq!(read(&files), held());
+        assert_eq!(read(&files), expected_contents());
         files.close().unwrap();
         assert!(!path.exists());
     }
 
     #[test]
     fn only_the_folder_of_a_killed_process_is_removed() {
-        let around = tempfile::tempdir().unwrap();
+        let parent = tempfile::tempdir().unwrap();
         let folder = |name: &str, key: &str| {
-            let path = around.path().join(name);
+            let path = parent.path().join(name);
             fs::create_dir(&path).unwrap();
-            fs::write(path.join(KEY), key).unwrap();
+            fs::write(path.join(KEY_FILE), key).unwrap();
             path
         };
         let killed = folder("etcdctl-stack-a", "key");
-        let held = folder("etcdctl-stack-b", "key");
-        let lock = File::open(held.join(KEY)).unwrap();
+        let in_use = folder("etcdctl-stack-b", "key");
+        let lock = File::open(in_use.join(KEY_FILE)).unwrap();
         lock.lock().unwrap();
         let just_made = folder("etcdctl-stack-c", "");
-        let of_others = folder("etcd", "key");
-        remove_abandoned(around.path());
-        let left = [killed, held, just_made, of_others].map(|path| path.exists());
+        let unrelated = folder("etcd", "key");
+        remove_abandoned(parent.path());
+        let left = [killed, in_use, just_made, unrelated].map(|path| path.exists());
         assert_eq!(left, [false, true, true, true]);
     }
 }

@@ -10,16 +10,16 @@ use tokio::net::{TcpListener, TcpStream};
 use crate::clients::etcd::Dial;
 
 /// A callback for failed connections to the member.
-pub type Complain = Arc<dyn Fn(&io::Error) + Send + Sync>;
+pub type ErrorHandler = Arc<dyn Fn(&io::Error) + Send + Sync>;
 
 /// Listens on a free loopback port until the runtime shuts down, and returns its address.
-pub async fn forward(dial: Dial, complain: Complain) -> io::Result<SocketAddr> {
+pub async fn forward(dial: Dial, on_error: ErrorHandler) -> io::Result<SocketAddr> {
     let listener = TcpListener::bind("127.0.0.1:0").await?;
     let address = listener.local_addr()?;
     tokio::spawn(async move {
         loop {
             match listener.accept().await {
-                Ok((near, _)) => drop(tokio::spawn(connection(near, dial.clone(), complain.clone()))),
+                Ok((local, _)) => drop(tokio::spawn(proxy_connection(local, dial.clone(), on_error.clone()))),
                 // Errors such as "too many open files" are transient.
                 Err(_) => tokio::time::sleep(std::time::Duration::from_millis(100)).await,
             }
@@ -28,13 +28,13 @@ pub async fn forward(dial: Dial, complain: Complain) -> io::Result<SocketAddr> {
     Ok(address)
 }
 
-async fn connection(mut near: TcpStream, dial: Dial, complain: Complain) {
+async fn proxy_connection(mut local: TcpStream, dial: Dial, on_error: ErrorHandler) {
     // Nagle's algorithm would delay each small request until the previous one is acknowledged.
-    drop(near.set_nodelay(true));
+    drop(local.set_nodelay(true));
     match dial().await {
         // Errors can be ignored: both sides see the connection close, and the client retries.
-        Ok(mut far) => drop(tokio::io::copy_bidirectional(&mut near, &mut far).await),
-        Err(error) => complain(&error),
+        Ok(mut remote) => drop(tokio::io::copy_bidirectional(&mut local, &mut remote).await),
+        Err(error) => on_error(&error),
     }
 }
 
@@ -57,9 +57,9 @@ mod tests {
                 if call % 2 == 1 {
                     return Err(io::Error::other("no such pod"));
                 }
-                let (near, mut far) = tokio::io::duplex(64);
-                far.write_all(format!("call {call}").as_bytes()).await?;
-                Ok::<Box<dyn Stream>, io::Error>(Box::new(near))
+                let (local, mut remote) = tokio::io::duplex(64);
+                remote.write_all(format!("call {call}").as_bytes()).await?;
+                Ok::<Box<dyn Stream>, io::Error>(Box::new(local))
             }
             .boxed()
         })
@@ -67,19 +67,19 @@ mod tests {
 
     #[tokio::test]
     async fn each_connection_is_dialled_separately_and_a_failed_one_is_closed() {
-        let complaints = Arc::new(AtomicUsize::new(0));
-        let counted = complaints.clone();
-        let complain: Complain = Arc::new(move |_| {
+        let error_count = Arc::new(AtomicUsize::new(0));
+        let counted = error_count.clone();
+        let on_error: ErrorHandler = Arc::new(move |_| {
             counted.fetch_add(1, Ordering::SeqCst);
         });
-        let address = forward(dial(), complain).await.unwrap();
-        let mut said = Vec::new();
+        let address = forward(dial(), on_error).await.unwrap();
+        let mut responses = Vec::new();
         for _ in 0..3 {
             let mut text = String::new();
             TcpStream::connect(address).await.unwrap().read_to_string(&mut text).await.unwrap();
-            said.push(text);
+            responses.push(text);
         }
-        assert_eq!(said, ["call 0", "", "call 2"]);
-        assert_eq!(complaints.load(Ordering::SeqCst), 1);
+        assert_eq!(responses, ["call 0", "", "call 2"]);
+        assert_eq!(error_count.load(Ordering::SeqCst), 1);
     }
 }

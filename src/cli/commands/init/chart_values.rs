@@ -17,14 +17,14 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
     if from.iter().filter(|from| *from == "-").count() > 1 {
         return Err(output.error("standard input can only be read once", Some("remove one `--from -`")));
     }
-    let files = from.iter().map(|from| read(from, output)).collect::<Result<Vec<_>, _>>()?;
+    let files = from.iter().map(|from| read_values_file(from, output)).collect::<Result<Vec<_>, _>>()?;
     let choice = ValuesChoice { resource: values_of.clone(), path: values_path.clone() };
     let names =
         StackNames { name: name.clone(), namespace: namespace.clone(), default_name: default_name(file) };
     let FromValues { text, notes } = stack::from_values_files(chart, &files, &choice, names).map_err(
         |UnusableValues { file, reason, help }| {
-            let all = || files.iter().map(|file| file.name.as_str()).collect::<Vec<_>>().join(", ");
-            output.error(&format!("cannot use {}: {reason}", file.unwrap_or_else(all)), Some(&help))
+            let all_names = || files.iter().map(|file| file.name.as_str()).collect::<Vec<_>>().join(", ");
+            output.error(&format!("cannot use {}: {reason}", file.unwrap_or_else(all_names)), Some(&help))
         },
     )?;
     notes.iter().for_each(|note| output.say(note));
@@ -37,13 +37,13 @@ pub fn refuse_other_files(from: &str, output: &Output) -> Result<(), Exit> {
     if !std::path::Path::new(from).is_file() {
         return Ok(());
     }
-    let file = read(from, output)?;
+    let file = read_values_file(from, output)?;
     stack::not_values(&file).map_or(Ok(()), |UnusableValues { reason, help, .. }| {
         Err(output.error(&format!("cannot use {}: {reason}", file.name), Some(&help)))
     })
 }
 
-fn read(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
+fn read_values_file(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
     let (name, bytes) = match from {
         "-" => ("standard input".to_owned(), input::all(io::stdin(), limit::VALUES)),
         _ => (format!("`{}`", shell::plain(from)), input::file(from, limit::VALUES)),

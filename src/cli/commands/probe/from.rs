@@ -53,20 +53,25 @@ pub async fn from(
         sender,
         namespace_labels: labels.get(namespace),
     };
-    if let Some(why) = obstacle(&cluster, probing).await {
+    if let Some(why) = find_obstacle(&cluster, probing).await {
         return Err(not_checked(&why, output));
     }
 
-    let ordinals = ordinals(desired, observed);
-    let unique = format!("{:x}", output.now().as_microsecond());
-    let pod =
-        probe::pod(desired, sender, &ordinals, &unique, &pull_secrets_in(namespace, desired, &cluster).await);
-    let of_members =
+    let ordinals = member_ordinals(desired, observed);
+    let name_suffix = format!("{:x}", output.now().as_microsecond());
+    let pod = probe::pod(
+        desired,
+        sender,
+        &ordinals,
+        &name_suffix,
+        &pull_secrets_in(namespace, desired, &cluster).await,
+    );
+    let member_targets =
         ordinals.iter().map(|ordinal| (probe::to_member(*ordinal), Some(desired.names.member(*ordinal))));
-    let targets: Vec<_> = [(probe::TO_SERVICE.to_owned(), None)].into_iter().chain(of_members).collect();
+    let targets: Vec<_> = [(probe::TO_SERVICE.to_owned(), None)].into_iter().chain(member_targets).collect();
     let containers: Vec<String> = targets.iter().map(|(container, _)| container.clone()).collect();
-    announce(probing, &pod, global, output)?;
-    let Printed { node, mut logs } = run(&cluster, &pod, &containers, output).await?;
+    confirm_and_announce(probing, &pod, global, output)?;
+    let Printed { node, mut logs } = run_pod(&cluster, &pod, &containers, output).await?;
 
     let ended_at = output.now();
     let attempt = |(container, member): (String, _)| Attempt {
@@ -137,7 +142,7 @@ fn not_checked(why: &str, output: &Output) -> Exit {
 }
 
 /// Returns why the probe pod should not be started, or `None` if there is no known obstacle.
-async fn obstacle(
+async fn find_obstacle(
     cluster: &Handle,
     probing @ Probing { desired, sender, .. }: Probing<'_>,
 ) -> Option<String> {
@@ -145,11 +150,11 @@ async fn obstacle(
     if let Some(why) = pointless(probing) {
         return Some(why);
     }
-    let lacking = reader.lacking_to_probe(namespace).await;
-    if !lacking.is_empty() {
+    let missing_permissions = reader.lacking_to_probe(namespace).await;
+    if !missing_permissions.is_empty() {
         return Some(format!(
             "that needs these permissions in namespace {namespace}: {}",
-            lacking.join(", ")
+            missing_permissions.join(", ")
         ));
     }
     if let Some(secret) = sender.secret(desired)
@@ -166,7 +171,7 @@ async fn obstacle(
 ///
 /// A custom image that comes from the journal may have been chosen by someone else, so an interactive user is
 /// asked to confirm it first.
-fn announce(
+fn confirm_and_announce(
     Probing { desired, sender, .. }: Probing<'_>,
     pod: &Object,
     global: &Global,
@@ -194,14 +199,14 @@ fn announce(
 }
 
 /// Returns the ordinals of the members recorded in the journal, falling back to those in the stack file.
-fn ordinals(desired: &Desired, observed: &Observed) -> Vec<usize> {
+fn member_ordinals(desired: &Desired, observed: &Observed) -> Vec<usize> {
     let recorded = observed.live.journal.found().into_iter().flat_map(|journal| journal.members.keys());
     let recorded: Vec<usize> = recorded.filter_map(|name| desired.names.ordinal_named(name)).collect();
     if recorded.is_empty() { (0..desired.stack.members.into()).collect() } else { recorded }
 }
 
 /// Runs the pod and returns its logs. Deletes the pod afterwards, even on failure or interruption.
-async fn run(
+async fn run_pod(
     cluster: &Handle,
     pod: &Object,
     containers: &[String],
@@ -210,7 +215,7 @@ async fn run(
     let (reader, writer) = (cluster.reader(), cluster.writer());
     // Only handle signals once the create request returns. Otherwise the delete request could overtake it.
     let mut signals = Signals::listen();
-    let ended = match writer.create(pod).await {
+    let result = match writer.create(pod).await {
         Err(error) => Err(not_checked(&format!("the pod cannot be created: {error}"), output)),
         Ok(_) => tokio::select! {
             printed = reader.printed_by(&pod.key, containers) => printed.map_err(|why| not_checked(&why, output)),
@@ -223,5 +228,5 @@ async fn run(
             format!("it ends within two minutes; `kubectl -n {namespace} delete pod {name}` removes it");
         output.warning(&format!("pod {namespace}/{name} was not deleted: {error}"), &help);
     }
-    ended
+    result
 }

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The kubelet copies this file into the pod's status when the container exits.
-const RESULT: &str = "/dev/termination-log";
+const TERMINATION_LOG: &str = "/dev/termination-log";
 
 /// Runs `work` and logs its progress. Can also report the progress and the result to the pod's creator.
 pub async fn run(
@@ -30,30 +30,30 @@ pub async fn run(
     if !reports {
         return shown(work, output).await.map(|_| Exit::Success);
     }
-    let last: RefCell<Option<Transfer>> = RefCell::default();
-    let noted = watched(work, |update| {
+    let latest_transfer: RefCell<Option<Transfer>> = RefCell::default();
+    let tracked_work = watched(work, |update| {
         if let Update::Moved(transfer) = &update {
-            last.replace(Some(transfer.clone()));
+            latest_transfer.replace(Some(transfer.clone()));
         }
         report(update);
     });
     let reported = tokio::select! {
-        done = shown(noted, output) => done?,
-        never = serve(&last) => match never {},
+        done = shown(tracked_work, output) => done?,
+        never = serve_progress(&latest_transfer) => match never {},
     };
-    let result = serde_json::json!(Reported { transfer: last.take(), ..reported }).to_string();
-    fs::write(RESULT, result)
-        .map_err(|error| output.error(&format!("cannot write `{RESULT}`: {error}"), None))?;
+    let result = serde_json::json!(Reported { transfer: latest_transfer.take(), ..reported }).to_string();
+    fs::write(TERMINATION_LOG, result)
+        .map_err(|error| output.error(&format!("cannot write `{TERMINATION_LOG}`: {error}"), None))?;
     Ok(Exit::Success)
 }
 
 /// Sends the latest progress as JSON on each connection. Never returns, so a listener error cannot cancel the
 /// work.
-async fn serve(last: &RefCell<Option<Transfer>>) -> Infallible {
+async fn serve_progress(latest_transfer: &RefCell<Option<Transfer>>) -> Infallible {
     if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, PROGRESS_PORT)).await {
         while let Ok((mut stream, _)) = listener.accept().await {
-            let reading = serde_json::json!(*last.borrow()).to_string();
-            drop(stream.write_all(reading.as_bytes()).await);
+            let response = serde_json::json!(*latest_transfer.borrow()).to_string();
+            drop(stream.write_all(response.as_bytes()).await);
         }
     }
     pending().await

@@ -17,21 +17,22 @@ use crate::{
 };
 
 pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
-    let Stream { of, service, bucket: below, storing, folder, port } = arguments;
+    let Stream { of, service, bucket: bucket_location, storing, folder, port } = arguments;
     let OfMembers { namespace, stack, endpoint, certificate, .. } = of;
     let (failed, mut signals) = (|what: String| output.error(&what, None), Signals::listen());
-    let bucket =
-        Bucket::open(below, None, Some(&authority_in_pod())).map_err(|error| failed(error.to_string()))?;
+    let bucket = Bucket::open(bucket_location, None, Some(&authority_in_pod()))
+        .map_err(|error| failed(error.to_string()))?;
     let bucket = bucket.with_encoding(storing.encoding());
     let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };
     let say = |text: &str| output.say(&format!("{:.3} {text}", clock.now()));
     let place = Place { folder, namespace, stack };
-    let streamer = Streamer::new(finder, &bucket, below, place, clock, &say).map_err(failed)?;
+    let streamer = Streamer::new(finder, &bucket, bucket_location, place, clock, &say).map_err(failed)?;
     let health: Arc<Mutex<Health>> = Arc::default();
-    let (shared, time, namespace, stack) = (health.clone(), clock.clone(), namespace.clone(), stack.clone());
+    let (shared_health, metrics_clock, namespace, stack) =
+        (health.clone(), clock.clone(), namespace.clone(), stack.clone());
     let served = move || {
-        let health = *shared.lock().unwrap_or_else(PoisonError::into_inner);
-        let trouble = (!health.is_ready(time.now())).then_some("the change log is behind");
+        let health = *shared_health.lock().unwrap_or_else(PoisonError::into_inner);
+        let trouble = (!health.is_ready(metrics_clock.now())).then_some("the change log is behind");
         Served { samples: of_streamer(&namespace, &stack, health), trouble, obstacles: Vec::new() }
     };
     serve(*port, served).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
