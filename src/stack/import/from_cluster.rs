@@ -1,9 +1,8 @@
-//! The file that `init --from` writes: what a running cluster of another tool has, each value
-//! with where it comes from.
+//! Generates the stack file for `init --from`, which adopts a running cluster that another tool manages.
 //!
-//! A default of a new stack could hurt a cluster that runs: its database may be larger than
-//! the default quota, or its clients may rely on old revisions. So every
-//! setting that differs from a default is in the file.
+//! The defaults for a new stack could harm a running cluster: its database may exceed the default quota, or
+//! its clients may rely on old revisions. The file therefore spells out the settings that differ from those
+//! defaults, with comments that say where they came from.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,39 +25,40 @@ use crate::{
     },
 };
 
-/// A running cluster of another tool, as its objects show it.
+/// A running etcd cluster that another tool manages.
 #[derive(Clone, Debug)]
 pub struct Theirs {
-    /// What its members are created from.
+    /// The StatefulSet that runs the members.
     pub stateful_set: Object,
-    /// The Service that its members find each other by.
+    /// The Service that the StatefulSet's `serviceName` refers to.
     pub peer_service: Option<Object>,
-    /// The Service with an address that selects its pods.
+    /// A Service that selects the members' pods and is not headless.
     pub client_service: Option<Object>,
-    /// The names of all Services in its namespace.
+    /// The names of all Services in the cluster's namespace.
     pub services: BTreeSet<String>,
-    /// What the Service that members find each other by selects.
+    /// The labels that identify the members' pods, as returned by [`selector`].
     pub selector: BTreeMap<String, String>,
-    /// The size of its volumes.
+    /// The smallest storage request among the members' PVCs.
     pub volumes: Option<Quantity>,
-    /// Whether two members are on one node.
+    /// Whether two members run on the same node.
     pub share_a_node: bool,
-    /// The version that its members run.
+    /// The etcd version that the members run, or the oldest version if they differ.
     pub version: Version,
-    /// Whether its members ask clients for a certificate, wherever that is set.
+    /// Whether the members were observed to request client certificates, however that is configured.
     pub asks_for_certificates: bool,
 }
 
-/// Labels that a chart changes with each of its versions, or that name another manager.
+/// Labels that change between chart versions or name the previous manager, and so are unfit for a selector.
 const OF_A_CHART: [&str; 6] =
     ["chart", "heritage", "helm.sh/chart", "app.kubernetes.io/version", MANAGED_BY, "pod-template-hash"];
 
-/// The stack file that adopts this cluster, or why there is none.
+/// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted.
 pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
     from_cluster_with(theirs, false)
 }
 
-/// The same, knowing whether the members' certificate names their pods only with the cluster's domain.
+/// Like [`from_cluster`], but sets `tls.existing.names_with_domain` if `has_long_names` is true. That is
+/// needed when the server certificate only covers pod host names that end in the cluster domain.
 pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
     let etcd = theirs
@@ -69,12 +69,12 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
     let mut draft = draft(theirs, etcd, version, has_long_names);
     let (secret, options): (Options, Options) =
         options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
-    // Only a script knows what a variable holds.
+    // A value with a `$` refers to a variable, which cannot be expanded here.
     let (unknown, mut options): (Options, Options) =
         options.into_iter().partition(|(_, (value, _))| value.contains('$'));
     let unseen = left_out::unseen(etcd);
     with_defaults(&mut options, |name| unseen.is_empty() && !unknown.contains_key(name));
-    // On by default before 3.4.
+    // The v2 API was enabled by default before etcd 3.4.
     if theirs.version.minor < 4 {
         options.entry("enable-v2".into()).or_insert_with(|| ("true".into(), "--enable-v2".into()));
     }
@@ -110,8 +110,10 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
     })
 }
 
-/// Members restart anyway, so they get the newest patch release, and from 3.4 the next minor
-/// version.
+/// Chooses the etcd version to run after the adoption.
+///
+/// The members restart anyway, so they get the newest patch release. Clusters on 3.2 to 3.4 also move up by
+/// one minor version.
 fn next_version(runs: Version) -> Result<Version, String> {
     let minor = match (runs.major, runs.minor) {
         (3, 2..5) => runs.minor + 1,
@@ -125,7 +127,7 @@ fn next_version(runs: Version) -> Result<Version, String> {
     Ok(newest.max(runs))
 }
 
-/// All but the options of etcd.
+/// Builds the stack file, except for the `[etcd]` tables and the volumes that their options need.
 fn draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) -> Draft {
     let key = &theirs.stateful_set.key;
     let body = &theirs.stateful_set.body;
@@ -170,7 +172,8 @@ fn storage(theirs: &Theirs) -> Vec<Row> {
     size.into_iter().chain(class).collect()
 }
 
-/// A limit that the members did not have could end them, and a large request keep them off their nodes.
+/// Keeps the container's requests and limits instead of using the stack's defaults. A new memory limit could
+/// get the members OOM-killed, and larger requests might not fit on their nodes.
 fn resources(etcd: &Value) -> Vec<Row> {
     let [requests, limits] = ["requests", "limits"].map(|kind| etcd["resources"][kind].clone());
     let mut limits = limits.as_object().cloned().unwrap_or_default();
@@ -190,7 +193,7 @@ fn resources(etcd: &Value) -> Vec<Row> {
     vec![row("requests", inline(&requests.into()), note), row("limits", inline(&limits.into()), from)]
 }
 
-/// Where etcd listens: as its options say, or else the Service that members find each other by.
+/// Returns rows for non-default ports. They are read from etcd's listen URLs, or else from the peer Service.
 fn ports(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
     let listed =
         || service.and_then(|service| service.body["spec"]["ports"].as_array()).into_iter().flatten();
@@ -260,7 +263,7 @@ fn pod_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
         let kept: serde_json::Map<String, Value> = all.into_iter().filter(|(name, _)| !goes(name)).collect();
         (!kept.is_empty()).then(|| row(field, inline(&kept.into()), "others may select by them"))
     };
-    // The chart's own labels stay: its NetworkPolicy may let members reach each other by them.
+    // Keep the chart's other labels, because its NetworkPolicy may use them to allow peer traffic.
     let ours = |name: &str| {
         theirs.selector.contains_key(name)
             || is_mark(name)
@@ -279,7 +282,7 @@ fn pod_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
         .collect()
 }
 
-/// Options that say where a member is and whom it trusts, which the tool sets.
+/// Prefixes of options that this tool manages itself, such as a member's identity, addresses and credentials.
 const OURS: [&str; 10] = [
     "root-password",
     "name",
@@ -293,11 +296,11 @@ const OURS: [&str; 10] = [
     "strict-reconfig-check",
 ];
 
-/// Options of `etcdctl`, which the scripts of older charts call.
+/// Flags of `etcdctl`. They show up among etcd's options because the scripts of older charts call it.
 const OF_ETCDCTL: [&str; 8] =
     ["endpoints", "endpoint", "peer-urls", "command-timeout", "dial-timeout", "cacert", "cert", "key"];
 
-/// Its options, besides those that the tool sets.
+/// Returns the container's etcd options, except those that this tool manages.
 fn options(etcd: &Value) -> Options {
     let is_ours = |name: &str| {
         OF_ETCDCTL.contains(&name)
@@ -310,10 +313,10 @@ fn options(etcd: &Value) -> Options {
     all.map(|(name, value)| (name.clone(), (value, format!("--{name}")))).collect()
 }
 
-/// Adds etcd's defaults where the tool has others.
+/// Pins etcd's own defaults for the quota and compaction, because a stack has different defaults.
 fn with_defaults(options: &mut Options, is_sure: impl Fn(&str) -> bool) {
     for (name, usual) in [("quota-backend-bytes", "2147483648"), ("auto-compaction-retention", "0")] {
-        // For both, 0 is the default.
+        // For both options, 0 selects the default.
         if options.get(name).is_none_or(|(value, _)| value == "0") {
             let from = match is_sure(name) {
                 true => "etcd's default, which it ran with",
@@ -324,7 +327,7 @@ fn with_defaults(options: &mut Options, is_sure: impl Fn(&str) -> bool) {
     }
 }
 
-/// The names that can never change.
+/// Builds `[inherited]`, which records the names and paths that the adopted cluster has to keep.
 fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     let set = &theirs.stateful_set;
     let text = |pointer: &str| set.body.pointer(pointer).and_then(Value::as_str);
@@ -355,8 +358,8 @@ fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     rows
 }
 
-/// The labels that all members' pods have, and no others: what their Service and their
-/// StatefulSet select by.
+/// Returns the labels that identify the members' pods, by merging the StatefulSet's and the Service's
+/// selectors. Labels that name a chart version or the previous manager are left out.
 pub fn selector(stateful_set: &Object, service: Option<&Object>) -> BTreeMap<String, String> {
     let of = |value: Option<&Value>| {
         let labels = value.and_then(Value::as_object).into_iter().flatten();

@@ -1,9 +1,10 @@
-//! The file that `init --from FILE --chart NAME` writes: a new cluster with the options of a Helm
-//! chart.
+//! Converts a Helm chart's values into a stack file for a new cluster, for `init --from FILE --chart NAME`.
 //!
-//! First the values of etcd are found among all that the files hold: `source` does that. Then they
-//! are carried over. Each chart has a table of its values in a file of its own. What a table does
-//! not name is listed at the end of the stack file.
+//! `source` first locates etcd's values in the given files. They are then converted according to the chart's
+//! [`Chart`] definition, which lives in a module named after the chart. Values that cannot be converted are
+//! listed at the end of the stack file.
+//!
+//! In these modules, a *table* of values is a YAML mapping.
 
 mod bitnami_etcd;
 mod etcd_cluster;
@@ -34,36 +35,37 @@ use transfer::Transfer;
 use typed::Convert;
 use values::Values;
 
-/// The charts whose values are known.
+/// The charts whose values can be imported.
 pub const CHARTS: [&Chart; 4] =
     [&incubator_etcd::CHART, &kubernetes_etcd_cluster::CHART, &etcd_cluster::CHART, &bitnami_etcd::CHART];
 
-/// What the values of a chart become.
+/// Describes how a Helm chart's values map to a stack file.
 pub struct Chart {
-    /// What people call it.
+    /// The name that `--chart` accepts.
     pub name: &'static str,
-    /// Values with a key of their own: their path, the key, and how they are converted. If several
-    /// have the same key, the first one counts.
+    /// Values that map directly to a key, as (values path, stack file key, conversion). If several values set
+    /// the same key, the first wins.
     keys: &'static [(&'static str, &'static str, Convert)],
-    /// Values that need more than that.
+    /// Converters for the values that have no direct mapping. They run in order, after `keys`.
     others: &'static [fn(&mut Transfer)],
     no_place: &'static [NoPlace],
-    /// Values of older releases, each with the path that it has in the newest one.
+    /// Values that were renamed between chart versions, as (old path, new path).
     renamed: &'static [(&'static str, &'static str)],
-    /// Values that only older releases have, and that a stack does not need.
+    /// Values that only older chart versions have, and that a stack does not need.
     retired: &'static [&'static str],
-    /// Values that hardly a chart for anything but etcd has. They give away an alias.
+    /// Values that only an etcd chart is likely to have. They identify a subchart that has an alias.
     marks: &'static [&'static str],
-    /// The chart's defaults, in YAML. A value with a key is carried over even if it is not set;
-    /// for one without a place, this is what need not be listed. Whatever `others` read has to be
-    /// here, even if it is empty: that makes it a known value.
+    /// The chart's defaults, in YAML. They are carried over for values that the user did not set, and an
+    /// unsupported value is not reported if it equals its default.
+    ///
+    /// Every value that a converter reads must appear here, even if it is empty, to count as a known value.
     defaults: &'static str,
     /// How comments in the stack file refer to those defaults. It names the chart's version if versions differ.
     default_label: &'static str,
 }
 
 impl Chart {
-    /// Returns the defaults of the chart's newest release as YAML, as far as they are known.
+    /// Returns the known defaults of the chart's newest version, as YAML.
     pub fn defaults(&self) -> &'static str {
         self.defaults
     }
@@ -73,14 +75,14 @@ impl Chart {
     }
 }
 
-/// Why there is no stack file for some values.
+/// The error returned when values cannot be converted into a stack file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnusableValues {
-    /// The name of the file that is wrong, if it is one of them alone.
+    /// The name of the faulty file, if the problem is limited to one file.
     pub file: Option<String>,
-    /// What is wrong.
+    /// A description of the problem.
     pub reason: String,
-    /// What to do.
+    /// Advice on how to fix the problem.
     pub help: Cow<'static, str>,
 }
 
@@ -90,53 +92,55 @@ impl UnusableValues {
     }
 }
 
-/// What to do about a file that cannot be read as values.
+/// The help text for a file that cannot be parsed as values.
 const NOT_VALUES: &str = "it must be the values of the chart, as for `helm install --values`";
 
-/// Values without a place, and why. A path includes everything below it; the first one counts.
-/// What this tool does by itself needs no reason, and is not listed.
+/// Paths of values that a stack file cannot express, and the reason to show the user.
+///
+/// A path covers everything below it, and the first matching entry wins. Values with an empty reason are
+/// dropped silently, which suits features that this tool provides anyway.
 type NoPlace = (&'static [&'static str], &'static str);
 
-/// What a new stack is called.
+/// The name and namespace for a new stack.
 #[derive(Clone, Debug)]
 pub struct StackNames {
-    /// The name that was asked for.
+    /// The name given with `--name`.
     pub name: Option<String>,
-    /// The namespace that was asked for.
+    /// The namespace given with `--namespace`.
     pub namespace: Option<String>,
-    /// Its name if neither the user nor the values have one.
+    /// The name to use if neither the user nor the values provide one.
     pub default_name: String,
 }
 
-/// YAML with values, or with resources that hold values.
+/// A YAML file that contains Helm values, or Kubernetes resources that embed them.
 #[derive(Clone, Debug)]
 pub struct ValuesFile {
-    /// What messages call it.
+    /// The file's name, for use in messages.
     pub name: String,
-    /// What it contains.
+    /// The file's contents.
     pub text: String,
 }
 
-/// Where the user says that the values of etcd are. What is not said is searched for.
+/// The location of etcd's values as given by the user. Fields that are `None` are detected automatically.
 #[derive(Clone, Debug, Default)]
 pub struct ValuesChoice {
-    /// The name of the resource that holds them.
+    /// The name of the resource that holds the values, from `--values-of`.
     pub resource: Option<String>,
-    /// Their path in its values, written as for `helm --set`; `.` is the top level.
+    /// The path to etcd's values in `helm --set` syntax, from `--values-path`. `.` is the top level.
     pub path: Option<String>,
 }
 
-/// A stack file that was made from values.
+/// A stack file generated from Helm values.
 #[derive(Clone, Debug)]
 pub struct FromValues {
-    /// The stack file.
+    /// The contents of the stack file.
     pub text: String,
-    /// What to tell the user: where the values were, unless that is obvious, and what was not read.
-    /// The head of the stack file says the same.
+    /// Notes for the user, such as where the values were found (unless that is obvious) and what was not
+    /// read. They also appear in the stack file's opening comment.
     pub notes: Vec<String>,
 }
 
-/// Returns the stack file for the values of a chart. Otherwise, says what is wrong and what to do.
+/// Converts a chart's values into a stack file. The error holds a reason and a help text.
 pub fn from_values(chart: &Chart, yaml: &str, names: StackNames) -> Result<String, (String, &'static str)> {
     let file = ValuesFile { name: "the given YAML".to_owned(), text: yaml.to_owned() };
     match from_values_files(chart, &[file], &ValuesChoice::default(), names) {
@@ -146,7 +150,8 @@ pub fn from_values(chart: &Chart, yaml: &str, names: StackNames) -> Result<Strin
     }
 }
 
-/// The same for several files. Later ones override earlier ones, as with `helm -f a -f b`.
+/// Converts the values in several files into a stack file. Later files override earlier ones, as with
+/// `helm -f a -f b`.
 pub fn from_values_files(
     chart: &Chart,
     files: &[ValuesFile],

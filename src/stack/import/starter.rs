@@ -1,6 +1,6 @@
-//! The file that `init` writes: short, commented and valid as it is.
+//! The template that `init` writes: a short, commented stack file that is valid without edits.
 
-/// Returns a stack file for a name, with the most common options.
+/// Returns a stack file for a stack called `name`, showing the most common options.
 pub fn starter(name: &str) -> String {
     STARTER.replace("NAME", name)
 }

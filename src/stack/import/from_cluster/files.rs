@@ -1,4 +1,4 @@
-//! What members need to read their files after the adoption: the same volumes, and the same user.
+//! Carries over the volumes and the user ID that members need to read their files after the adoption.
 
 use serde_json::Value;
 
@@ -10,8 +10,10 @@ use crate::{
     value::object::items,
 };
 
-/// The volumes with files that these options name, such as the key that signs tokens. One
-/// that was mounted where the tool has its own files moves, and the options follow it.
+/// Carries over the volumes that hold files named in `options`, such as the key that signs auth tokens.
+///
+/// A mount that collides with one of this tool's directories is moved below `/inherited`, and `options` are
+/// rewritten to match.
 pub fn volumes(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
     let needed = |mount: &Value| {
         let path = mount["mountPath"].as_str()?;
@@ -20,7 +22,7 @@ pub fn volumes(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
         let mut mount = mount.clone();
         if reserved_folder(path).is_some() {
             let moved = format!("/inherited{path}");
-            // Where a path begins: at the start of the value, or after a name within it.
+            // A path starts either after the value's opening quote or after a `name=` inside the value.
             for one in options.iter_mut() {
                 for start in ['"', '='] {
                     one.value = one.value.replace(&format!("{start}{path}"), &format!("{start}{moved}"));
@@ -39,7 +41,8 @@ pub fn volumes(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
         .collect()
 }
 
-/// Who owns the data. Kubernetes cannot change that on every kind of volume.
+/// Keeps the user and group that own the data, because Kubernetes cannot change ownership on every kind of
+/// volume.
 pub fn owner(etcd: &Value, pod: &Value) -> Vec<Row> {
     let one = |(key, field): (&str, &str)| {
         let id = [etcd, &pod["spec"]].into_iter().find_map(|of| of["securityContext"][field].as_i64())?;

@@ -1,4 +1,5 @@
-//! Where adopted members get their image from. Nodes that pull from a private registry may reach no other.
+//! Chooses the image for adopted members. A private registry is kept, because the nodes may be unable to
+//! reach any other.
 
 use serde_json::Value;
 
@@ -7,7 +8,6 @@ use crate::{
     value::{object::items, version::Version},
 };
 
-/// Where anyone can pull from.
 const PUBLIC: [&str; 14] = [
     "cgr.dev/",
     "docker.io/",
@@ -25,10 +25,11 @@ const PUBLIC: [&str; 14] = [
     "registry.k8s.io/",
 ];
 
-/// Parts of the paths of images that have etcd in another place than its own image does.
+/// Path components that indicate a third-party image, whose etcd binary is not where the official image has
+/// it.
 const OTHER_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "rancher"];
 
-/// The rows of `[image]`.
+/// Builds the `[image]` table.
 pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     let official =
         if version.is_on_the_way() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
@@ -51,7 +52,7 @@ pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     repository.into_iter().chain(secrets).collect()
 }
 
-/// The repository for etcd's own image, if this one comes from a private registry.
+/// Returns the repository that should mirror the official etcd image, or `None` if `image` is public.
 fn private(image: &str) -> Option<String> {
     let (host, rest) = image.split_once('/').filter(|(host, _)| host.contains(['.', ':']))?;
     let path = rest.split([':', '@']).next()?;

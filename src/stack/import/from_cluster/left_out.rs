@@ -1,4 +1,4 @@
-//! What the pods of another tool have that the stack file does not.
+//! Describes the settings of an adopted cluster that are not carried over into its stack file.
 
 use serde_json::Value;
 
@@ -8,8 +8,8 @@ use crate::value::{
     options::{log_folder, runs_etcd_directly, separate_log, sources_elsewhere, variable_name},
 };
 
-/// Fields of a pod that are carried over, or that make no difference to a member. Any other is
-/// listed, so that none is dropped silently.
+/// Pod spec fields that are carried over or do not affect a member. All other fields are reported, so that
+/// none is dropped silently.
 const HANDLED: [&str; 16] = [
     "affinity",
     "automountServiceAccountToken",
@@ -29,7 +29,7 @@ const HANDLED: [&str; 16] = [
     "volumes",
 ];
 
-/// Containers and settings that the new pods will not have.
+/// Lists the containers and settings that the new pods will not have.
 pub fn pod_settings(spec: &Value) -> Vec<String> {
     let is_default =
         |value: &Value| value == false || value == "ClusterFirst" || value == "default-scheduler";
@@ -41,9 +41,9 @@ pub fn pod_settings(spec: &Value) -> Vec<String> {
         .collect()
 }
 
-/// Where options may come from that were not read, because no member could be asked.
+/// Lists the sources that may set etcd options, but were not read because no member could be queried.
 pub fn unseen(etcd: &Value) -> Vec<String> {
-    // The script in Bitnami's image looks for a configuration file there.
+    // The start script in Bitnami's image looks for a configuration file in `/opt/bitnami/etcd/conf`.
     let mounts = items(&etcd["volumeMounts"]).filter(|mount| mount["name"] != "empty-dir");
     let file = mounts
         .filter_map(|mount| mount["mountPath"].as_str())
@@ -55,7 +55,7 @@ pub fn unseen(etcd: &Value) -> Vec<String> {
     .collect()
 }
 
-/// Variables of the scripts in Bitnami's image. They start with `ETCD_`, but are not options of etcd.
+/// Variables read by the scripts in Bitnami's image. They start with `ETCD_`, but are not etcd options.
 const SCRIPT_SETTINGS: [&str; 18] = [
     "base-dir",
     "bin-dir",
@@ -77,7 +77,7 @@ const SCRIPT_SETTINGS: [&str; 18] = [
     "volume-dir",
 ];
 
-/// Features of those scripts that the adoption ends, each with its replacement.
+/// Features of Bitnami's scripts that are lost in the adoption, each with advice on a replacement.
 const SCRIPT_FEATURES: [(&str, &str); 2] = [
     ("disaster-recovery", "members no longer restore a snapshot by themselves; see `[backup]`"),
     ("start-from-snapshot", "to start from a snapshot, use `apply --restore SNAPSHOT`"),
@@ -96,12 +96,12 @@ pub fn take_script_settings(options: &mut Options) -> Vec<String> {
     lost
 }
 
-/// An option whose value must not get into the file.
+/// Describes an option whose value comes from a Secret, and so must not be written to the stack file.
 pub fn from_a_secret(name: String) -> String {
     format!("--{name}: its value comes from a Secret; unless it is secret, copy it here")
 }
 
-/// A write-ahead log that members would not find after a restart.
+/// Reports a write-ahead log outside the data volume, which members would not find after a restart.
 pub fn log_elsewhere(etcd: &Value, claim: Option<&str>) -> Vec<String> {
     let why = "--wal-dir: the cluster cannot be adopted while its write-ahead log is on another volume";
     let is_kept = claim.and_then(|claim| log_folder(etcd, claim)).is_some();

@@ -1,4 +1,4 @@
-//! How clients and members of another tool's cluster connect.
+//! Derives the TLS settings of a cluster that is being adopted.
 
 use serde_json::{Value, json};
 
@@ -10,7 +10,7 @@ use crate::{
     },
 };
 
-/// The tables for it. Certificates stay what they are: another authority would cut off every
+/// Builds the `[tls.*]` tables. The existing certificates are kept, because a new CA would lock out every
 /// client.
 pub fn tables(
     etcd: &Value,
@@ -25,7 +25,7 @@ pub fn tables(
     let client = Certificate::of(etcd, pod, "").filter(|_| clients_plain != Some(true));
     let peer = Certificate::of(etcd, pod, "peer-").filter(|_| peers_plain != Some(true));
     let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
-    // An authority alone already makes etcd require a certificate.
+    // Setting a trusted CA is enough to make etcd require client certificates.
     let needs_certificate = asks_for_certificates
         || ["client-cert-auth", "trusted-ca-file"]
             .iter()
@@ -65,12 +65,13 @@ pub fn tables(
 struct Certificate {
     secret: String,
     keys: Value,
-    /// Another Secret, whose `ca.crt` has the authorities.
+    /// The name of a separate Secret whose `ca.crt` holds the trusted CAs.
     trust: Option<String>,
 }
 
 impl Certificate {
-    /// The one in the options that begin like this.
+    /// Finds the certificate that etcd's options refer to. The option prefix is `peer-`, or empty for the
+    /// client port.
     fn of(etcd: &Value, pod: &Value, side: &str) -> Option<Self> {
         let file = |name: &str| file(etcd, pod, &format!("{side}{name}"));
         let (secret, cert) =
@@ -100,7 +101,8 @@ fn existing(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> 
     rows
 }
 
-/// The Secret and its key with the password of etcd's user `root`: as a variable, or as a file.
+/// Returns a row naming the Secret and key that hold the password of etcd's `root` user. The container may
+/// receive the password as an environment variable or as a file.
 pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
     let variables = etcd["env"].as_array().into_iter().flatten();
     let mut named = variables.filter(|variable| variable["name"] == "ETCD_ROOT_PASSWORD");
@@ -114,7 +116,7 @@ pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
     Some(row("root_password", quoted(&place), "remove it once the cluster is adopted"))
 }
 
-/// The Secret and its key that an option points to.
+/// Resolves the file path in option `name` to a Secret's name and a key in that Secret.
 fn file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
     let path = option(etcd, name)?;
     let below = |mount| {
@@ -128,14 +130,15 @@ fn file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
     Some((secret, renamed.or(place.rsplit('/').next())?.to_owned()))
 }
 
-/// A script that cannot be seen here may set the options: then it is the only Secret that the container mounts.
+/// Guesses the certificate's Secret when etcd's options are not visible, as when a script in the image sets
+/// them. Returns `None` unless the container mounts exactly one Secret.
 fn only_secret(etcd: &Value, pod: &Value) -> Option<String> {
     let mut all = items(&etcd["volumeMounts"]).filter_map(|mount| secret(pod, mount));
     let (only, _) = all.next().filter(|_| option(etcd, "listen-client-urls").is_none())?;
     all.next().is_none().then_some(only)
 }
 
-/// The Secret behind a mount, and how the volume takes it.
+/// Returns the name of the Secret behind a volume mount, and the volume source that refers to it.
 fn secret<'a>(pod: &'a Value, mount: &Value) -> Option<(String, &'a Value)> {
     let volume = items(&pod["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
     let sources = &volume["projected"]["sources"];

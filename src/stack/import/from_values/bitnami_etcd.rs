@@ -99,7 +99,7 @@ pub const CHART: Chart = Chart {
             "there is no such option here",
         ),
     ],
-    // The newest of these were replaced in 6.13.
+    // The most recent of these renames happened in chart version 6.13.
     renamed: &[
         ("allowNoneAuthentication", "auth.rbac.allowNoneAuthentication"),
         ("configFileConfigMap", "existingConfigmap"),

@@ -1,4 +1,4 @@
-//! `etcd-cluster`.
+//! The mapping for the `etcd-cluster` chart.
 
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ use crate::value::shell::quoted;
 pub const CHART: Chart = Chart {
     name: "etcd-cluster",
     keys: &[
-        // Clients connect to this name.
+        // The Service name takes precedence, because clients connect to it.
         ("service.name", "stack.name", same),
         ("fullnameOverride", "stack.name", same),
         ("nameOverride", "stack.name", same),
@@ -51,13 +51,13 @@ fn image(values: &mut Transfer) {
     let mut take = |name: &str| values.take(&format!("image.{name}")).map(|value| text(&value));
     let parts = [take("registry"), take("repo"), take("image")];
     let tag = take("tag").unwrap_or_default();
-    // Without a registry, there is no image with this name.
+    // The chart's image name is only usable together with a registry.
     let repository = parts[0].is_some().then(|| parts.into_iter().flatten().collect::<Vec<_>>().join("/"));
     let from = ["image.registry, image.repo, image.image", "image.tag"];
     image::choose(values, &repository.unwrap_or_default(), &tag, from);
 }
 
-/// An authority of one's own. Its key stays out of the stack file.
+/// Carries over a custom CA as a reference to a Secret, so that its private key stays out of the stack file.
 fn authority(values: &mut Transfer) {
     let (certificate, key) = (values.take("tls.ca.cert"), values.take("tls.ca.key"));
     match (certificate, key) {
@@ -76,7 +76,8 @@ fn authority(values: &mut Transfer) {
     }
 }
 
-/// The chart has one certificate for clients and for members.
+/// Adds the extra SANs to both the server and the peer certificate, because the chart uses one certificate
+/// for both.
 fn names(values: &mut Transfer) {
     let mut dns_names = values.take("tls.server.extraDnsNames");
     // The default, `*.io`, is not the name of any member.
@@ -97,7 +98,7 @@ fn names(values: &mut Transfer) {
     }
 }
 
-/// What the chart does without a value for it.
+/// Carries over the settings that the chart hard-codes.
 fn fixed(values: &mut Transfer) {
     values.set("ports.metrics", 9963, "", "as in the chart");
     volume(values, "");

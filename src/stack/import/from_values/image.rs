@@ -1,4 +1,4 @@
-//! Which image and version the members of a new cluster run.
+//! Chooses the image and etcd version for the new cluster.
 
 use super::transfer::Transfer;
 use crate::{stack::DEFAULT_REPOSITORY, value::version::Version};
@@ -7,10 +7,11 @@ use crate::{stack::DEFAULT_REPOSITORY, value::version::Version};
 /// <https://kubernetes.io/blog/2023/03/10/image-registry-redirect/>.
 const FROZEN: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
 
-/// Sets the image. `from` is what the chart calls its repository and its tag.
+/// Sets the image and etcd version. `from` holds the values paths of the repository and the tag.
 ///
-/// A repository of one's own may only have the tag that the chart used. Otherwise, or if members
-/// cannot run that one, a new cluster gets the newest patch release.
+/// With a custom repository the tag is kept, since it may be the only one there. In other cases, or if
+/// members cannot run that version, the cluster gets the newest patch release. An unknown minor version falls
+/// back to the default version.
 pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
     let (tag, digest) = tag.split_once('@').unwrap_or((tag, ""));
     if !digest.is_empty() {
@@ -24,7 +25,7 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
         values.set("image.repository", repository, from[0], "");
         return values.set("image.tag", tag, from[1], "");
     }
-    // A tag can also name a minor version alone.
+    // The tag may have no patch number, as in `3.5`.
     let minor = Vec::from_iter(tag.trim_start_matches('v').split(['.', '-', '_']).take(2)).join(".");
     values.version = Version::newest(&minor).unwrap_or(Version::DEFAULT);
     let version = values.version.to_string();

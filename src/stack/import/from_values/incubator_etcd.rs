@@ -1,4 +1,4 @@
-//! `incubator/etcd`, 0.1 to 0.7.
+//! The mapping for the `incubator/etcd` chart, versions 0.1 to 0.7.
 
 use super::{
     Chart, image,
@@ -17,7 +17,7 @@ pub const CHART: Chart = Chart {
         ("image.pullPolicy", "image.pull_policy", same),
         ("persistentVolume.storage", "storage.size", same),
         ("persistentVolume.storageClass", "storage.class", class),
-        // Its README calls these three otherwise than its templates do.
+        // The next three paths come from the chart's README. Its templates use different names.
         ("storage", "storage.size", same),
         ("storageClass", "storage.class", class),
         ("peerPorts", "ports.peer", same),
@@ -33,7 +33,7 @@ pub const CHART: Chart = Chart {
         (&["component"], "the chart does not use it either"),
         (&["Name"], "choose the name with --name"),
     ],
-    // Before 0.4.
+    // These names were used before chart version 0.4.
     renamed: &[
         ("Affinity", "affinity"),
         ("ClientPort", "clientPort"),
@@ -78,8 +78,8 @@ fn image(values: &mut Transfer) {
     image::choose(values, &repository, &tag, from);
 }
 
-/// Without a volume, the chart keeps data in the pod. `memoryMode` asks for that; otherwise it is a
-/// default that has cost people their data.
+/// Chooses the storage kind. Members get a volume unless `memoryMode` explicitly asks for memory, because the
+/// chart's default of keeping data in the pod loses it when the pod is deleted.
 fn storage(values: &mut Transfer) {
     let (has_volume, in_memory) =
         (values.take_switch("persistentVolume.enabled"), values.take_switch("memoryMode"));
@@ -87,7 +87,7 @@ fn storage(values: &mut Transfer) {
         (true, false) => {}
         (true, true) => values.leave("memoryMode", "has no effect while `persistentVolume.enabled` is true"),
         (false, true) => memory(values, "memoryMode"),
-        // Before 0.4, there always was a volume.
+        // Before chart version 0.4, members always had a volume.
         (false, false) if values.has_older_paths() => {}
         (false, false) => volume(values, "persistentVolume.enabled"),
     }

@@ -1,4 +1,4 @@
-//! Which keys of a table a chart knows, in any of its releases.
+//! Compares a table of values with the keys that any version of a chart accepts.
 
 use serde_json::Value;
 
@@ -8,36 +8,37 @@ use super::{
     values::{at, holds_anchors, is_empty, is_within, leaves},
 };
 
-/// The values that a chart has.
+/// The set of values that a chart accepts.
 pub struct Known<'c> {
-    /// The chart.
+    /// The chart that accepts these values.
     pub chart: &'c Chart,
-    /// Their paths. Each includes everything below it.
+    /// The paths of the values. A path covers everything below it.
     paths: Vec<String>,
 }
 
-/// The keys of a table. Those that are empty, and those that any chart may have, are left out.
+/// A table's keys, split by whether the chart accepts them. Empty values, YAML anchor holders and generic
+/// keys such as `global` and `enabled` are left out.
 pub struct Keys<'v> {
-    /// Those that the chart has.
+    /// The keys that the chart accepts.
     pub known: Vec<&'v str>,
-    /// The others.
+    /// The keys that the chart does not accept.
     pub unknown: Vec<&'v str>,
 }
 
 impl Keys<'_> {
-    /// Whether at least half of them are known.
+    /// Returns true if at least half of the keys are known.
     pub fn are_mostly_known(&self) -> bool {
         self.known.len() >= self.unknown.len()
     }
 
-    /// Whether there are none.
+    /// Returns true if there are neither known nor unknown keys.
     pub fn is_empty(&self) -> bool {
         self.known.is_empty() && self.unknown.is_empty()
     }
 }
 
 impl<'c> Known<'c> {
-    /// Collects the values from the tables of a chart.
+    /// Collects every path that the chart's definition maps, ignores or has a default for.
     pub fn of(chart: &'c Chart) -> Self {
         let named = (chart.keys.iter().map(|(path, ..)| path))
             .chain(chart.no_place.iter().flat_map(|(paths, _)| *paths))
@@ -47,7 +48,7 @@ impl<'c> Known<'c> {
         Self { chart, paths: paths.collect() }
     }
 
-    /// Sorts the keys of a table.
+    /// Splits a table's keys into known and unknown ones.
     pub fn keys<'v>(&self, table: &'v Value) -> Keys<'v> {
         let says_something = |(name, value): &(&String, &Value)| {
             !is_empty(value) && !holds_anchors(name) && *name != "global" && !is_switch(name, value)
@@ -57,8 +58,8 @@ impl<'c> Known<'c> {
         Keys { known, unknown }
     }
 
-    /// Whether a table has a value that a stack can take over, or no key that the chart lacks. Otherwise nothing
-    /// shows that it is the chart's, and the result would be the chart's defaults.
+    /// Returns true if the table has no unknown keys, has etcd-specific values, or has a value that can be
+    /// carried over. Importing any other table would only produce the chart's defaults.
     pub fn has_evidence(&self, table: &Value) -> bool {
         let keys = self.keys(table);
         let is_dropped = |leaf: &str| {
@@ -68,7 +69,7 @@ impl<'c> Known<'c> {
             self.chart.keys.iter().any(|(path, ..)| is_within(&leaf, path))
                 || !is_dropped(&leaf) && self.paths.iter().any(|path| is_within(&leaf, path))
         };
-        // Every chart has these.
+        // Every chart has `resources` and `image`, so they only count if at least half of the keys are known.
         let telling = keys
             .known
             .iter()
@@ -78,9 +79,10 @@ impl<'c> Known<'c> {
             || telling.flat_map(|name| leaves(name, &table[name])).any(is_carried)
     }
 
-    /// Whether the chart has a key of a table, or anything below that key.
+    /// Returns true if the chart accepts the key `name` of `table`, or anything below that key.
     pub fn has(&self, table: &Value, name: &str) -> bool {
-        // A parent keeps the chart's values under this name, so it takes more to call it our own.
+        // `etcd` is usually a parent chart's key for the subchart. Treating it as one of the etcd chart's own
+        // values needs more evidence.
         if name == "etcd" {
             return self.has_only_retired(table, name) && (self.is_marked(table) || self.is_older(table));
         }
@@ -89,42 +91,43 @@ impl<'c> Known<'c> {
         !name.contains('.') && leaves(name, &table[name]).iter().any(is_known)
     }
 
-    /// Whether all that is below a key could be values of an older release.
+    /// Returns true if every value below the key `name` is in the chart's `retired` list.
     pub fn has_only_retired(&self, table: &Value, name: &str) -> bool {
         leaves(name, &table[name]).iter().all(|leaf| self.chart.retired.contains(&leaf.as_str()))
     }
 
-    /// Whether a table has values that only a chart for etcd would have.
+    /// Returns true if the table has an etcd-specific value, or both a member count and an etcd image.
     pub fn is_marked(&self, table: &Value) -> bool {
         self.chart.marks.iter().any(|path| at(table, path).is_some())
             || self.has_members(table) && image(table).is_some_and(|image| image.contains("etcd"))
     }
 
-    /// Whether a table says how many members there are.
+    /// Returns true if the table sets the member count.
     pub fn has_members(&self, table: &Value) -> bool {
         members(self.chart).any(|path| at(table, path).is_some()) || self.is_older(table)
     }
 
-    /// Whether it says so in the words of an older release.
+    /// Returns true if the table sets the member count at a path from an older chart version.
     fn is_older(&self, table: &Value) -> bool {
         let mut older =
             self.chart.renamed.iter().filter(|(_, newer)| members(self.chart).any(|path| path == *newer));
         older.any(|(path, _)| at(table, path).is_some())
     }
 
-    /// Returns the key with which a table sets that number, if only other charts have it.
+    /// Returns the key that sets the table's member count, if only other charts use that key.
     pub fn other_count(&self, table: &Value) -> Option<&'static str> {
         let mut all = CHARTS.into_iter().flat_map(members);
         all.find(|path| at(table, path).is_some()).filter(|_| !self.has_members(table))
     }
 
-    /// The same further down, in a table that the chart has hardly any keys of.
+    /// Returns the path of a member count nested under an unknown key. Only applies to tables that have
+    /// mostly unknown keys and no member count of their own.
     pub fn nested_count(&self, table: &Value) -> Option<String> {
         let keys = self.keys(table);
         let is_count = |leaf: &String| {
             CHARTS.into_iter().flat_map(members).any(|count| leaf.ends_with(&format!(".{count}")))
         };
-        // A table that has the chart's values only wraps them.
+        // Skip keys that merely wrap this chart's values.
         let is_foreign = |name: &&&str| !self.has_values_below(&table[**name]);
         let nested =
             keys.unknown.iter().filter(is_foreign).flat_map(|name| leaves(name, &table[name])).find(is_count);
@@ -137,12 +140,11 @@ impl<'c> Known<'c> {
     }
 }
 
-/// What a chart calls the number of members.
 fn members(chart: &Chart) -> impl Iterator<Item = &'static str> {
     chart.keys.iter().filter(|(_, key, _)| *key == "cluster.members").map(|(path, ..)| *path)
 }
 
-/// Returns the image that a table names.
+/// Returns the image or repository that a table sets.
 pub fn image(table: &Value) -> Option<&str> {
     ["image", "image.repository", "image.image", "Image"].iter().find_map(|path| at(table, path)?.as_str())
 }

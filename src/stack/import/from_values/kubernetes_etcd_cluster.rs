@@ -1,4 +1,5 @@
-//! `kubernetes-etcd-cluster`, by its files in `environments/`.
+//! The mapping for the `kubernetes-etcd-cluster` chart, based on the values files in its `environments/`
+//! directory.
 
 use serde_json::json;
 
@@ -26,7 +27,7 @@ pub const CHART: Chart = Chart {
     renamed: &[("datasize", "storage.datasize")],
     retired: &[],
     marks: &["cron.defragschedule", "storage.datasize", "args.quota-backend-bytes"],
-    // It has none: each of its files is complete.
+    // The chart has no defaults, because each of its values files is complete.
     default_label: "the chart's default",
     defaults: "{ preamble: '', image: '', affinity_key: '', affinity_selector: '', args: {} }",
 };
@@ -42,7 +43,8 @@ fn image(values: &mut Transfer) {
     image::choose(values, repository, tag, ["image", "image"]);
 }
 
-/// Both values together also gave each member a node of its own, as every stack does.
+/// Carries over the node selector. When both values are set, the chart also puts each member on its own node,
+/// which a stack does by default.
 fn nodes(values: &mut Transfer) {
     let names = ["affinity_key", "affinity_selector"];
     match names.map(|name| values.take(name)) {
@@ -58,7 +60,7 @@ fn nodes(values: &mut Transfer) {
 }
 
 fn options(values: &mut Transfer) {
-    // A later argument in the chart overrides it.
+    // The chart overrides `args.data-dir` with a later argument.
     if values.take("args.data-dir").is_some_and(|folder| folder != "/var/run/etcd/default.etcd") {
         values.leave("args.data-dir", "the chart does not use it either");
     }
@@ -67,7 +69,7 @@ fn options(values: &mut Transfer) {
     }
 }
 
-/// What the chart does without a value for it.
+/// Handles the settings that the chart hard-codes.
 fn fixed(values: &mut Transfer) {
     values.set("tls.client.accept_plain", true, "", PLAIN);
     values.leave("annotations for Datadog", "add them to `pod.annotations`; metrics are on port 2381");

@@ -1,4 +1,4 @@
-//! Files that list releases, and are easily taken for the values of one.
+//! Detects Kustomizations and helmfiles, which list releases and are easily mistaken for values files.
 
 use serde_json::Value;
 
@@ -9,7 +9,7 @@ use super::{
 };
 use crate::value::{object::items, shell};
 
-/// Where a Kustomization or a helmfile keeps the values of its charts. Its own top level has none.
+/// If `tree` is a Kustomization or a helmfile, returns an error that says where its charts' values are.
 pub fn list_of_releases(tree: &Value) -> Option<UnusableValues> {
     let (mut files, mut inline) = (Vec::new(), Vec::new());
     for (list, fields) in [

@@ -1,14 +1,15 @@
-//! Files that describe an etcd, but are not the values of any chart.
+//! Detects files that describe an etcd deployment but are not Helm values.
 
 use serde_json::Value;
 
 use super::{UnusableValues, ValuesFile, resources, yaml};
 
-/// Options that every configuration of a member has one of.
+/// An etcd configuration file is recognised by having at least one of these options.
 const OPTIONS: [&str; 5] =
     ["data-dir", "initial-cluster", "listen-client-urls", "listen-peer-urls", "advertise-client-urls"];
 
-/// Says what such a file is.
+/// Returns an error if the file is an etcd operator's resource, a Compose file, or etcd's own configuration
+/// or environment.
 pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
     let what = match yaml::parse(&file.text) {
         Ok(read) => {

@@ -1,5 +1,5 @@
-//! Paths and values as `helm --set` takes them: `etcd.extraEnvVars[0].name`, and `a\.b` for a key
-//! with a dot. <https://helm.sh/docs/intro/using_helm/#the-format-and-limitations-of---set>
+//! Parses paths and values in `helm --set` syntax, such as `etcd.extraEnvVars[0].name`, or `a\.b` for a key
+//! that contains a dot. See <https://helm.sh/docs/intro/using_helm/#the-format-and-limitations-of---set>.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use crate::value::shell;
 
-/// A place in a tree of values. Without steps, it is the top level, which is written `.`.
+/// A path into a tree of values. The empty path is the top level, and is written `.`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ValuePath(Vec<Step>);
 
@@ -22,7 +22,7 @@ const MOST_STEPS: usize = 30;
 const MOST_ITEMS: usize = 1000;
 
 impl ValuePath {
-    /// Reads a path that someone typed.
+    /// Parses a path. Returns `None` if it is malformed or exceeds the limits.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.strip_prefix('.').unwrap_or(text);
         let mut steps = Vec::new();
@@ -37,12 +37,12 @@ impl ValuePath {
         (steps.len() <= MOST_STEPS).then_some(Self(steps))
     }
 
-    /// Returns the path for plain keys with dots between them.
+    /// Builds a path from dot-separated keys, without interpreting escapes or indexes.
     pub fn of_keys(path: &str) -> Self {
         Self(path.split('.').map(|key| Step::Key(key.to_owned())).collect())
     }
 
-    /// Returns the path of a key of this table.
+    /// Returns this path with `key` appended.
     pub fn join(&self, key: &str) -> Self {
         Self(self.0.iter().cloned().chain([Step::Key(key.to_owned())]).collect())
     }
@@ -52,7 +52,7 @@ impl ValuePath {
         self.0.len()
     }
 
-    /// The last key, or nothing.
+    /// Returns the last key, or an empty string if the path is empty or ends in an index.
     pub fn name(&self) -> &str {
         match self.0.last() {
             Some(Step::Key(key)) => key,
@@ -60,12 +60,12 @@ impl ValuePath {
         }
     }
 
-    /// The paths that lead here, from the innermost to the top level.
+    /// Returns this path's ancestors, from the direct parent up to the top level.
     pub fn parents(&self) -> impl Iterator<Item = Self> {
         (0..self.0.len()).rev().map(|depth| Self(self.0[..depth].to_vec()))
     }
 
-    /// Returns what a tree has here.
+    /// Returns the value at this path in `tree`.
     pub fn get<'v>(&self, tree: &'v Value) -> Option<&'v Value> {
         self.0.iter().try_fold(tree, |value, step| match step {
             Step::Key(key) => value.get(key),
@@ -73,7 +73,7 @@ impl ValuePath {
         })
     }
 
-    /// Puts a value here, and creates the tables and lists that lead to it.
+    /// Sets the value at this path, creating intermediate tables and lists as needed.
     pub fn set(&self, tree: &mut Value, value: Value) {
         let place = self.0.iter().fold(tree, |outer, step| match step {
             Step::Key(key) => {
@@ -92,7 +92,7 @@ impl ValuePath {
         *place = value;
     }
 
-    /// Says where this is: "under `etcd`".
+    /// Describes the path for a message, as in "under `etcd`".
     pub fn describe(&self) -> String {
         if self.0.is_empty() { "at the top level".to_owned() } else { format!("under `{self}`") }
     }
@@ -109,7 +109,7 @@ impl fmt::Display for ValuePath {
     }
 }
 
-/// Returns the value that Helm makes of the text after `=`.
+/// Parses the text after the `=` in `--set` the way Helm does.
 pub fn set_value(text: &str) -> Value {
     if let Some(items) = text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'))
         && !items.starts_with('{')
@@ -129,7 +129,7 @@ fn single(text: &str) -> Value {
     }
 }
 
-/// Splits a text wherever no backslash is in front of the separator.
+/// Splits `text` at each unescaped separator, and removes the escaping backslashes.
 fn split(text: &str, separator: char) -> Vec<String> {
     let (mut parts, mut part, mut characters) = (Vec::new(), String::new(), text.chars());
     while let Some(character) = characters.next() {

@@ -1,9 +1,10 @@
-//! Where in the values of a release those of etcd are: at the top level, or under a key of a
-//! parent chart.
+//! Locates etcd's values within a release's values. They are either at the top level, or nested in a parent
+//! chart's values.
 //!
-//! Most charts have `replicaCount`, `image` and `service`, so those prove nothing. A table is
-//! etcd's if it has a value that only a chart for etcd has, or if its name says so and its keys
-//! fit. The top level also is if nothing hints at a parent. In any doubt, there is no answer.
+//! Most charts have `replicaCount`, `image` and `service`, so those keys prove nothing. A table belongs to
+//! etcd if it has an etcd-specific value, or if it is named after etcd and its keys match the chart's. The
+//! top level is also accepted if nothing suggests a parent chart. When in doubt, the search fails instead of
+//! guessing.
 
 use serde_json::Value;
 
@@ -15,37 +16,37 @@ use super::{
 };
 use crate::value::shell;
 
-/// Why no place is certain.
+/// The reason why etcd's values could not be located.
 pub enum Doubt {
-    /// Each of these could be it.
+    /// More than one table could hold etcd's values.
     Several(Vec<ValuePath>),
     /// The release does not run etcd, or does not use it.
     SwitchedOff {
-        /// The value that says so.
+        /// A description of the value that disables etcd.
         cause: String,
-        /// Where the values of etcd are, if there are any.
+        /// The path of etcd's values, if there are any.
         place: Option<ValuePath>,
     },
-    /// No table looks like the values of etcd.
+    /// No table looks like etcd's values.
     Nowhere {
-        /// What speaks against the most likely one.
+        /// Why the most likely table was rejected.
         why: Why,
-        /// Tables that have keys of the chart.
+        /// Paths to suggest for `--values-path`.
         guesses: Vec<ValuePath>,
     },
 }
 
-/// What speaks against a table.
+/// The reason why a table was not accepted as etcd's values.
 pub enum Why {
-    /// The chart has hardly any of its keys.
+    /// The chart accepts few or none of the table's keys.
     HardlyKnown(ValuePath),
-    /// It belongs to another chart for etcd, for this reason.
+    /// The table belongs to a different etcd chart. The string describes the evidence.
     OtherEtcd(ValuePath, String),
-    /// It is the top level, and the release is of another chart.
+    /// The top level was rejected because the release names a chart other than etcd.
     OtherChart,
-    /// It is the top level, and has this key, which hints at a parent.
+    /// The top level was rejected because this key suggests a parent chart.
     ParentKey(String),
-    /// It is the top level, and its image is not etcd.
+    /// The top level was rejected because its image is not etcd.
     OtherImage,
 }
 
@@ -53,11 +54,12 @@ pub enum Why {
 struct Section<'v> {
     path: ValuePath,
     table: &'v Value,
-    /// Whether it is, or is inside, a value that the chart has itself, such as `metrics.etcd`.
+    /// Whether the table is part of one of the etcd chart's own values, as with `metrics.etcd`.
     is_own: bool,
 }
 
-/// Returns the place of etcd's values. `chart` is what the release calls its chart, if anything.
+/// Returns the path of etcd's values. `chart` is the name, path or URL of the release's chart, and may be
+/// empty.
 pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> {
     let found = likely(known, tree, chart);
     let places = match &found {
@@ -70,7 +72,7 @@ pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt
         Some((path, why)) => Err(Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() }),
         None => found.map_err(|mut doubt| {
             if let Doubt::Nowhere { guesses, .. } = &mut doubt {
-                // An offer is typed without a second look.
+                // Users copy a suggestion without checking it, so only suggest paths that match well.
                 let fits = |table: &Value| {
                     known.has_evidence(table)
                         && (known.has_members(table) || known.keys(table).are_mostly_known())
@@ -84,7 +86,8 @@ pub fn find(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt
     }
 }
 
-/// Why the table at a path belongs to another chart for etcd. It may also be a part of such values.
+/// Describes the evidence that the table at `path`, or a table around it, belongs to a different etcd chart.
+/// Returns `None` if there is no such evidence.
 pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<String> {
     let around = path.parents().filter(|parent| {
         parent.get(tree).is_some_and(|table| {
@@ -112,7 +115,8 @@ pub fn other_chart(known: &Known, tree: &Value, path: &ValuePath) -> Option<Stri
     })
 }
 
-/// The key with which another chart sets the number of members. A nested one only counts under etcd's name.
+/// Returns the key that sets the member count the way a different chart does. Nested keys are only considered
+/// if the table is named after etcd.
 fn other_count(known: &Known, path: &ValuePath, table: &Value) -> Option<String> {
     let nested = || known.nested_count(table).filter(|_| names_etcd(path.name()));
     known.other_count(table).map(str::to_owned).or_else(nested).map(|key| shell::inert(&key))
@@ -144,7 +148,8 @@ fn likely(known: &Known, tree: &Value, chart: &str) -> Result<ValuePath, Doubt> 
     }
 }
 
-/// The tables inside the hints that have a number of members and the chart's keys, or else the hints.
+/// Returns the paths to suggest: tables inside the candidates that could be an aliased etcd chart, or else
+/// the candidates themselves.
 fn fitting(known: &Known, hints: &[&Section], all: &[Section]) -> Vec<ValuePath> {
     let is_inside =
         |one: &&Section| one.path.parents().any(|parent| hints.iter().any(|hint| hint.path == parent));
@@ -153,7 +158,7 @@ fn fitting(known: &Known, hints: &[&Section], all: &[Section]) -> Vec<ValuePath>
     if inside.is_empty() { hints } else { &inside }.iter().map(|one| one.path.clone()).collect()
 }
 
-/// Whether the top level could be etcd's even though a table below it looks like that, too.
+/// Returns true if the top level could hold etcd's values, even though there are nested candidates.
 fn could_be_top_level(known: &Known, tree: &Value, hints: &[&Section]) -> bool {
     let keys = known.keys(tree);
     let is_retired = |name: &&str| known.has_only_retired(tree, name);
@@ -161,7 +166,7 @@ fn could_be_top_level(known: &Known, tree: &Value, hints: &[&Section]) -> bool {
     !keys.known.is_empty() && keys.are_mostly_known() && (known.is_marked(tree) || may_be_older)
 }
 
-/// Returns the top level, unless something speaks against it.
+/// Accepts the top level, unless etcd is disabled or the values seem to belong to another chart.
 fn top_level(known: &Known, tree: &Value, chart: &str, sections: &[Section]) -> Result<ValuePath, Doubt> {
     let (top, keys) = (ValuePath::default(), known.keys(tree));
     let has_values = !keys.known.is_empty();
@@ -175,7 +180,7 @@ fn top_level(known: &Known, tree: &Value, chart: &str, sections: &[Section]) -> 
         sections.iter().filter(|one| one.could_be_alias(known)).map(|one| one.path.clone()).collect();
     let is_of_parent = |name: &&str| tree[*name].is_object() || name.to_lowercase().contains("etcd");
     let global = at(tree, "global.etcd").map(|_| "global.etcd");
-    // A chart that only wraps the real one is often called `etcd`, too.
+    // The chart's name is not enough, because a wrapper chart is often called `etcd` too.
     let is_certain = known.is_marked(tree) || names_etcd(chart) && aliases.is_empty();
     let why = match keys.unknown.iter().copied().find(is_of_parent).or(global) {
         _ if keys.are_mostly_known() && is_certain => return Ok(top),
@@ -188,7 +193,7 @@ fn top_level(known: &Known, tree: &Value, chart: &str, sections: &[Section]) -> 
     Err(Doubt::Nowhere { why, guesses: aliases.into_iter().chain(has_values.then_some(top)).collect() })
 }
 
-/// All tables below a table, outer ones first.
+/// Collects all tables below `table`, with its direct children first.
 fn sections<'v>(known: &Known, table: &'v Value, path: &ValuePath, is_own: bool) -> Vec<Section<'v>> {
     let (mut outer, mut inner) = (Vec::new(), Vec::new());
     for (name, value) in table.as_object().into_iter().flatten() {
@@ -215,11 +220,12 @@ impl Section<'_> {
         !self.is_own && known.has_members(self.table) && known.keys(self.table).are_mostly_known()
     }
 
-    /// Parents add keys of their own to the table, such as the prefix that they use in etcd.
+    /// Returns true if the table looks like etcd's values. Some unknown keys are tolerated, because parent
+    /// charts add their own, such as the key prefix that they use in etcd.
     fn is_etcd(&self, known: &Known) -> bool {
         let keys = known.keys(self.table);
         let fits = match keys.is_empty() {
-            // Further down, `etcd: {enabled: true}` is more likely an option of an application.
+            // At deeper levels, `etcd: {enabled: true}` is more likely an application's option.
             true => self.path.name() == "etcd" && self.path.depth() <= 2,
             false => 2 * keys.known.len() >= keys.unknown.len() || known.has_members(self.table),
         };
@@ -228,13 +234,13 @@ impl Section<'_> {
     }
 }
 
-/// Whether a key, or the name, path or URL of a chart, stands for etcd itself.
+/// Returns true if a key, or a chart's name, path or URL, refers to etcd itself.
 fn names_etcd(name: &str) -> bool {
     let last = name.rsplit('/').find(|part| part.to_lowercase().contains("etcd"));
     last.is_some_and(|part| !serves_etcd(part))
 }
 
-/// Whether a name is that of something around etcd, such as `etcdBackup`.
+/// Returns true if a name refers to something that accompanies etcd, such as `etcdBackup`.
 fn serves_etcd(name: &str) -> bool {
     const WORDS: [&str; 17] = [
         "backup",

@@ -1,4 +1,4 @@
-//! Settings of pods that need a closer look.
+//! Converters for pod settings that several charts share.
 
 use serde_json::{Value, json};
 
@@ -8,13 +8,13 @@ use crate::value::{
     version::{Known, flag_known, flag_of_variable},
 };
 
-/// Keeps members without a limit, as in the chart. The one that a stack has by default could end
-/// those with a large database.
+/// Leaves memory unlimited, as in the chart, unless limits are already set. The stack's default limit could
+/// get members with a large database OOM-killed.
 pub fn no_limit(values: &mut Transfer) {
     values.set_missing("resources.limits", json!({ "memory": "none" }), "the chart sets no limit");
 }
 
-/// Says that members get a volume, which the chart did not give them.
+/// Gives members a persistent volume although the chart did not, and adds a guard if possible.
 pub fn volume(values: &mut Transfer, from: &str) {
     let note = "without volumes, members lost their data when their pods were deleted";
     values.set("storage.kind", "volume", from, note);
@@ -23,14 +23,16 @@ pub fn volume(values: &mut Transfer, from: &str) {
     }
 }
 
-/// Says that members keep their data in memory, as in the chart.
+/// Keeps the members' data in memory, as in the chart, and adds a guard if possible.
 pub fn memory(values: &mut Transfer, from: &str) {
     values.set("storage.kind", "memory", from, "");
     guard(values, &["lost-pod"]);
 }
 
-/// In a chart without volumes, a member that had lost its data joined again by itself. Here a guard does
-/// that, unless there are too few members. Returns whether there is one.
+/// Adds a guard if there are at least three members. Returns true if it did.
+///
+/// In a chart without volumes, a member that lost its data rejoins automatically. A stack needs a guard for
+/// that.
 fn guard(values: &mut Transfer, repairs: &[&str]) -> bool {
     let members = values.draft.get("cluster", "members").and_then(|row| row.value.parse::<u8>().ok());
     let has_enough = members.is_some_and(|members| members >= 3);
@@ -41,14 +43,14 @@ fn guard(values: &mut Transfer, repairs: &[&str]) -> bool {
     has_enough
 }
 
-/// Lets members share a node if they must, for a chart without a rule against it.
+/// Lets members share a node if necessary. Used for charts that have no anti-affinity by default.
 pub fn shared_nodes(values: &mut Transfer) {
     if values.draft.get("placement", "affinity").is_none() {
         values.set_missing("placement.nodes", "preferred", "the chart lets members share a node");
     }
 }
 
-/// Says what a stack has that the chart has no value for.
+/// Reports that a stack has probes and a disruption budget, which the chart lacks.
 pub fn safeguards(values: &mut Transfer) {
     let ours = "a stack has both; see `[probes]` and `[disruption]`";
     values.leave("the chart's default (no probes, no disruption budget)", ours);
@@ -63,7 +65,7 @@ pub fn affinity(values: &mut Transfer) {
     values.set("placement.affinity", affinity, "affinity", "");
 }
 
-/// What keeps members apart selects them by the chart's labels, which pods do not have here.
+/// Rewrites anti-affinity selectors to use the stack's label, because the new pods lack the chart's labels.
 fn select_members(rule: &mut Value, stack: &str) {
     let is_about_members =
         |selector: &str| selector.contains("etcd") || selector.contains(&format!("{stack:?}"));
@@ -82,10 +84,10 @@ fn select_members(rule: &mut Value, stack: &str) {
     }
 }
 
-/// Parts of the names of variables that hold secrets.
+/// A variable is assumed to hold a secret if its name contains one of these strings.
 const SECRET: [&str; 5] = ["PASSWORD", "SECRET", "TOKEN", "CREDENTIAL", "_KEY"];
 
-/// Carries over a list of variables. Those that etcd reads become its options.
+/// Carries over a list of environment variables. Those that etcd reads become etcd options.
 pub fn variables(values: &mut Transfer, path: &str) {
     let Some(variables) = values.take(path) else { return };
     let Value::Array(variables) = variables else { return values.leave(path, WRONG_FORM) };

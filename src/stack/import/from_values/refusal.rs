@@ -1,4 +1,4 @@
-//! Why values cannot be used, and what to type instead.
+//! Builds the error messages and advice for values that cannot be imported.
 
 use super::{
     CHARTS, UnusableValues,
@@ -9,17 +9,19 @@ use super::{
 };
 use crate::value::shell;
 
-/// How to have values read that are elsewhere. Inline values override those.
+/// Advice for values stored outside the given files. They must come first, because inline values override
+/// them.
 pub const ADD_THEM: &str = "save them to a file, and name it with another --from before this one";
 
-/// How to have the defaults of a parent chart read.
+/// Advice on how to include a parent chart's defaults.
 pub const ADD_DEFAULTS: &str =
     "write them to a file with `helm show values`, and name it with the first --from";
 
-/// What to do with the values of another chart for etcd.
+/// Advice for values that belong to a different etcd chart.
 const ADOPT: &str = "to describe the cluster that they run, use `--from NAMESPACE/NAME` without --chart";
 
-/// Says why the values of etcd were not found in a release. `flags` choose that release.
+/// Explains why etcd's values were not found in a release. `flags` selects that release, and is prepended to
+/// each suggested `--values-path`.
 pub fn of_doubt(known: &Known, release: &Release, doubt: &Doubt, flags: &str) -> UnusableValues {
     let (mut reason, mut help) = match doubt {
         Doubt::Several(places) => (
@@ -72,7 +74,7 @@ fn against(known: &Known, release: &Release, why: &Why) -> String {
         Why::HardlyKnown(path) => hardly_known(known, release, path),
         Why::OtherEtcd(_, why) => format!("these are the values of another chart for etcd: {why}"),
         Why::OtherChart => {
-            // The rest of a URL could hold a password.
+            // Only print the last segment, because the rest of a URL could contain a password.
             let name = release.chart.rsplit(['/', '@']).find(|part| !part.is_empty()).unwrap_or_default();
             let name = name.split('?').next().unwrap_or_default();
             format!("no values are clearly etcd's, and the top level belongs to the chart `{name}`")
@@ -84,7 +86,7 @@ fn against(known: &Known, release: &Release, why: &Why) -> String {
     }
 }
 
-/// Says how few of the keys at a path the chart has.
+/// Explains that the chart accepts few or none of the keys at `path`.
 pub fn hardly_known(known: &Known, release: &Release, path: &ValuePath) -> String {
     let (chart, place) = (known.chart.name, path.describe());
     let Some(keys) = path.get(&release.values).map(|table| known.keys(table)).filter(|keys| !keys.is_empty())
@@ -98,7 +100,7 @@ pub fn hardly_known(known: &Known, release: &Release, path: &ValuePath) -> Strin
     format!("{chart} has {how_many} of the keys {place}: it has no {unknown}{dots}")
 }
 
-/// Suggests a chart that has all keys of a table.
+/// Suggests another chart that accepts all keys of the table at `path`.
 fn other_chart(known: &Known, release: &Release, path: &ValuePath) -> Option<String> {
     let table = path.get(&release.values)?;
     let fits = |other: &Known| {
@@ -110,7 +112,7 @@ fn other_chart(known: &Known, release: &Release, path: &ValuePath) -> Option<Str
     Some(format!("if the values are for that chart, use `--chart {}`. Otherwise, ", other.chart.name))
 }
 
-/// Asks for the place of the values, and offers some.
+/// Returns advice to pass `--values-path`, suggesting `guesses` if there are any.
 pub fn name_the_place(guesses: &[ValuePath], flags: &str) -> String {
     match guesses {
         [] => "name the place of etcd's values with --values-path".to_owned(),
@@ -123,7 +125,7 @@ fn offers(places: &[ValuePath], flags: &str) -> String {
     listed(places.iter().map(offer), "or")
 }
 
-/// Asks for one of several releases.
+/// Returns an error that asks the user to choose a release with `--values-of`.
 pub fn choose_release(reason: String, releases: &[&Release]) -> UnusableValues {
     let offer = |release: &&Release| {
         let flag = format!("`--values-of {}`", shell::quoted(&release.id));
@@ -133,12 +135,12 @@ pub fn choose_release(reason: String, releases: &[&Release]) -> UnusableValues {
     UnusableValues::new(reason, format!("choose one with {}", listed(releases.iter().map(offer), "or")))
 }
 
-/// Says which values of a release are elsewhere.
+/// Names the release's value sources that were not read.
 pub fn unread(release: &Release) -> String {
     format!("The values in {} were not read", listed(release.unread.iter().cloned(), "and"))
 }
 
-/// "a, b or c". A long list is cut short.
+/// Joins items as in "a, b or c". Long lists are truncated.
 pub fn listed(items: impl Iterator<Item = String>, last_word: &str) -> String {
     const MOST: usize = 6;
     let mut items: Vec<String> = items.collect();

@@ -1,7 +1,7 @@
-//! The Helm releases that some files describe, each with the values that Helm would get.
+//! Collects the Helm releases that the given files describe, each with its merged values.
 //!
-//! Plain values apply to every release. A resource that is in several files is one release, as
-//! with a base and its overlay.
+//! Plain values files apply to every release. A resource that appears in several files, such as a base and
+//! its overlay, counts as one release.
 
 use serde_json::{Map, Value};
 
@@ -14,25 +14,25 @@ use super::{
 
 /// One installation of a chart.
 pub struct Release {
-    /// What `--values-of` calls it. No other release has the same.
+    /// The unique name that selects this release with `--values-of`.
     pub id: String,
-    /// The resource that describes it, if there is one.
+    /// The kind and name of the resource that defines the release, for messages. `None` for plain values.
     pub resource: Option<String>,
-    /// The name, path or URL of its chart, or else the name of its resource.
+    /// The chart's name, path or URL. Falls back to the resource's name.
     pub chart: String,
-    /// Whether `values` are the fields of an object that is not known to hold values.
+    /// Whether `values` is a whole Kubernetes object, of a kind that is not known to hold values.
     pub is_other_object: bool,
-    /// All of its values, merged.
+    /// The release's merged values.
     pub values: Value,
-    /// The files that they come from.
+    /// The names of the files that the values came from.
     pub files: Vec<String>,
-    /// The files and objects with further values.
+    /// The files and objects that hold more values, but were not read.
     pub unread: Vec<String>,
-    /// What else there is to know.
+    /// Notes for the user.
     pub notes: Vec<String>,
 }
 
-/// Returns the releases in some files. There is at least one.
+/// Returns the releases that `files` describe. The result is never empty.
 pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
     let (mut documents, mut notes) = (Vec::new(), Vec::new());
     for (file, ValuesFile { name, text }) in files.iter().enumerate() {
@@ -72,7 +72,7 @@ fn unusable(file: &str, reason: String) -> UnusableValues {
     UnusableValues { file: Some(file.to_owned()), ..UnusableValues::new(reason, NOT_VALUES) }
 }
 
-/// Everything that holds values, in the order in which it overrides.
+/// Returns the resources and plain documents that hold values, from lowest to highest precedence.
 fn parts(files: &[ValuesFile], documents: &[InFile<Value>]) -> Result<Vec<InFile<Resource>>, UnusableValues> {
     let read = |in_object: &dyn Fn(&Value) -> Result<Vec<Resource>, String>| {
         let mut parts = Vec::new();
@@ -98,12 +98,12 @@ fn is_plain(part: &InFile<Resource>) -> bool {
     part.content.kind.is_empty()
 }
 
-/// In k3s, this overrides the HelmChart of the same name, wherever the two are.
+/// In k3s, a HelmChartConfig overrides the HelmChart of the same name, regardless of file order.
 fn is_override(part: &InFile<Resource>) -> bool {
     part.content.kind == "HelmChartConfig"
 }
 
-/// The parts of each release, in their order.
+/// Groups the parts by release, keeping their order. Plain values are added to every group.
 fn groups(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
     let (plain, resources): (Vec<usize>, Vec<usize>) = (0..parts.len()).partition(|at| is_plain(&parts[*at]));
     let mut groups: Vec<Vec<usize>> = Vec::new();
@@ -123,7 +123,7 @@ fn groups(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
     groups.into_iter().map(with_plain).collect()
 }
 
-/// Whether a part is about the same release as an earlier one.
+/// Returns true if `later` patches or overrides the release that `earlier` describes.
 fn extends(later: &InFile<Resource>, earlier: &InFile<Resource>) -> bool {
     let (one, other) = (&later.content, &earlier.content);
     let is_patch = one.kind == other.kind && later.file != earlier.file;

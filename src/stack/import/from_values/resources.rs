@@ -1,5 +1,5 @@
-//! The resources that install a chart, and where each keeps its values: those of Flux, Argo CD and
-//! k3s. Nothing here knows about etcd.
+//! Extracts Helm values from the Flux, Argo CD and k3s resources that install a chart. Nothing here is
+//! specific to etcd.
 
 use serde_json::Value;
 
@@ -11,48 +11,48 @@ use super::{
 };
 use crate::value::shell;
 
-/// A document or a resource, and where it is.
+/// A document or a resource, together with the file that it came from.
 pub struct InFile<T> {
-    /// The number of its file.
+    /// An index into the list of input files.
     pub file: usize,
     /// The document or the resource.
     pub content: T,
 }
 
-/// What a resource says about one installation of a chart.
+/// One installation of a chart, as described by a resource.
 #[derive(Clone, Debug, Default)]
 pub struct Resource {
-    /// Its kind, or nothing for a plain file of values.
+    /// The resource's kind. Empty for a plain values file.
     pub kind: String,
-    /// Its namespace, if it names one.
+    /// The resource's namespace. Empty if it is not set.
     pub namespace: String,
-    /// Its name.
+    /// The resource's name.
     pub name: String,
-    /// Which of an Application's `sources` this is.
+    /// An index into an Argo CD Application's `sources`.
     pub source: usize,
-    /// The name, path or URL of the chart, if it names one.
+    /// The chart's name, path or URL. Empty if it is not set.
     pub chart: String,
-    /// Its values. Later ones override earlier ones.
+    /// Tables of values. Later ones override earlier ones.
     pub values: Vec<Value>,
-    /// What it passes to `--set`, which overrides all of those.
+    /// Individual values, as passed to `--set`. They override `values`.
     pub settings: Vec<(ValuePath, Value)>,
-    /// The numbers of the files with the objects that it names.
+    /// The indexes of the files that contain objects which this resource refers to.
     pub uses: Vec<usize>,
-    /// The files and objects with further values.
+    /// The files and objects that hold more values, but were not read.
     pub unread: Vec<String>,
-    /// What else there is to know.
+    /// Notes for the user.
     pub notes: Vec<String>,
 }
 
 impl Resource {
-    /// Starts with the kind and the names of an object.
+    /// Creates a resource with the object's kind, namespace and name, and no values.
     pub fn of(object: &Value) -> Self {
         let [kind, namespace, name] =
             ["kind", "metadata.namespace", "metadata.name"].map(|path| word(object, &[path]));
         Self { kind, namespace, name, ..Self::default() }
     }
 
-    /// What messages call it.
+    /// Formats the kind, namespace and name for a message.
     pub fn describe(&self) -> String {
         let slash = if self.namespace.is_empty() { "" } else { "/" };
         format!("{} `{}{slash}{}`", self.kind, self.namespace, self.name)
@@ -75,12 +75,13 @@ impl Resource {
     }
 }
 
-/// Whether a document is an object of Kubernetes. Some charts have a value `kind`, too.
+/// Returns true if a document is a Kubernetes object. `kind` alone is not enough, because some charts have a
+/// value with that name.
 pub fn is_object(document: &Value) -> bool {
     document["kind"].is_string() && (document["apiVersion"].is_string() || document["metadata"].is_object())
 }
 
-/// Returns the objects in a document: its items if it is a list, or else itself.
+/// Returns the items of a Kubernetes list, or the document itself if it is not a list.
 pub fn unpacked(mut document: Value) -> Vec<Value> {
     let is_list = document["kind"].as_str().is_some_and(|kind| kind.ends_with("List"));
     match document.get_mut("items") {
@@ -91,7 +92,8 @@ pub fn unpacked(mut document: Value) -> Vec<Value> {
     }
 }
 
-/// Returns the installations that an object describes. `all` may have the objects that it names.
+/// Returns the chart installations that an object describes. References to other objects are resolved in
+/// `all`.
 pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, String> {
     let (resource, spec) = (Resource::of(object), &object["spec"]);
     let name = resource.describe();
@@ -107,7 +109,7 @@ pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resour
     found.map_err(|reason| format!("{name}: {reason}"))
 }
 
-/// Returns the values in a ConfigMap that no resource names.
+/// Reads the `values.yaml` key of a standalone ConfigMap. Returns `None` for any other object.
 pub fn config_map(object: &Value) -> Result<Option<Resource>, String> {
     let mut resource = Resource::of(object);
     if resource.kind != "ConfigMap" || !object["data"][USUAL_KEY].is_string() {
@@ -132,7 +134,7 @@ fn flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Result<Re
     for reference in items(&spec["valuesFrom"]) {
         let (kind, name) = (word(reference, &["kind"]), word(reference, &["name"]));
         let key = reference["valuesKey"].as_str().unwrap_or(USUAL_KEY);
-        // What a Secret holds must not get into a stack file.
+        // Secrets are never read, because their contents must not end up in a stack file.
         let object = referred(reference, &release, all).filter(|_| kind == "ConfigMap");
         release.uses.extend(object.map(|object| object.file));
         let values = object.and_then(|object| object.content["data"].get(key));
@@ -150,7 +152,7 @@ fn flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Result<Re
     Ok(release)
 }
 
-/// The object that a resource names by its `kind` and `name`, if a file has it.
+/// Finds the object that `reference` names by `kind` and `name`. The last match wins.
 fn referred<'a>(reference: &Value, from: &Resource, all: &'a [InFile<Value>]) -> Option<&'a InFile<Value>> {
     let [kind, name] = ["kind", "name"].map(|field| word(reference, &[field]));
     let namespace = reference["namespace"].as_str().unwrap_or(&from.namespace);
@@ -187,7 +189,7 @@ fn argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String
 fn argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, String> {
     release.skip_files(items(&helm["valueFiles"]), "valueFiles");
     release.skip_files(items(&helm["fileParameters"]).map(|file| &file["path"]), "fileParameters");
-    // Argo CD does not merge the two.
+    // Argo CD does not merge `valuesObject` with `values`.
     let has_object = !helm["valuesObject"].is_null();
     release.read(helm, if has_object { "valuesObject" } else { "values" })?;
     if has_object && !is_empty(&helm["values"]) {
@@ -215,18 +217,20 @@ fn k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
     Ok(chart)
 }
 
-/// Whether two names can mean the same. A patch leaves out what it does not change.
+/// Returns true if the names are equal or either is empty, since a patch omits the fields that it does not
+/// change.
 pub fn may_be_same(one: &str, other: &str) -> bool {
     one == other || one.is_empty() || other.is_empty()
 }
 
-/// The first of these fields that is set, in a form that is safe to print.
+/// Returns the first of `paths` that is set, as text that is safe to print. Empty if none is set.
 fn word(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
     value.map(|value| shell::inert(&text(value))).unwrap_or_default()
 }
 
-/// The items of a list. Anything else is a list of one, so that it is not lost.
+/// Iterates over a list's non-null items. Any other value is treated as a single item, so that it is not
+/// lost.
 fn items(list: &Value) -> impl Iterator<Item = &Value> {
     let all = list.as_array().map_or(std::slice::from_ref(list), Vec::as_slice);
     all.iter().filter(|item| !item.is_null())

@@ -1,4 +1,4 @@
-//! The values of etcd among all that some files hold: which release, and which place in its values.
+//! Finds etcd's values in the given files, by choosing a release and then a path within its values.
 
 use serde_json::{Map, Value};
 
@@ -16,21 +16,21 @@ use super::{
 };
 use crate::value::shell;
 
-/// The values of etcd, and where they were.
+/// etcd's values, and where they were found.
 pub struct EtcdValues {
-    /// What the chart itself gets.
+    /// The values that Helm would pass to the etcd chart.
     pub values: Values,
-    /// A sentence that says where they were.
+    /// A sentence that tells the user where the values were found.
     pub place: String,
-    /// Whether they were all there is, in a single file.
+    /// Whether the values were at the top level of a single plain values file.
     pub is_obvious: bool,
-    /// Whether they were under a key.
+    /// Whether the values were nested under a key.
     pub has_parent: bool,
-    /// What else there is to know, in sentences.
+    /// Notes for the user, as complete sentences.
     pub notes: Vec<String>,
 }
 
-/// Finds the values of etcd, or says why that is not certain.
+/// Finds etcd's values. Fails if they are missing or their location is ambiguous.
 pub fn find(
     chart: &Chart,
     files: &[ValuesFile],
@@ -68,7 +68,7 @@ pub fn find(
     })
 }
 
-/// The releases that `--values-of` leaves.
+/// Returns the releases that match `--values-of`, or all releases if it was not given.
 fn named<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r Release>, UnusableValues> {
     let all: Vec<&Release> = all.iter().collect();
     let Some(name) = name else { return Ok(all) };
@@ -86,7 +86,7 @@ fn named<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r Release>,
     }
 }
 
-/// The release that has the path that the user named.
+/// Parses `--values-path`, and returns the only release that has a value at that path.
 fn at_path<'r>(
     known: &Known,
     releases: &[&'r Release],
@@ -110,7 +110,7 @@ fn at_path<'r>(
     }
 }
 
-/// Asks for another path, and offers those that a search finds.
+/// Returns advice to pass `--values-path`, suggesting the paths that a search finds.
 fn name_the_place(known: &Known, release: &Release) -> String {
     refusal::name_the_place(&guesses(known, release), "")
 }
@@ -124,7 +124,7 @@ fn guesses(known: &Known, release: &Release) -> Vec<ValuePath> {
     }
 }
 
-/// The only release that runs etcd, and the place of its values.
+/// Returns the only release that runs etcd, and the path of etcd's values in it.
 fn search<'r>(known: &Known, releases: &[&'r Release]) -> Result<(&'r Release, ValuePath), UnusableValues> {
     if let Some(first) = releases.first().filter(|first| first.is_other_object) {
         return Err(other_objects(known, first, releases));
@@ -157,7 +157,8 @@ fn search<'r>(known: &Known, releases: &[&'r Release]) -> Result<(&'r Release, V
     }
 }
 
-/// Any object may hold values, but only the user knows that.
+/// Builds the error for files that only contain unrecognised objects. These may still hold values, but the
+/// user has to say where.
 fn other_objects(known: &Known, first: &Release, all: &[&Release]) -> UnusableValues {
     let objects = listed(all.iter().filter_map(|object| object.resource.clone()), "and");
     let help = match all.iter().any(|object| object.values["kind"] == "StatefulSet") {
@@ -202,8 +203,9 @@ fn notes(known: &Known, release: &Release, path: &ValuePath, table: &Value) -> V
     notes
 }
 
-/// Returns what a subchart gets: its table, and the global values of its parents. Of those, the
-/// outermost counts, and only the ones that the chart reads are of interest.
+/// Returns the values that a subchart receives: its own table, plus its parents' `global` values.
+///
+/// Only globals that the chart reads are copied, and the outermost parent wins.
 fn as_subchart(chart: &Chart, tree: &Value, path: &ValuePath, mut table: Value) -> Values {
     let drop_conditions =
         |table: &mut Map<String, Value>| table.retain(|name, value| !switched_off::is_switch(name, value));

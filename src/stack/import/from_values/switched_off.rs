@@ -1,4 +1,4 @@
-//! The ways in which a parent chart is told not to run etcd, or not to use it.
+//! Detects values that tell a parent chart not to run etcd, or to use an external cluster.
 
 use serde_json::Value;
 
@@ -8,15 +8,16 @@ use super::{
     values::{at, is_empty},
 };
 
-/// What parents call the condition of a subchart.
+/// Keys that parent charts commonly use as a subchart's `condition`.
 const SWITCHES: [&str; 5] = ["enabled", "enable", "deploy", "deployChart", "install"];
 
-/// Whether a value switches a chart on or off. A table with such a name holds values instead.
+/// Returns true if a value enables or disables a chart. A table with such a name holds ordinary values.
 pub fn is_switch(name: &str, value: &Value) -> bool {
     SWITCHES.contains(&name) && !value.is_object()
 }
 
-/// Returns the value that switches off the chart at a path, as in "`etcd.enabled` is false".
+/// Describes the value that disables the chart at `path`, as in "`etcd.enabled` is false". Returns `None` if
+/// nothing disables it.
 pub fn cause(tree: &Value, path: &ValuePath) -> Option<String> {
     let own = path.get(tree)?;
     let is_on = SWITCHES.iter().any(|name| switch(&own[name]) == Some(true));
@@ -31,7 +32,8 @@ pub fn cause(tree: &Value, path: &ValuePath) -> Option<String> {
         .or_else(|| tables().take(2).find_map(|table| external(tree, &table, is_on)))
 }
 
-/// A parent may keep the condition of a subchart anywhere: `engines.replicated.mayastor.enabled`.
+/// Returns the `enabled` path of every table called `name`. A parent chart may keep a subchart's condition
+/// anywhere, as in `engines.replicated.mayastor.enabled`.
 fn namesakes(table: &Value, path: &ValuePath, name: &str) -> Vec<ValuePath> {
     let tables = table.as_object().into_iter().flatten().filter(|(_, value)| value.is_object());
     let inside = |(key, value): (&String, &Value)| {
@@ -41,7 +43,10 @@ fn namesakes(table: &Value, path: &ValuePath, name: &str) -> Vec<ValuePath> {
     tables.flat_map(inside).collect()
 }
 
-/// Some parents have an address under `externalEtcd` by default, and only use it if etcd is off.
+/// Describes a value in `table` that selects an external etcd cluster.
+///
+/// An address alone is ignored if etcd is explicitly enabled. Some parent charts have a default address under
+/// `externalEtcd`, and only use it when etcd is disabled.
 fn external(tree: &Value, table: &ValuePath, is_on: bool) -> Option<String> {
     let is_external = |name: &str| {
         let name = format!("{}{name}", table.name()).to_lowercase();

@@ -1,17 +1,17 @@
-//! How clients and members connect, in charts with `auth.client` and `auth.peer`.
+//! Converts the TLS settings of charts that have `auth.client` and `auth.peer`.
 
 use serde_json::{Value, json};
 
 use super::{transfer::Transfer, typed::text};
 
-/// What to say about clients without TLS.
+/// The comment for `tls.client.accept_plain`.
 pub const PLAIN: &str = "clients connect without TLS; remove it once none are left";
 
 /// Carries over `auth.client`.
 pub fn clients(values: &mut Transfer) {
     let is_secure = values.take_switch("auth.client.secureTransport");
     let asks = values.take_switch("auth.client.enableAuthentication");
-    // The stack's own authority replaces self-signed certificates.
+    // Certificates from the stack's own CA replace self-signed ones.
     values.take("auth.client.useAutoTLS");
     match (is_secure, asks) {
         (true, true) => {}
@@ -29,8 +29,8 @@ pub fn clients(values: &mut Transfer) {
     existing(values, "client", is_secure);
 }
 
-/// Carries over `auth.peer`. Members get an authority of their own, which is more than the
-/// chart's `useAutoTLS`, and all that `enableAuthentication` promised.
+/// Carries over `auth.peer`. A stack's default of mutual TLS with its own CA covers both `useAutoTLS` and
+/// `enableAuthentication`.
 pub fn peers(values: &mut Transfer) {
     let is_secure = values.take_switch("auth.peer.secureTransport");
     let wants =
@@ -42,7 +42,8 @@ pub fn peers(values: &mut Transfer) {
     existing(values, "peer", is_secure);
 }
 
-/// Carries over certificates from another program. Returns whether there are any.
+/// Carries over `existingSecret` for `side`, which is `client` or `peer`. Returns true if the Secret is in
+/// use.
 pub fn existing(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
     let path = |name: &str| format!("auth.{side}.{name}");
     let secret = values.take(&path("existingSecret"));

@@ -1,4 +1,4 @@
-//! Values on their way into a stack file.
+//! Moves Helm values into a draft stack file, and reports those that are not carried over.
 
 use std::collections::BTreeSet;
 
@@ -14,32 +14,32 @@ use crate::{
     value::version::Version,
 };
 
-/// The values that are left, and the stack file so far.
+/// A conversion in progress: the values that have not been consumed yet, and the stack file so far.
 pub struct Transfer {
-    /// The stack file.
+    /// The stack file being built.
     pub draft: Draft,
-    /// The version that the new cluster runs.
+    /// The etcd version for the new cluster.
     pub version: Version,
-    /// What to tell the user about the values as a whole, in sentences.
+    /// General notes for the user, as complete sentences.
     pub notes: Vec<String>,
-    /// Options of etcd, wherever the chart has them.
+    /// The etcd options collected so far.
     options: Options,
     given: Values,
     defaults: Values,
     default_label: &'static str,
-    /// The paths that were not given, so that their default was taken.
+    /// The paths for which the chart's default was used.
     defaulted: BTreeSet<String>,
-    /// The values that were given under an older path: that path, and the newest one.
+    /// The values that the user set under an old name, as (old path, new path).
     renamed: Vec<(&'static str, &'static str)>,
 }
 
 const TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
 
-/// Why a value is left out that is a text where the chart expects a list, or the like.
+/// The reason reported for a value of the wrong type, such as a string where the chart expects a list.
 pub const WRONG_FORM: &str = "it does not have the form that the chart expects";
 
-/// Where a stack differs from every chart unless a value says otherwise: the table and the key,
-/// what the chart does, and what a stack does instead.
+/// Defaults in which a stack differs from every chart, as (table, key, chart's behaviour, stack's behaviour).
+/// Each is reported unless the stack file sets the key.
 const DIFFERENT: [(&str, &str, &str, &str); 4] = [
     ("etcd", "auto_compaction", "no compaction", "a stack keeps 1h of history; see `etcd.auto_compaction`"),
     ("etcd", "quota", "a quota of 2Gi", "a stack derives it from `storage.size`; see `etcd.quota`"),
@@ -71,7 +71,7 @@ impl Transfer {
         transfer
     }
 
-    /// Moves a value of an older release to where the newest one has it.
+    /// Moves a value from its old path to its new one. If both are set, the new path wins.
     fn rename(&mut self, older: &'static str, newer: &'static str) {
         let Some(value) = self.given.take(older) else { return };
         match self.given.get(newer) {
@@ -91,7 +91,7 @@ impl Transfer {
         !self.renamed.is_empty()
     }
 
-    /// What the user called a value.
+    /// Returns the path as the user wrote it, before any renaming.
     fn as_given(&self, path: &str) -> String {
         let older = self.renamed.iter().find(|(_, newer)| *newer == path);
         older.map_or(path, |(older, _)| older).to_owned()
@@ -111,7 +111,7 @@ impl Transfer {
         self.draft.get("stack", key).map(|row| row.value.trim_matches('"').to_owned()).unwrap_or_default()
     }
 
-    /// Whether a value was given, and is still there.
+    /// Returns true if the user set a non-empty value at `path` and it has not been consumed yet.
     pub fn is_given(&self, path: &str) -> bool {
         self.given.get(path).is_some()
     }
@@ -134,7 +134,7 @@ impl Transfer {
         self.given.is_cleared(path)
     }
 
-    /// Takes a value, or the chart's default. A switch that was cleared is off, as in Helm.
+    /// Consumes a value, falling back to the chart's default. A cleared boolean is false, as in Helm.
     pub fn take(&mut self, path: &str) -> Option<Value> {
         let is_cleared = self.is_cleared(path);
         self.given.take(path).or_else(|| match self.defaults.get(path)? {
@@ -146,12 +146,12 @@ impl Transfer {
         })
     }
 
-    /// Takes a value, unless it is the chart's default.
+    /// Consumes a value, and returns it only if it differs from the chart's default.
     pub fn take_changed(&mut self, path: &str) -> Option<Value> {
         self.given.take(path).filter(|value| self.defaults.get(path).map(text) != Some(text(value)))
     }
 
-    /// Takes a value that turns something on.
+    /// Consumes a boolean. An invalid value is reported, and the chart's default is used instead.
     pub fn take_switch(&mut self, path: &str) -> bool {
         let Some(value) = self.take(path) else { return false };
         switch(&value).unwrap_or_else(|| {
@@ -160,7 +160,7 @@ impl Transfer {
         })
     }
 
-    /// Takes a value that has to be a table.
+    /// Consumes a table. A value of any other type is reported and treated as an empty table.
     pub fn take_table(&mut self, path: &str) -> Map<String, Value> {
         match self.take(path) {
             Some(Value::Object(table)) => return table,
@@ -170,7 +170,7 @@ impl Transfer {
         Map::new()
     }
 
-    /// Carries over a value with a key of its own.
+    /// Consumes the value at `path`, converts it, and writes it to `key` in the stack file.
     pub fn carry(&mut self, path: &str, key: &str, convert: Convert) {
         match self.take(path).map(convert) {
             Some(Some(value)) => self.set(key, value, path, ""),
@@ -179,14 +179,16 @@ impl Transfer {
         }
     }
 
-    /// Sets a key of the stack file. `from` is the value that it comes from.
+    /// Sets a key of the stack file, unless it is already set. `from` is the path of the source value.
+    ///
+    /// A value that equals the stack's default is omitted unless it has a note.
     pub fn set(&mut self, key: &str, value: impl Into<Value>, from: &str, note: &str) {
         let (table, name) = key.rsplit_once('.').expect("in a table");
         let value = typed(key, value.into());
         if value.to_string().contains("{{") {
             return self.leave(from, TEMPLATE);
         }
-        // Whoever opens the file looks for the size first.
+        // Always write the member count, because readers look for it first.
         let is_usual = note.is_empty() && key != "cluster.members" && is_default(key, &value);
         if is_usual || value.is_null() {
             return;
@@ -209,7 +211,7 @@ impl Transfer {
         }
     }
 
-    /// Sets an option of etcd, named without dashes. The last value counts.
+    /// Sets an etcd option, named without the leading dashes. The last value wins.
     pub fn set_option(&mut self, name: &str, value: &Value, from: &str) {
         let value = text(value);
         if value.contains("{{") {
@@ -220,7 +222,7 @@ impl Transfer {
         }
     }
 
-    /// Sets a key that no value has set.
+    /// Sets a key unless the stack file already has it.
     pub fn set_missing(&mut self, key: &str, value: impl Into<Value>, note: &str) {
         let (table, name) = key.rsplit_once('.').expect("in a table");
         if self.draft.get(table, name).is_none() {
@@ -228,14 +230,15 @@ impl Transfer {
         }
     }
 
-    /// Lists a value that is not carried over.
+    /// Adds a value to the stack file's "Not carried over" list.
     pub fn leave(&mut self, from: &str, why: &str) {
         self.draft.left.push(format!("{}: {why}", self.as_given(from)));
     }
 
-    /// Returns the stack file. Values that nobody took are listed.
+    /// Renders the stack file, listing the unconsumed values as not carried over.
     pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<String, String> {
-        // The members ran with etcd's default quota. A larger one, derived from the volume, may not fit their limit.
+        // The members ran with etcd's default quota. A stack derives its quota from the volume size, and a
+        // larger database might exceed the memory limit.
         let limits = self.draft.get("resources", "limits");
         if limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\"")) {
             let default =
@@ -252,7 +255,7 @@ impl Transfer {
                 self.leave(&format!("the chart's default ({theirs})"), ours);
             }
         }
-        // Without its names, there is no stack.
+        // Invalid rows are dropped and reported, except for the name and namespace, which a stack requires.
         let is_name = |table: &str, key: &str| table == "stack" && ["name", "namespace"].contains(&key);
         self.draft.finish(|table, row| {
             Some(row.from.clone()).filter(|from| !from.is_empty() && !is_name(table, &row.key))

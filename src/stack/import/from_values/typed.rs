@@ -1,10 +1,11 @@
-//! Types and forms: `3` and `"3"` are the same to a chart, but not to a stack file.
+//! Converts Helm values to the types that a stack file requires. A chart treats `3` and `"3"` alike, but a
+//! stack file does not.
 
 use serde_json::{Value, json};
 
 use crate::stack::schema::{SCHEMA, resolve};
 
-/// Returns a value with the type that a key of the stack file has.
+/// Coerces a value to the type that the schema gives `key`. Returns it unchanged if that is not possible.
 pub fn typed(key: &str, value: Value) -> Value {
     fitted(key.split('.').fold(&SCHEMA, inside), value)
 }
@@ -31,17 +32,17 @@ fn fitted(schema: &Value, value: Value) -> Value {
     }
 }
 
-/// Whether a key has this value anyway.
+/// Returns true if `value` is the schema's default for `key`.
 pub fn is_default(key: &str, value: &Value) -> bool {
     key.split('.').fold(&*SCHEMA, inside)["default"] == *value
 }
 
-/// Whether a value means yes.
+/// Returns true if a value parses as the boolean true.
 pub fn is_on(value: &Value) -> bool {
     switch(value) == Some(true)
 }
 
-/// Whether a value means yes or no, if it means either.
+/// Parses a boolean, also accepting yes/no, on/off and 1/0.
 pub fn switch(value: &Value) -> Option<bool> {
     if value.is_object() || value.is_array() {
         return None;
@@ -53,48 +54,50 @@ pub fn switch(value: &Value) -> Option<bool> {
     }
 }
 
-/// What a value becomes. `None` if it does not have the form that the chart expects.
+/// Converts a Helm value for the stack file. Returns `None` if it does not have the form that the chart
+/// expects.
 pub type Convert = fn(Value) -> Option<Value>;
 
-/// As it is.
+/// Returns the value unchanged.
 pub fn same(value: Value) -> Option<Value> {
     Some(value)
 }
 
-/// Charts write `-` for no StorageClass.
+/// Converts a StorageClass name. Charts use `-` to mean no StorageClass.
 pub fn class(value: Value) -> Option<Value> {
     Some(if value == "-" { "".into() } else { value })
 }
 
-/// Without a limit for memory, there is none.
+/// Converts resource limits. A missing memory limit becomes `none`, so that the stack's default does not
+/// apply.
 pub fn limits(mut value: Value) -> Option<Value> {
     value.as_object_mut()?.entry("memory").or_insert_with(|| "none".into());
     Some(value)
 }
 
-/// A number of seconds.
+/// Converts a number of seconds to a duration such as `30s`.
 pub fn seconds(value: Value) -> Option<Value> {
     Some(format!("{}s", text(&value)).into())
 }
 
-/// The first of a list.
+/// Returns the first item of a list.
 pub fn first(value: Value) -> Option<Value> {
     value.get(0).cloned()
 }
 
-/// The kind of a disruption budget, from whether there is one.
+/// Converts a boolean to a `disruption.budget` setting.
 pub fn budget(value: Value) -> Option<Value> {
     Some(json!(if switch(&value)? { "quorum" } else { "off" }))
 }
 
-/// Names of Secrets, alone or as in a pod.
+/// Extracts Secret names from a list whose items are strings or `{ name: ... }` tables.
 pub fn names(value: Value) -> Option<Value> {
     let name = |secret: &Value| secret.get("name").unwrap_or(secret).clone();
     Some(value.as_array()?.iter().map(name).collect())
 }
 
-/// A text without quotes, or anything else as it is written. Helm itself prints large numbers as
-/// `8.589934592e+09`.
+/// Formats a value as text, without quotes around a string. Large floats are written as integers, because
+/// Helm prints large integers in the form `8.589934592e+09`.
 pub fn text(value: &Value) -> String {
     match (value, value.as_f64()) {
         (Value::String(text), _) => text.clone(),
@@ -122,7 +125,7 @@ mod tests {
                 json!([{ "value": 1, "tolerationSeconds": "30" }]),
                 json!([{ "value": "1", "tolerationSeconds": 30 }]),
             ),
-            // What is wrong stays, so that the checker can say so.
+            // An invalid value is kept, so that validation can report it.
             ("cluster.members", json!("three"), json!("three")),
         ];
         for (key, given, expected) in rows {

@@ -1,4 +1,4 @@
-//! A tree of values, and how Helm combines two of them.
+//! A tree of Helm values, with helpers for dotted paths.
 
 use serde_json::Value;
 
@@ -6,27 +6,27 @@ use super::path::ValuePath;
 // Helm combines files in the same way as `extends` does.
 pub(in crate::stack) use crate::stack::merged::add as merge;
 
-/// A tree of values. Each one is taken out when it is used, so that none is lost silently.
+/// A tree of values. Each value is removed when it is used, so that the leftovers can be reported.
 #[derive(Clone, Debug)]
 pub struct Values(Value);
 
 impl Values {
-    /// Starts with a table.
+    /// Wraps a table of values.
     pub fn new(table: Value) -> Self {
         Self(table)
     }
 
-    /// Returns the value at a path such as `image.tag`.
+    /// Returns the value at a path such as `image.tag`, unless it is empty.
     pub fn get(&self, path: &str) -> Option<&Value> {
         at(&self.0, path)
     }
 
-    /// Whether a value is `null` or an empty string. That also removes the chart's default.
+    /// Returns true if a value is `null` or an empty string, which in Helm also clears the chart's default.
     pub fn is_cleared(&self, path: &str) -> bool {
         written(&self.0, path).is_some_and(|value| value.is_null() || value == "")
     }
 
-    /// Takes a value out.
+    /// Removes a value, and returns it unless it is empty.
     pub fn take(&mut self, path: &str) -> Option<Value> {
         let (tables, name) = path.rsplit_once('.').unwrap_or(("", path));
         let mut tables = tables.split('.').filter(|name| !name.is_empty());
@@ -34,12 +34,12 @@ impl Values {
         table.as_object_mut()?.shift_remove(name).filter(|value| !is_empty(value))
     }
 
-    /// Puts a value in.
+    /// Sets a value, creating its parent tables as needed.
     pub fn put(&mut self, path: &str, value: Value) {
         ValuePath::of_keys(path).set(&mut self.0, value);
     }
 
-    /// Takes out the keys with a dot at the top level, and returns their names.
+    /// Removes the top-level keys that contain a dot. Returns their names, except for YAML anchor holders.
     pub fn take_dotted(&mut self) -> Vec<String> {
         let Some(table) = self.0.as_object_mut() else { return Vec::new() };
         let dotted = table.keys().filter(|name| name.contains('.') && !holds_anchors(name));
@@ -48,12 +48,12 @@ impl Values {
         dotted
     }
 
-    /// Returns the paths of all values, even of the empty ones.
+    /// Returns the paths of all values, including empty ones.
     pub fn paths(&self) -> Vec<String> {
         leaves("", &self.0)
     }
 
-    /// Returns the paths and values that are left, except those that are the same in `others`.
+    /// Returns the remaining paths and values, except those that equal their default.
     pub fn rest(&self, others: &Self) -> Vec<(String, Value)> {
         let mut rest = Vec::new();
         collect("", &self.0, Some(&others.0), &mut rest);
@@ -70,7 +70,7 @@ fn written<'v>(table: &'v Value, path: &str) -> Option<&'v Value> {
     path.split('.').try_fold(table, |table, name| table.get(name))
 }
 
-/// Returns the paths of the values below `path`. A list is one value.
+/// Returns the paths of the leaves of `value`, prefixed with `path`. A list counts as one leaf.
 pub fn leaves(path: &str, value: &Value) -> Vec<String> {
     match value.as_object().filter(|fields| !fields.is_empty()) {
         Some(fields) => fields.iter().flat_map(|(name, value)| leaves(&joined(path, name), value)).collect(),
@@ -83,12 +83,12 @@ pub fn is_within(path: &str, outer: &str) -> bool {
     path.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// Whether a key has a name that people give to what only holds YAML anchors.
+/// Returns true if a key is named like those that by convention only hold YAML anchors.
 pub fn holds_anchors(name: &str) -> bool {
     name.starts_with(['.', '_']) || name.starts_with("x-")
 }
 
-/// Charts take an empty value for none.
+/// Returns true if a value is empty, which charts treat as unset. A table of empty values is also empty.
 pub fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,
@@ -103,7 +103,8 @@ fn joined(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// What is switched off says nothing.
+/// Collects the leaves that differ from their default. Tables with `enabled: false` have no effect and are
+/// skipped.
 fn collect(path: &str, value: &Value, other: Option<&Value>, rest: &mut Vec<(String, Value)>) {
     match value {
         _ if is_empty(value) || Some(value) == other || holds_anchors(path) => {}

@@ -1,4 +1,4 @@
-//! YAML as people write it, read as Helm reads it.
+//! Parses YAML the way Helm does, and explains common mistakes.
 //!
 //! `serde-saphyr` is used only here.
 
@@ -8,18 +8,18 @@ use serde_saphyr::DuplicateKeyPolicy;
 use super::values::merge;
 use crate::stack::invisible;
 
-/// What a text contains.
+/// A parsed YAML file.
 pub struct Yaml {
-    /// Its documents, except the empty ones. Each is a table.
+    /// The non-empty documents. Each is a table.
     pub documents: Vec<Value>,
-    /// The first line that repeats a key. Helm takes the last value.
+    /// The line number of the first duplicate key. As in Helm, the last value wins.
     pub repeats_at: Option<u64>,
 }
 
-/// What `helm get values` prints above the values.
+/// The headings that `helm get values` prints above the values.
 const TITLES: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
 
-/// Reads a text, or says what is wrong with it.
+/// Parses all documents in `text`. Fails if the YAML is invalid or a document is not a table.
 pub fn parse(text: &str) -> Result<Yaml, String> {
     let text = text.trim_start_matches('\u{feff}');
     let text = TITLES.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
@@ -32,13 +32,13 @@ pub fn parse(text: &str) -> Result<Yaml, String> {
         Ok(documents) => (Ok(documents), None),
         Err(error) => (read(DuplicateKeyPolicy::LastWins), error.location().map(|place| place.line())),
     };
-    // To YAML, a no-break space is no indentation, but the start of a key.
+    // YAML treats a no-break space as part of a key, so text indented with it can parse without an error.
     let is_sound = |document: &Value| document.is_object() && !has_odd_key(document);
     let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_sound));
     if let Some(cause) = pasted(text).or_else(|| other_language(text)).filter(|_| is_misread) {
         return Err(cause);
     }
-    // A snippet of the file could show a password.
+    // Omit the source snippet, because it could show a password.
     let mut documents = documents.map_err(|error| error.without_snippet().to_string())?;
     documents.retain(|document| !document.is_null());
     let Some(index) = documents.iter().position(|document| !document.is_object()) else {
@@ -49,14 +49,14 @@ pub fn parse(text: &str) -> Result<Yaml, String> {
     Err(format!("{which} is {what}, not a table of values"))
 }
 
-/// Reads a text that holds nothing but values.
+/// Parses plain values, merging all documents into one table.
 pub fn table(text: &str) -> Result<Value, String> {
     let mut table = Value::from(Map::new());
     parse(text)?.documents.into_iter().for_each(|document| merge(&mut table, document));
     Ok(table)
 }
 
-/// Reads values that a field holds as a table or as text. `field` is what errors call it.
+/// Reads values that are embedded in a field, as a table or as a YAML string. `field` names it in errors.
 pub fn embedded(value: &Value, field: &str) -> Result<Value, String> {
     match value {
         Value::Null => Ok(Map::new().into()),
@@ -75,20 +75,20 @@ fn has_odd_key(value: &Value) -> bool {
     }
 }
 
-/// The first thing that pasting has left in a text, with its place.
+/// Describes the first copy-and-paste artifact in `text`: a Markdown code fence or an invisible character.
 fn pasted(text: &str) -> Option<String> {
     (1..).zip(text.lines()).find_map(|(number, line)| {
         if invisible::is_fence(line) {
             return Some(format!("line {number} is a Markdown code fence; delete it"));
         }
-        // Strings need no quotes here, so what is visible may be meant.
+        // YAML strings need no quotes, so an unusual visible character may be intentional.
         let odd = invisible::in_syntax(line).filter(|odd| odd.is_blank())?;
         let column = line[..odd.at].chars().count() + 1;
         Some(format!("line {number} contains {odd} in column {column}; {}", odd.help()))
     })
 }
 
-/// The first line that shows the text to be something that only becomes values later.
+/// Describes the first line that looks like Terraform or an unrendered template.
 fn other_language(text: &str) -> Option<String> {
     let lines = (1..).zip(text.lines().map(str::trim_start)).filter(|(_, line)| !line.starts_with('#'));
     lines.into_iter().find_map(|(number, line)| {

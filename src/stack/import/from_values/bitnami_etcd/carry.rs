@@ -1,4 +1,4 @@
-//! The values of `bitnami/etcd` that need more than a key of the stack file.
+//! Converters for the `bitnami/etcd` values that do not map directly to a stack file key.
 
 use serde_json::{Map, Value, json};
 
@@ -10,7 +10,8 @@ use crate::stack::import::from_values::{
     typed::{names, same, text},
 };
 
-/// Its image starts etcd by a script, so members can't run it. They get the same version.
+/// Derives the etcd version from the image tag. Members cannot run Bitnami's image itself, because it starts
+/// etcd through a script.
 pub fn version(values: &mut Transfer) {
     let unknown = values.unknown_below("image");
     if !values.is_given("image.tag") && !unknown.is_empty() {
@@ -23,13 +24,13 @@ pub fn version(values: &mut Transfer) {
     image::choose(values, "", &tag, ["", "image.tag"]);
 }
 
-/// Releases before 4.5 had the domain as part of `service.dnsBase`.
+/// Carries over the cluster domain. Before chart version 4.5, it was part of `service.dnsBase`.
 pub fn domain(values: &mut Transfer) {
     values.carry("clusterDomain", "cluster.domain", same);
     values.carry("service.dnsBase", "cluster.domain", |base| Some(text(&base).strip_prefix("svc.")?.into()));
 }
 
-/// The chart uses both lists.
+/// Merges the global and the per-image pull secrets, as the chart does.
 pub fn pull_secrets(values: &mut Transfer) {
     let (mut all, mut from) = (Vec::new(), Vec::new());
     for path in ["global.imagePullSecrets", "image.pullSecrets"] {
@@ -58,7 +59,10 @@ pub fn defragment(values: &mut Transfer) {
     }
 }
 
-/// Without amounts of one's own, the chart sets low limits, and a stack has better ones.
+/// Chooses the memory limit if the values set none.
+///
+/// Without explicit resources, the chart applies a preset with low limits, so the stack's default is used
+/// instead. If no preset applies, the members stay unlimited.
 pub fn memory(values: &mut Transfer) {
     let has_amounts = ["requests", "limits"].iter().any(|key| values.draft.get("resources", key).is_some());
     match values.take("resourcesPreset").filter(|preset| !has_amounts && preset != "none") {
@@ -70,7 +74,7 @@ pub fn memory(values: &mut Transfer) {
     }
 }
 
-/// Carries over whether there are volumes, and what becomes of them.
+/// Carries over `persistence.enabled` and the PVC retention policy.
 pub fn storage(values: &mut Transfer) {
     if !values.take_switch("persistence.enabled") {
         volume(values, "persistence.enabled");
@@ -91,7 +95,7 @@ pub fn ids(values: &mut Transfer) {
     if is_left_to_platform {
         values.set("pod.platform_ids", true, adapt, "");
     }
-    // Releases before 6.0 had one switch for both.
+    // Before chart version 6.0, one flag enabled both security contexts.
     let has_any =
         !values.is_given("securityContext.enabled") || values.take_switch("securityContext.enabled");
     let contexts = [
@@ -122,7 +126,9 @@ pub fn service_account(values: &mut Transfer) {
     }
 }
 
-/// Whether clients log in. Releases before 6.13 only have `enabled`; later ones take either.
+/// Returns the path of the value that enables password authentication, or `None` if it is disabled.
+///
+/// Chart versions before 6.13 only have `auth.rbac.enabled`. Later ones also accept `auth.rbac.create`.
 fn has_password(values: &mut Transfer) -> Option<&'static str> {
     let (older, newer) = ("auth.rbac.enabled", "auth.rbac.create");
     let is_older = values.is_given(older) && !values.is_given(newer);
@@ -136,8 +142,10 @@ fn has_password(values: &mut Transfer) -> Option<&'static str> {
     if by_newer && !is_older { Some(newer) } else { by_older.then_some(older) }
 }
 
-/// Clients of the chart log in as `root` with a password, unless that is switched off. Here, `root`
-/// is the tool itself, and clients need a certificate.
+/// Carries over client authentication.
+///
+/// By default, the chart's clients log in as `root` with a password. A stack reserves `root` for this tool,
+/// so clients get their own user with a certificate.
 pub fn access(values: &mut Transfer) {
     let Some(from) = has_password(values) else { return clients(values) };
     let is_secure = values.take_switch("auth.client.secureTransport");
@@ -154,7 +162,7 @@ pub fn access(values: &mut Transfer) {
     values.set("auth.users", json!([{ "name": "app", "roles": ["root"] }]), "", "with access to all keys");
 }
 
-/// The presets have no effect next to rules of one's own.
+/// Carries over the affinity rules. An explicit `affinity` overrides the anti-affinity preset.
 pub fn placement(values: &mut Transfer) {
     let path = "podAntiAffinityPreset";
     let is_cleared = values.is_cleared(path);
@@ -169,7 +177,7 @@ pub fn placement(values: &mut Transfer) {
     }
 }
 
-/// Carries over the options of etcd.
+/// Carries over the values that set etcd options.
 pub fn options(values: &mut Transfer) {
     let names = [
         ("autoCompactionMode", "auto-compaction-mode"),
@@ -187,7 +195,7 @@ pub fn options(values: &mut Transfer) {
     variables(values, "extraEnvVars");
 }
 
-/// The chart only listens on its default port for metrics if it is told to.
+/// Carries over the metrics port. The chart's default port only applies with `metrics.useSeparateEndpoint`.
 pub fn metrics_port(values: &mut Transfer) {
     let path = "containerPorts.metrics";
     if values.take_switch("metrics.useSeparateEndpoint") {
@@ -197,7 +205,8 @@ pub fn metrics_port(values: &mut Transfer) {
     }
 }
 
-/// With metrics, the chart also tells a Prometheus without an operator where to find them.
+/// Carries over pod and Service annotations. With `metrics.enabled`, also adds the `prometheus.io` scrape
+/// annotations, as the chart does.
 pub fn annotations(values: &mut Transfer) {
     let port = values.draft.get("ports", "metrics").map_or("2381", |row| &row.value).to_owned();
     let [mut of_pods, of_metrics, of_service] =
@@ -219,7 +228,8 @@ pub fn annotations(values: &mut Transfer) {
     }
 }
 
-/// The chart serves metrics on the port for clients, and a stack on one of their own.
+/// Returns a note about scrape annotations that still refer to an old port, or an empty string if there are
+/// none. The chart serves metrics on the client port, whereas a stack uses a separate port.
 fn stale_scrape(values: &Transfer, annotations: &Map<String, Value>, port: &str) -> String {
     const WORDS: [&str; 4] = ["metric", "scrape", "prometheus", "datadog"];
     let old_ports = ["2379", "9090", values.draft.get("ports", "client").map_or("2379", |row| &row.value)];
@@ -261,7 +271,8 @@ pub fn network(values: &mut Transfer) {
     }
 }
 
-/// Carries over the scheduled snapshots. The chart's own PVC goes with its release, so it is not used.
+/// Carries over scheduled snapshots. A PVC created by the chart is not reused, because it is deleted with the
+/// Helm release.
 pub fn snapshots(values: &mut Transfer) {
     let claim = "disasterRecovery.pvc.existingClaim";
     if !values.take_switch("disasterRecovery.enabled") {
