@@ -51,7 +51,7 @@ pub fn text_by_start(path: &Path, limit: impl FnOnce(&[u8]) -> Limit) -> io::Res
 /// Pipes are skipped because opening one can block forever, and reading it would consume the real reader's
 /// input.
 pub fn peek(path: impl AsRef<Path>, limit: Limit) -> Option<String> {
-    path.as_ref().is_file().then(|| text(path, limit).ok())?
+    if path.as_ref().is_file() { text(path, limit).ok() } else { None }
 }
 
 /// Checks the size of a file that a library will read without a limit.
@@ -134,7 +134,8 @@ pub enum Cut<E> {
 /// Fails if the connection breaks or the body exceeds `limit`.
 pub async fn body<B: Body<Data = Bytes>>(body: B, limit: Limit) -> Result<Vec<u8>, Cut<B::Error>> {
     limit.admit(body.size_hint().lower()).map_err(Cut::Exceeded)?;
-    let (mut body, mut bytes) = (pin!(body), Vec::new());
+    let mut body = pin!(body);
+    let mut bytes = Vec::new();
     while let Some(frame) = body.frame().await {
         let Ok(chunk) = frame.map_err(Cut::Broken)?.into_data() else { continue };
         limit.admit((bytes.len() + chunk.len()) as u64).map_err(Cut::Exceeded)?;

@@ -46,15 +46,16 @@ pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Upda
         let done = work.as_mut().poll(context);
         let unread = mem::take(&mut locked(&watcher).unread);
         unread.into_iter().for_each(&mut show);
-        let running = locked(&watcher).running.upgrade().filter(|_| done.is_pending());
-        if let Some(meter) = running {
+        let running = locked(&watcher).running.upgrade();
+        if let Some(meter) = running
+            && done.is_pending()
+        {
             while ticks.get_or_insert_with(report_timer).poll_tick(context).is_ready() {
                 // Only `finish` reports completion, because the other side still has to confirm the transfer.
-                Some(meter.read())
-                    .filter(|now| !now.is_done())
-                    .map(Update::Moved)
-                    .into_iter()
-                    .for_each(&mut show);
+                let transfer = meter.read();
+                if !transfer.is_done() {
+                    show(Update::Moved(transfer));
+                }
             }
         }
         done
@@ -140,11 +141,13 @@ impl Meter {
 
     /// Waits until the transfer has made no progress for `time`.
     pub async fn silence(&self, time: Duration) {
-        let (mut previous_bytes, mut last_progress) = (self.bytes(), Instant::now());
+        let mut previous_bytes = self.bytes();
+        let mut last_progress = Instant::now();
         while last_progress.elapsed() < time {
             tokio::time::sleep(TICK.min(time)).await;
             if self.bytes() != previous_bytes {
-                (previous_bytes, last_progress) = (self.bytes(), Instant::now());
+                previous_bytes = self.bytes();
+                last_progress = Instant::now();
             }
         }
     }

@@ -31,7 +31,8 @@ use crate::{
 pub fn dial(reader: &Reader, pod: ObjectKey, port: u16) -> etcd::Dial {
     let reader = reader.clone();
     Arc::new(move || {
-        let (reader, pod) = (reader.clone(), pod.clone());
+        let reader = reader.clone();
+        let pod = pod.clone();
         async move {
             let stream = reader.forward(&pod, port).await?;
             Ok::<Box<dyn etcd::Stream>, io::Error>(Box::new(stream))

@@ -31,8 +31,10 @@ use crate::{
 pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let (cluster, desired, observed) = observe_stack(&loaded, global, output).await?;
-    let (given, should_drill) = (arguments.folder.snapshot_dir.as_deref(), !arguments.no_drill);
-    let (route, folder) = (Route::of(&desired.stack, Saver::Backup(folder_from(given))), folder(given));
+    let given = arguments.folder.snapshot_dir.as_deref();
+    let should_drill = !arguments.no_drill;
+    let route = Route::of(&desired.stack, Saver::Backup(folder_from(given)));
+    let folder = folder(given);
     let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let taken =
         runner.run(async |work| work.take(&observed, route, folder.as_deref(), should_drill).await).await?;
@@ -91,10 +93,11 @@ async fn run_drill(
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
     let display_path = location.to_string();
     // Verify a local file first, so that damage is reported even if the cluster is unreachable.
-    let local_sha256 =
-        if let Location::Local(path) = &location { Some(snapshot::sha256(path)) } else { None };
-    let local_sha256 =
-        local_sha256.transpose().map_err(|error| report_failure(&Failure::Damaged(error), output))?;
+    let local_sha256 = if let Location::Local(path) = &location {
+        Some(snapshot::sha256(path).map_err(|error| report_failure(&Failure::Damaged(error), output))?)
+    } else {
+        None
+    };
     let (cluster, desired, _) = observe_stack(loaded, global, output).await?;
     let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let Stored { revision, sha256, proven_at, .. } =

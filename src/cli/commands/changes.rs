@@ -31,8 +31,10 @@ use crate::{
 pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let Arguments { file, prefix, deleted, since, limit, json } = arguments;
     let loaded = applied::load(file, global, output).await?;
-    let (stack, member) = (&loaded.checked.stack, watchable_member(&loaded, global).await);
-    let (prefix, most) = (prefix.clone().unwrap_or_default(), usize::try_from(*limit).unwrap_or(usize::MAX));
+    let stack = &loaded.checked.stack;
+    let member = watchable_member(&loaded, global).await;
+    let prefix = prefix.clone().unwrap_or_default();
+    let most = usize::try_from(*limit).unwrap_or(usize::MAX);
     let mut found = Changes { prefix, only_deleted: *deleted, most, ..Changes::default() };
     let needs_log = !matches!(since, None | Some(Point::Revision(_)));
     if let Some(store) = stack.continuous().and(Store::in_bucket(stack)) {
@@ -94,8 +96,8 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
 
 /// Returns a client for a healthy member, preferring a follower.
 pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Client, String> {
-    let (cluster, desired) =
-        (global.cluster_for(loaded).await.map_err(error_text)?, &desired(&loaded.checked.stack));
+    let cluster = global.cluster_for(loaded).await.map_err(error_text)?;
+    let desired = &desired(&loaded.checked.stack);
     let observed = glance(&cluster.reader(), desired).await.map_err(error_text)?;
     let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
     let (_, member) = source.follower(&observed).await.map_err(|error| match error {

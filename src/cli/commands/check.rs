@@ -26,9 +26,12 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
     let named = stacks::named(arguments.files.clone(), output)?;
     let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
     let style = if arguments.print { output.progress } else { output.answer };
-    let (mut exit, mut reported) = (Exit::Success, Reported::default());
-    let (mut all, mut text, mut merged, mut valid_stacks) =
-        (Vec::new(), String::new(), Vec::new(), Vec::new());
+    let mut exit = Exit::Success;
+    let mut reported = Reported::default();
+    let mut all = Vec::new();
+    let mut text = String::new();
+    let mut merged = Vec::new();
+    let mut valid_stacks = Vec::new();
     for file in &files {
         let name = file.name();
         let content = match stacks::read(&file.path, Wanted::Stack, output) {
@@ -41,9 +44,9 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         };
         let (findings, verdict) = match extended(&name, &content) {
             Ok(read) => {
-                merged.extend(
-                    arguments.print.then(|| format!("# {}\n{}", name.escape_debug(), read.annotated())),
-                );
+                if arguments.print {
+                    merged.push(format!("# {}\n{}", name.escape_debug(), read.annotated()));
+                }
                 let gaps =
                     if arguments.production { production::gaps(&read.checked.stack) } else { Vec::new() };
                 let mut verdict = if gaps.is_empty() { "ok" } else { "not ready for production" }.to_owned();
@@ -64,7 +67,8 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                         style.wrap("  help: ", 8, remedy)
                     );
                     let mut finding = stacks::unplaced(code, &name, what, remedy);
-                    (finding["severity"], finding["key"]) = (json!("warning"), json!(key));
+                    finding["severity"] = json!("warning");
+                    finding["key"] = json!(key);
                     all.push(finding);
                 }
                 valid_stacks.push((name.clone(), read.checked.stack));

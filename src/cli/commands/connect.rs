@@ -118,7 +118,9 @@ fn credentials_secret(arguments: &Arguments, desired: &Desired, output: &Output)
 fn refuse_during_destroy(reader: &Reader, pod: ObjectKey, dial: Dial) -> Dial {
     let reader = reader.clone();
     Arc::new(move || {
-        let (reader, pod, stream) = (reader.clone(), pod.clone(), dial());
+        let reader = reader.clone();
+        let pod = pod.clone();
+        let stream = dial();
         async move {
             match reader.object(&pod).await {
                 Lookup::Found(found) if is_without_clients(&found) => {
@@ -167,7 +169,8 @@ async fn forward_endpoints(
         let is_plain = live.map_or(!desired.uses_tls(), |live| live.plain.contains(&Side::Client));
         let scheme = if is_plain { "http" } else { "https" };
         let dial = refuse_during_destroy(reader, pod.clone(), dial(reader, pod, port));
-        let (member, output) = (names.member(ordinal), output.clone());
+        let member = names.member(ordinal);
+        let output = output.clone();
         // The command reports connection failures itself, so we only print the cause with `--verbose`.
         let on_error = move |error: &std::io::Error| {
             if verbose {

@@ -35,11 +35,10 @@ pub async fn drift(
     .await;
     let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
     contexts::report(failed, output);
-    let found = all
-        .into_iter()
-        .map(|found| found.unwrap_or_else(|error| Err(error_diagnostics(&error.to_string(), error.help()))));
-    let mut all: Vec<(String, Result<StackDrift, Value>)> =
-        entries.iter().map(|entry| entry.found.name()).zip(found).collect();
+    let found = all.into_iter().map(|found| {
+        found.unwrap_or_else(|error| Outcome::Unknown(error_diagnostics(&error.to_string(), error.help())))
+    });
+    let mut all: Vec<(String, Outcome)> = entries.iter().map(|entry| entry.found.name()).zip(found).collect();
     all.sort_by(|a, b| a.0.cmp(&b.0));
     let exit = all.iter().map(|(_, found)| exit_code(found)).fold(Exit::Success, Exit::worse);
     let text = if arguments.printed.format() == Format::Json {
@@ -47,10 +46,19 @@ pub async fn drift(
         let value = if as_list { json!(values) } else { values.pop().unwrap_or_default() };
         format!("{value:#}\n")
     } else {
-        let shown = all.iter().filter_map(|(_, found)| found.as_ref().ok());
+        let shown = all.iter().filter_map(|(_, found)| match found {
+            Outcome::Compared(found) => Some(found),
+            Outcome::Unknown(_) => None,
+        });
         shown.map(|found| render::drift(&found.stack, &found.since, &found.drift, output.answer)).collect()
     };
     Ok(exit.worse(output.answer(&text)))
+}
+
+enum Outcome {
+    Compared(Box<StackDrift>),
+    /// The drift could not be determined. Holds a JSON array of diagnostics.
+    Unknown(Value),
 }
 
 struct StackDrift {
@@ -63,18 +71,14 @@ struct StackDrift {
 ///
 /// If the stack file or the journal is unusable, the result holds JSON diagnostics for an error that has
 /// already been printed. Kubernetes errors are left for the caller to report.
-async fn detect_drift(
-    entry: &Entry,
-    look: &Look<'_>,
-    output: &Output,
-) -> Result<Result<StackDrift, Value>, kubernetes::Error> {
+async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result<Outcome, kubernetes::Error> {
     let loaded = match &entry.loaded {
         Ok(loaded) => loaded,
-        Err(findings) => return Ok(Err(json!(findings))),
+        Err(findings) => return Ok(Outcome::Unknown(json!(findings))),
     };
     let report_unknown = |reason: &str, help: &str| {
         output.error(&format!("{}: {reason}", loaded.file), Some(help));
-        Ok(Err(error_diagnostics(reason, Some(help))))
+        Ok(Outcome::Unknown(error_diagnostics(reason, Some(help))))
     };
     let reader = look.cluster_for(loaded).await?.reader();
     // This result is shared by all stacks in a context, so an unreachable API server only times out once.
@@ -84,7 +88,8 @@ async fn detect_drift(
         Err((reason, help)) => return report_unknown(&reason, help),
     };
     if since.destroyed {
-        return Ok(Ok(StackDrift { stack: loaded.names().stack, since, drift: Drift::default() }));
+        let found = StackDrift { stack: loaded.names().stack, since, drift: Drift::default() };
+        return Ok(Outcome::Compared(Box::new(found)));
     }
     let applied = match applied_stack_file(loaded, &since) {
         Ok(applied) => applied,
@@ -99,7 +104,7 @@ async fn detect_drift(
     let intent = Intent { abandon: true, ..Intent::default() };
     let planned = with_kept_defaults(&reader, &applied.checked.stack, &intent, machine_time).await?;
     let drift = plan::drift(&planned.desired, &planned.observed, since.finished_at);
-    Ok(Ok(StackDrift { stack: loaded.names().stack, since, drift }))
+    Ok(Outcome::Compared(Box::new(StackDrift { stack: loaded.names().stack, since, drift })))
 }
 
 fn error_diagnostics(reason: &str, help: Option<&str>) -> Value {
@@ -117,18 +122,20 @@ fn applied_stack_file(loaded: &StackFile, since: &LastApply) -> Result<StackFile
     }
 }
 
-fn exit_code(found: &Result<StackDrift, Value>) -> Exit {
+fn exit_code(found: &Outcome) -> Exit {
     match found {
-        Ok(StackDrift { drift, .. }) if !drift.unread.is_empty() => Exit::Error,
-        Ok(StackDrift { drift, .. }) if drift.is_none() => Exit::Success,
-        Ok(_) => Exit::Changes,
-        Err(_) => Exit::Error,
+        Outcome::Compared(found) if !found.drift.unread.is_empty() => Exit::Error,
+        Outcome::Compared(found) if found.drift.is_none() => Exit::Success,
+        Outcome::Compared(_) => Exit::Changes,
+        Outcome::Unknown(_) => Exit::Error,
     }
 }
 
-fn as_json((file, found): &(String, Result<StackDrift, Value>)) -> Value {
+fn as_json((file, found): &(String, Outcome)) -> Value {
     match found {
-        Ok(StackDrift { stack, since, drift }) => render::drift_json(file, stack, since, drift),
-        Err(findings) => render::json_without_drift(file, findings.as_array().map_or(&[], Vec::as_slice)),
+        Outcome::Compared(found) => render::drift_json(file, &found.stack, &found.since, &found.drift),
+        Outcome::Unknown(findings) => {
+            render::json_without_drift(file, findings.as_array().map_or(&[], Vec::as_slice))
+        }
     }
 }

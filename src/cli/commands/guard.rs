@@ -37,8 +37,10 @@ pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> R
 async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> Result<Exit, Exit> {
     process::hide_files_from_others();
     let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
-    let (status, mut signals) = (Shared::new(namespace, stack), Signals::listen());
-    let (shared, clock) = (status.clone(), global.connection.clock.clone());
+    let status = Shared::new(namespace, stack);
+    let mut signals = Signals::listen();
+    let shared = status.clone();
+    let clock = global.connection.clock.clone();
     let served = move || {
         let status = shared.get();
         let trouble = (!status.is_ready()).then_some("the guard has stood down");
@@ -62,7 +64,8 @@ async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) ->
     let (cluster, names, target) = require_guard(file, global, output).await?;
     let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
     let pause = cluster.pause_guard(&names, time).await.map_err(|error| output.cluster_error(&error))?;
-    let (stack, until) = (&names.stack, when(pause.until));
+    let stack = &names.stack;
+    let until = when(pause.until);
     Ok(output.answer(&format!(
         "The guard of {stack} repairs nothing until {until}.\nTo end that earlier: etcdctl-stack guard resume {target}\n"
     )))
@@ -93,7 +96,8 @@ async fn require_guard(
 ) -> Result<(Handle, Names, String), Exit> {
     let loaded = applied::load(file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
-    let (names, target) = (loaded.names(), stacks::target(&loaded, global));
+    let names = loaded.names();
+    let target = stacks::target(&loaded, global);
     // Check the cluster, because the stack file may differ from what has been applied.
     match cluster.reader().object(&names.guard(Kind::ConfigMap)).await {
         Lookup::Found(_) => Ok((cluster, names, target)),

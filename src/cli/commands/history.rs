@@ -32,9 +32,8 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
             .run
             .map(|run| crate::stack::helm::Release::without_header(run.stack))
             .filter(|text| !text.is_empty());
-        return Ok(
-            output.answer(&text.ok_or_else(|| output.error("no run has recorded its stack file", None))?)
-        );
+        let text = text.ok_or_else(|| output.error("no run has recorded its stack file", None))?;
+        return Ok(output.answer(&text));
     }
     // Treat an expired or unreadable lock as free.
     let holder = lease.found().filter(|holder| holder.holds_at(output.now()));

@@ -30,8 +30,8 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
             .error(&format!("the probe failed: {why}"), Some("`etcdctl-stack status FILE` shows the members"))
     };
     let member = healthy_member(&loaded, global).await.map_err(|why| failed(&why))?;
-    let (key, started_at) =
-        (format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond()), Instant::now());
+    let key = format!("/etcdctl-stack/probe/{}", output.now().as_nanosecond());
+    let started_at = Instant::now();
     if !round_trip_key(&member, &key).await.map_err(|error| failed(&error.to_string()))? {
         return Err(failed(&format!("another client has changed {key}")));
     }

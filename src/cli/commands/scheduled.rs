@@ -10,6 +10,7 @@ use std::{path::Path, process::ExitCode, time::Duration};
 
 use clap::Parser as _;
 use jiff::SignedDuration;
+use reporting::Audience;
 
 use crate::{
     backup::{
@@ -48,10 +49,14 @@ pub fn main() -> ExitCode {
         Ok(command) => command,
         Err(error) => return ExitCode::from(output.error(&error.to_string(), None).code()),
     };
-    let reports = match &command {
-        Scheduled::Save { of, .. } | Scheduled::Store { of, .. } => of.report,
-        Scheduled::Fetch { .. } | Scheduled::Forward { .. } => true,
-        Scheduled::Test { .. } | Scheduled::Record { .. } | Scheduled::Relay { .. } => false,
+    let audience = match &command {
+        Scheduled::Save { of, .. } | Scheduled::Store { of, .. } if of.report => Audience::PodCreator,
+        Scheduled::Fetch { .. } | Scheduled::Forward { .. } => Audience::PodCreator,
+        Scheduled::Save { .. }
+        | Scheduled::Store { .. }
+        | Scheduled::Test { .. }
+        | Scheduled::Record { .. }
+        | Scheduled::Relay { .. } => Audience::LogOnly,
         Scheduled::Stream(arguments) => {
             let result = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
             return ExitCode::from(result.unwrap_or_else(|exit| exit).code());
@@ -61,7 +66,7 @@ pub fn main() -> ExitCode {
     let until_signal = async {
         let mut signals = Signals::listen();
         tokio::select! {
-            result = reporting::run(work, reports, &output) => result,
+            result = reporting::run(work, audience, &output) => result,
             signal = signals.next() => Err(Exit::Signal(signal)),
         }
     };

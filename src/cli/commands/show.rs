@@ -41,7 +41,8 @@ pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<E
 fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String {
     let style = output.answer;
     let Saved { tool_version, made_at, file, content } = saved;
-    let (made_at, allowances) = (render::when(*made_at), Allowances::default());
+    let made_at = render::when(*made_at);
+    let allowances = Allowances::default();
     match content {
         Content::Plan(made) => {
             let line = format!("Planned from {file} at {made_at} by etcdctl-stack {tool_version}.");

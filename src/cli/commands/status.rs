@@ -60,12 +60,8 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             if arguments.all_namespaces
                 || namespace.is_some() && arguments.files.is_empty() && !needs_single_stack =>
         {
-            let entries = fleet::running::all(
-                namespace.as_deref().filter(|_| !arguments.all_namespaces),
-                global,
-                output,
-            )
-            .await?;
+            let scope = if arguments.all_namespaces { None } else { namespace.as_deref() };
+            let entries = fleet::running::all(scope, global, output).await?;
             if let Some(namespace) = namespace {
                 applied::say_refusals(namespace, None, global, output).await;
             }
@@ -133,7 +129,8 @@ async fn status_of_one(
     let mut screen = String::new();
     let look = async {
         loop {
-            let (planned, output) = (read(&loaded, &cluster).await, output.clone().resized());
+            let planned = read(&loaded, &cluster).await;
+            let output = output.clone().resized();
             if redraws {
                 screen = match planned {
                     Ok(planned) => render::status_with(
@@ -225,7 +222,8 @@ async fn status_of_several(
             let values = rows.map(|(file, status, context)| {
                 let unknown = |reason| json!({ "state": State::Unknown, "unread": [reason] });
                 let mut value = status.map_or_else(unknown, |status| json!(status));
-                (value["file"], value["context"]) = (json!(file), json!(context));
+                value["file"] = json!(file);
+                value["context"] = json!(context);
                 value
             });
             format!("{:#}\n", Value::from_iter(values))
@@ -273,7 +271,8 @@ fn print_status(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let (stack, context) = (&loaded.checked.stack, loaded.checked.stack.context.as_deref());
+    let stack = &loaded.checked.stack;
+    let context = loaded.checked.stack.context.as_deref();
     let status = status_of(loaded, planned, global, output.now());
     let target = &stacks::target(loaded, global);
     let text = if arguments.format() == Format::Html {

@@ -24,7 +24,8 @@ use crate::{
 pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, Progress), Error> {
     let mut followed = Followed::default();
     let mut lines = stdin_lines();
-    let (mut needs_update, mut next_update) = (false, Instant::now());
+    let mut needs_update = false;
+    let mut next_update = Instant::now();
     loop {
         tokio::select! {
             line = lines.recv() => match line {

@@ -39,7 +39,8 @@ pub async fn from(
 ) -> Result<Exit, Exit> {
     let cluster = global.cluster_for(loaded).await.map_err(|error| output.cluster_error(&error))?;
     let planned = status::read(loaded, &cluster).await.map_err(|error| output.cluster_error(&error))?;
-    let (desired, observed) = (&planned.desired, &planned.observed);
+    let desired = &planned.desired;
+    let observed = &planned.observed;
     let status = &status::status_of(loaded, &planned, global, output.now());
     let user = Sender::choose(desired, namespace, arguments.user.as_deref())
         .map_err(|why| not_checked(&(why + &alternative(desired)), output))?;
@@ -146,7 +147,8 @@ async fn find_obstacle(
     cluster: &Handle,
     probing @ Probing { desired, sender, .. }: Probing<'_>,
 ) -> Option<String> {
-    let (reader, namespace) = (cluster.reader(), sender.namespace);
+    let reader = cluster.reader();
+    let namespace = sender.namespace;
     if let Some(why) = pointless(probing) {
         return Some(why);
     }
@@ -212,7 +214,8 @@ async fn run_pod(
     containers: &[String],
     output: &Output,
 ) -> Result<Printed, Exit> {
-    let (reader, writer) = (cluster.reader(), cluster.writer());
+    let reader = cluster.reader();
+    let writer = cluster.writer();
     // Only handle signals once the create request returns. Otherwise the delete request could overtake it.
     let mut signals = Signals::listen();
     let result = match writer.create(pod).await {
@@ -223,7 +226,8 @@ async fn run_pod(
         },
     };
     if let Err(error) = writer.delete_if_created(&pod.key).await {
-        let (namespace, name) = (pod.key.namespace.as_deref().unwrap_or_default(), &pod.key.name);
+        let namespace = pod.key.namespace.as_deref().unwrap_or_default();
+        let name = &pod.key.name;
         let help =
             format!("it ends within two minutes; `kubectl -n {namespace} delete pod {name}` removes it");
         output.warning(&format!("pod {namespace}/{name} was not deleted: {error}"), &help);

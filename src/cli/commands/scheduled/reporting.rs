@@ -21,13 +21,22 @@ use crate::{
 /// The kubelet copies this file into the pod's status when the container exits.
 const TERMINATION_LOG: &str = "/dev/termination-log";
 
-/// Runs `work` and logs its progress. Can also report the progress and the result to the pod's creator.
+/// Who receives a container's progress.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    /// Progress only goes to the container's log.
+    LogOnly,
+    /// Progress is logged, and the process that created the pod can also read it and the result.
+    PodCreator,
+}
+
+/// Runs `work` and reports on it to `audience`.
 pub async fn run(
     work: impl Future<Output = Result<Reported, Exit>>,
-    reports: bool,
+    audience: Audience,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    if !reports {
+    if audience == Audience::LogOnly {
         return shown(work, output).await.map(|_| Exit::Success);
     }
     let latest_transfer: RefCell<Option<Transfer>> = RefCell::default();

@@ -19,7 +19,8 @@ use crate::{
 pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
     let Stream { of, service, bucket: bucket_location, storing, folder, port } = arguments;
     let OfMembers { namespace, stack, endpoint, certificate, .. } = of;
-    let (failed, mut signals) = (|what: String| output.error(&what, None), Signals::listen());
+    let failed = |what: String| output.error(&what, None);
+    let mut signals = Signals::listen();
     let bucket = Bucket::open(bucket_location, None, Some(&authority_in_pod()))
         .map_err(|error| failed(error.to_string()))?;
     let bucket = bucket.with_encoding(storing.encoding());
@@ -28,8 +29,10 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let place = Place { folder, namespace, stack };
     let streamer = Streamer::new(finder, &bucket, bucket_location, place, clock, &say).map_err(failed)?;
     let health: Arc<Mutex<Health>> = Arc::default();
-    let (shared_health, metrics_clock, namespace, stack) =
-        (health.clone(), clock.clone(), namespace.clone(), stack.clone());
+    let shared_health = health.clone();
+    let metrics_clock = clock.clone();
+    let namespace = namespace.clone();
+    let stack = stack.clone();
     let served = move || {
         let health = *shared_health.lock().unwrap_or_else(PoisonError::into_inner);
         let trouble = (!health.is_ready(metrics_clock.now())).then_some("the change log is behind");
