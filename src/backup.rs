@@ -152,12 +152,15 @@ impl Backup {
     /// Describes how the restored cluster's hash differs from the member's. Returns `None` if they match or cannot
     /// be compared. Compaction changes the hash, so both must have the same compaction revision.
     pub fn differs_from(&self, copy: &Copy) -> Option<String> {
-        let hash = self.hash.filter(|it| it.compacted == copy.hash.compacted && *it != copy.hash)?;
-        let (member, is) = (&self.member, copy.hash.hash);
-        Some(format!("the restored copy differs from {member}: its hash is {is:x}, not {:x}", hash.hash))
+        let hash = self.hash.filter(|hash| hash.compacted == copy.hash.compacted && *hash != copy.hash)?;
+        let (member, restored_hash) = (&self.member, copy.hash.hash);
+        Some(format!(
+            "the restored copy differs from {member}: its hash is {restored_hash:x}, not {:x}",
+            hash.hash
+        ))
     }
 
-    fn agrees_with(&self, copy: &Copy) -> Result<(), Failure> {
+    fn require_same_hash(&self, copy: &Copy) -> Result<(), Failure> {
         self.differs_from(copy).map_or(Ok(()), |difference| Err(Failure::Differs(difference)))
     }
 }
@@ -212,7 +215,7 @@ impl Source<'_> {
             Some(Candidate { ordinal: known.ordinal, name: known.name.clone(), status })
         };
         let voters: Vec<Candidate> =
-            roster.members().filter(|it| it.is_voter()).filter_map(candidate).collect();
+            roster.members().filter(|member| member.is_voter()).filter_map(candidate).collect();
         let sender = |ordinal: usize| {
             let known = roster.at(ordinal)?;
             let bytes = u64::try_from(known.answer()?.db_size).unwrap_or(self.desired.stack.etcd.quota);
@@ -244,15 +247,15 @@ impl Source<'_> {
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
         match Backup::of(&member, names.member(ordinal), Confirmed::ByQuorum, place, now).await {
             Err(error @ snapshot::Error::Member(_)) => {
-                Err(self.killed(ordinal, now).await.map_or(error.into(), Error::Killed))
+                Err(self.wait_for_oom_kill(ordinal, now).await.map_or(error.into(), Error::Killed))
             }
-            made => Ok(made?),
+            result => Ok(result?),
         }
     }
 
     /// Waits briefly for the kubelet to report that the member was OOM-killed after `since`, and describes the
     /// kill.
-    async fn killed(&self, ordinal: usize, since: Timestamp) -> Option<String> {
+    async fn wait_for_oom_kill(&self, ordinal: usize, since: Timestamp) -> Option<String> {
         let reported = async {
             loop {
                 let pod = self.reader.pod(&self.desired.names, ordinal).await;

@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_form_is_read_and_printed_as_it_was_typed() {
+    fn every_restore_argument_round_trips_through_display() {
         let folder = tempfile::tempdir().unwrap();
         let existing = folder.path().join("a.db@7");
         std::fs::write(&existing, "").unwrap();
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_mean_nothing_is_refused() {
+    fn invalid_restore_arguments_are_rejected_with_a_reason() {
         for (typed, why) in [
             ("", "it is empty"),
             ("@", "is not a restore point"),

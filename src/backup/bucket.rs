@@ -40,7 +40,7 @@ pub(crate) use snapshots::plain_name;
 pub(crate) use stored::may_get_database;
 
 /// How long a new pod waits for the server's first response before it retries.
-const ANSWER: Duration = Duration::from_secs(10);
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Why something in a bucket cannot be read or written.
 #[derive(Debug, Error)]
@@ -109,12 +109,12 @@ impl Bucket {
     /// Fails if a variable is missing or invalid.
     pub fn open(address: &Address, of: Option<&Backup>, ca: Option<&Path>) -> Result<Self, Error> {
         let of = of.filter(|backup| backup.bucket.shares_bucket(address));
-        let given = of.into_iter().flat_map(Backup::variables);
-        let given = given.map(|(name, value)| (name.to_owned(), value.to_owned()));
-        let set = connect::environment();
-        of.map(|backup| stored::may_get_credentials(backup, &set)).transpose()?;
+        let from_stack = of.into_iter().flat_map(Backup::variables);
+        let from_stack = from_stack.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let environment = connect::environment();
+        of.map(|backup| stored::require_safe_for_credentials(backup, &environment)).transpose()?;
         let encoding = of.map(Backup::encoding).unwrap_or_default();
-        Ok(Bucket::with(address, set.into_iter().chain(given), ca)?.with_encoding(encoding))
+        Ok(Bucket::with(address, environment.into_iter().chain(from_stack), ca)?.with_encoding(encoding))
     }
 
     /// Creates a client from `variables` instead of the environment. `ca` is trusted in addition to the system CAs.
@@ -132,7 +132,7 @@ impl Bucket {
         let keys = Keys { public: Vec::new(), private: private.unwrap_or_default() };
         let settings = Settings::new(address, variables, ca)?;
         Ok(Bucket {
-            store: settings.connect(Purpose::Asking)?,
+            store: settings.connect(Purpose::Request)?,
             settings,
             keys,
             compresses: false,
@@ -156,7 +156,7 @@ impl Bucket {
     }
 
     /// Returns the relay if its pod has to decrypt this object for us.
-    fn decrypter(&self, of: &Address) -> Option<&Relay> {
+    fn decrypting_relay(&self, of: &Address) -> Option<&Relay> {
         self.settings.relay.as_ref().filter(|_| is_encrypted(of) && self.keys.private.is_empty())
     }
 
@@ -176,17 +176,18 @@ impl Bucket {
     /// Checks that the private keys can decrypt what this client writes. Sends no request.
     pub(crate) fn can_read_back(&self, below: &Address) -> Result<(), Error> {
         let address = below.below(&self.name_for("*"));
-        let bytes = self.as_stored(&address, b"")?;
+        let bytes = self.encrypt_if_needed(&address, b"")?;
         if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
     }
 
     /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod.
     pub(crate) async fn await_admission(&self, below: &Address, say: impl FnOnce(&str)) {
-        let (any, what) = (key(&below.below("hello")), || format!("connecting to {below}"));
-        let ask = async || match tokio::time::timeout(ANSWER, self.store.head(&any)).await {
-            Ok(answer) => answer.map_err(|error| refused(what(), &error)),
-            Err(silence) => Err(Error::Refused { what: what(), reason: silence.to_string() }),
-        };
+        let (probe_key, what) = (key(&below.below("hello")), || format!("connecting to {below}"));
+        let ask =
+            async || match tokio::time::timeout(FIRST_RESPONSE_TIMEOUT, self.store.head(&probe_key)).await {
+                Ok(answer) => answer.map_err(|error| refused(what(), &error)),
+                Err(elapsed) => Err(Error::Refused { what: what(), reason: elapsed.to_string() }),
+            };
         until_admitted(ask, say).await;
     }
 
@@ -200,7 +201,7 @@ impl Bucket {
         match read.await {
             Ok(bytes) => Ok(Some(bytes.to_vec())),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
-            Err(error) => Err(not_read(from, &error)),
+            Err(error) => Err(read_error(from, &error)),
         }
     }
 
@@ -215,11 +216,11 @@ impl Bucket {
     ///
     /// Fails if the object is missing or unreadable.
     pub async fn tail(&self, from: &Address, bytes: usize) -> Result<Vec<u8>, Error> {
-        self.end(from, self.head(from).await?.size, bytes).await
+        self.read_suffix(from, self.head(from).await?.size, bytes).await
     }
 
     /// Reads the last bytes of an object of known size. Azure does not support suffix ranges.
-    async fn end(&self, from: &Address, size: u64, bytes: usize) -> Result<Vec<u8>, Error> {
+    async fn read_suffix(&self, from: &Address, size: u64, bytes: usize) -> Result<Vec<u8>, Error> {
         self.range(from, size.saturating_sub(bytes as u64)..size).await
     }
 
@@ -228,7 +229,7 @@ impl Bucket {
             return Ok(Vec::new());
         }
         let read = self.store.get_range(&key(from), range).await;
-        read.map(|bytes| bytes.to_vec()).map_err(|error| not_read(from, &error))
+        read.map(|bytes| bytes.to_vec()).map_err(|error| read_error(from, &error))
     }
 
     /// Returns an object's size, or `None` if it does not exist.
@@ -240,24 +241,24 @@ impl Bucket {
         match self.store.head(&key(of)).await {
             Ok(found) => Ok(Some(found.size)),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
-            Err(error) => Err(self.explained(of, &error).await),
+            Err(error) => Err(self.explain_head_error(of, &error).await),
         }
     }
 
     async fn head(&self, of: &Address) -> Result<ObjectMeta, Error> {
         match self.store.head(&key(of)).await {
             Ok(found) => Ok(found),
-            Err(error) => Err(self.explained(of, &error).await),
+            Err(error) => Err(self.explain_head_error(of, &error).await),
         }
     }
 
     /// Repeats a rejected `HEAD` request as a `GET` to learn the reason, since a `HEAD` response has no body.
-    async fn explained(&self, of: &Address, error: &object_store::Error) -> Error {
-        let told = match error {
+    async fn explain_head_error(&self, of: &Address, error: &object_store::Error) -> Error {
+        let get_error = match error {
             object_store::Error::Generic { .. } => None,
             _ => self.range(of, 0..1).await.err(),
         };
-        told.unwrap_or_else(|| not_read(of, error))
+        get_error.unwrap_or_else(|| read_error(of, error))
     }
 
     /// Deletes an object. A missing object is not an error.
@@ -281,8 +282,8 @@ impl Bucket {
         let prefix = (!below.path.is_empty()).then(|| key(below));
         let what = || format!("listing {below}");
         let (mut listing, mut found) = (self.store.list(prefix.as_ref()), Vec::new());
-        while let Some(one) = listing.try_next().await.map_err(|error| refused(what(), &error))? {
-            found.push((Address { path: one.location.to_string(), ..below.clone() }, one.size));
+        while let Some(object) = listing.try_next().await.map_err(|error| refused(what(), &error))? {
+            found.push((Address { path: object.location.to_string(), ..below.clone() }, object.size));
             let admitted = limit::BUCKET_LIST.admit(found.len() as u64);
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
         }
@@ -299,8 +300,8 @@ impl Bucket {
         for _ in 0..limit::BUCKET_LIST.most {
             let next =
                 listing.try_next().await.map_err(|error| refused(format!("listing {below}"), &error))?;
-            let Some(one) = next else { return Ok(None) };
-            if let Some(found) = one.location.filename().and_then(parse) {
+            let Some(object) = next else { return Ok(None) };
+            if let Some(found) = object.location.filename().and_then(parse) {
                 return Ok(Some(found));
             }
         }
@@ -319,16 +320,18 @@ impl Bucket {
         for pages in 0.. {
             let options =
                 PaginatedListOptions { delimiter: Some("/".into()), page_token, ..Default::default() };
-            let page = match self.store.in_pages() {
+            let page = match self.store.as_paginated() {
                 Some(store) => store
                     .list_paginated(prefix.as_deref(), options)
                     .await
-                    .map(|it| (it.result, it.page_token)),
+                    .map(|page| (page.result, page.page_token)),
                 None => self.store.list_with_delimiter(Some(&key(below))).await.map(|all| (all, None)),
             };
             let (page, next) = page.map_err(|error| refused(what(), &error))?;
             folders.extend(page.common_prefixes.iter().filter_map(name));
-            objects.extend(page.objects.iter().filter_map(|one| Some((name(&one.location)?, one.size))));
+            objects.extend(
+                page.objects.iter().filter_map(|object| Some((name(&object.location)?, object.size))),
+            );
             let admitted = limit::BUCKET_LIST.admit((folders.len() + objects.len()).max(pages * 100) as u64);
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
             page_token = next;
@@ -348,7 +351,7 @@ fn refused(what: String, error: &object_store::Error) -> Error {
     Error::Refused { what, reason: server_message(error) }
 }
 
-fn not_read(from: &Address, error: &object_store::Error) -> Error {
+fn read_error(from: &Address, error: &object_store::Error) -> Error {
     refused(format!("reading {from}"), error)
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     Error, Sender, Source,
-    follow::Errand,
+    follow::PodRun,
     snapshot::Saved,
     store::{Location, Stored},
 };
@@ -51,21 +51,22 @@ impl Source<'_> {
         time: Duration,
     ) -> Result<Stored, Error> {
         if saving.is_proven {
-            self.can_restore().map_err(|error| Error::NeedsHelp(error.to_string()))?;
+            self.require_etcdutl().map_err(|error| Error::NeedsHelp(error.to_string()))?;
         }
         let pod = &saving_pod(&self.desired.stack, &self.desired.names, key, saving).ok_or_else(no_image)?;
         let reported = async |found: &Object| {
             let reported = result(found).and_then(|json| serde_json::from_str::<Reported>(json).ok());
-            let unknown = || Error::NotStored(format!("{} did not say what it has stored", pod.key.name));
-            reported.and_then(|reported| reported.stored).map(Some).ok_or_else(unknown)
+            let missing_report =
+                || Error::NotStored(format!("{} did not say what it has stored", pod.key.name));
+            reported.and_then(|reported| reported.stored).map(Some).ok_or_else(missing_report)
         };
         let task = Task::Save { is_proven: saving.is_proven };
-        self.follow(Errand { task, pod, unsent: None, time }, reported).await
+        self.follow(PodRun { task, pod, unsent: None, time }, reported).await
     }
 
     /// Runs a pod that transfers no snapshot, and waits for it to succeed.
     pub(crate) async fn ask_pod(&self, pod: &Object, time: Duration) -> Result<(), Error> {
-        self.follow(Errand { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
+        self.follow(PodRun { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
     }
 
     /// Uploads a local snapshot through a pod, since this machine may have no access to the bucket.
@@ -74,8 +75,8 @@ impl Source<'_> {
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
         let pod = storing_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());
         let (pod, backup) = pod.ok_or_else(no_image)?;
-        let errand = Errand { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
-        self.follow(errand, async |_| Ok(Some(Location::Bucket(backup.address_of(&file))))).await
+        let run = PodRun { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
+        self.follow(run, async |_| Ok(Some(Location::Bucket(backup.address_of(&file))))).await
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::{path::Path, time::Duration};
 
-use super::{Copy, Error, Reported, Source, follow::Errand, snapshot};
+use super::{Copy, Error, Reported, Source, follow::PodRun, snapshot};
 use crate::{
     clients::{
         etcd,
@@ -31,7 +31,7 @@ pub struct Drill<'a> {
 
 impl Copy {
     /// Checks that etcd's hash matches the hash that this tool computed when it built the snapshot.
-    pub(super) fn is_as_built(&self, built: DataHash) -> Result<(), Error> {
+    pub(super) fn require_built_hash(&self, built: DataHash) -> Result<(), Error> {
         let why = || format!("etcd computes the hash {:x} for it, not {:x}", self.hash.hash, built.hash);
         if self.hash == built { Ok(()) } else { Err(Error::Bad(why())) }
     }
@@ -72,13 +72,13 @@ impl Source<'_> {
         revision: Option<i64>,
         time: Duration,
     ) -> Result<Copy, Error> {
-        self.can_restore()?;
+        self.require_etcdutl()?;
         let read = async |found: &Object| {
-            let Ok((_, copy)) = self.copy(&pod.key, revision).await else { return Ok(None) };
+            let Ok((_, copy)) = self.read_restored(&pod.key, revision).await else { return Ok(None) };
             let built = fetched(found).and_then(|json| serde_json::from_str::<Reported>(json).ok()?.built);
-            built.map_or(Ok(()), |built| copy.is_as_built(built)).map(|()| Some(copy))
+            built.map_or(Ok(()), |built| copy.require_built_hash(built)).map(|()| Some(copy))
         };
-        self.follow(Errand { task: Task::Prove, pod, unsent, time }, read).await
+        self.follow(PodRun { task: Task::Prove, pod, unsent, time }, read).await
     }
 
     /// Proves the database on an unresponsive member's volume, then calls `keep` with a client for the restored
@@ -89,20 +89,20 @@ impl Source<'_> {
         time: Duration,
         keep: impl AsyncFn(&etcd::Client, i64) -> Result<T, snapshot::Error>,
     ) -> Result<T, Error> {
-        let read = async |_: &Object| match self.copy(&pod.key, None).await {
+        let read = async |_: &Object| match self.read_restored(&pod.key, None).await {
             Ok((client, copy)) => Ok(Some(keep(&client, copy.revision).await?)),
             Err(_) => Ok(None),
         };
-        self.follow(Errand { task: Task::ReadVolume, pod, unsent: None, time }, read).await
+        self.follow(PodRun { task: Task::ReadVolume, pod, unsent: None, time }, read).await
     }
 
-    pub(super) fn can_restore(&self) -> Result<(), Error> {
+    pub(super) fn require_etcdutl(&self) -> Result<(), Error> {
         let version = self.desired.stack.version;
         if version.is_before_3_5() { Err(Error::TooOld(version)) } else { Ok(()) }
     }
 
     /// Connects to the restored etcd in `pod` and requests its hash, which makes it read all of its data.
-    async fn copy(
+    async fn read_restored(
         &self,
         pod: &ObjectKey,
         revision: Option<i64>,

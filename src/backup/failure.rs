@@ -57,12 +57,12 @@ impl Failure {
 
     /// Returns advice for the user.
     pub fn help(&self) -> Option<String> {
-        let (error, then) = match self {
+        let (error, extra_help) = match self {
             Failure::NotSaved(error) => (error, None),
             Failure::InPod(error) => {
                 (error, Some("`--snapshot-dir DIR` saves the snapshot on this machine instead".to_owned()))
             }
-            Failure::NotProven(error, file) => (error, Some(kept(file))),
+            Failure::NotProven(error, file) => (error, Some(file_kept_message(file))),
             Failure::Differs(_) => {
                 return Some("check the members with `status`, then save another one".to_owned());
             }
@@ -70,25 +70,25 @@ impl Failure {
             Failure::Store(error) => return error.help(),
             _ => return None,
         };
-        let first = match error {
+        let cause_help = match error {
             Error::Evicted(..) => "this says nothing about the snapshot: try again",
-            _ if error.is_about_disk() => {
+            _ if error.is_disk_request_rejected() => {
                 "a drill needs twice the snapshot's size: ask for a LimitRange or quota that allows that"
             }
-            _ => return then,
+            _ => return extra_help,
         };
-        Some(then.map_or(first.to_owned(), |then| format!("{first}; {then}")))
+        Some(extra_help.map_or(cause_help.to_owned(), |extra_help| format!("{cause_help}; {extra_help}")))
     }
 }
 
 impl Error {
     /// Whether the API server rejected a pod because of its ephemeral storage request.
-    pub(super) fn is_about_disk(&self) -> bool {
+    pub(super) fn is_disk_request_rejected(&self) -> bool {
         matches!(self, Error::Cluster(error) if error.to_string().contains(DISK))
     }
 }
 
 /// Tells the user where an unproven snapshot was left.
-pub(super) fn kept(file: &Path) -> String {
+pub(super) fn file_kept_message(file: &Path) -> String {
     format!("the file was kept: {}", file.display())
 }

@@ -23,16 +23,17 @@ use crate::{
     },
 };
 
-const PAUSE: Duration = Duration::from_millis(500);
-const ANSWER: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Asks a pod for the progress of its transfer. Returns `None` if it does not respond or the transfer is done.
 pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
     let ask = async {
-        let said = input::output(reader.forward(pod, PROGRESS_PORT).await.ok()?, limit::PROOF).await.ok()?;
-        serde_json::from_slice::<Transfer>(&said).ok().filter(|transfer| !transfer.is_done())
+        let response =
+            input::output(reader.forward(pod, PROGRESS_PORT).await.ok()?, limit::PROOF).await.ok()?;
+        serde_json::from_slice::<Transfer>(&response).ok().filter(|transfer| !transfer.is_done())
     };
-    tokio::time::timeout(ANSWER, ask).await.ok()?
+    tokio::time::timeout(PROGRESS_TIMEOUT, ask).await.ok()?
 }
 
 /// Returns the pod, minus its ephemeral storage request if the nodes report no such capacity. With the request, the
@@ -46,7 +47,7 @@ pub async fn as_nodes_allow(reader: &Reader, pod: &Object) -> Object {
 }
 
 /// A pod to run.
-pub(super) struct Errand<'a> {
+pub(super) struct PodRun<'a> {
     pub task: Task,
     pub pod: &'a Object,
     /// The snapshot that is still to be sent to the pod.
@@ -59,18 +60,20 @@ impl Source<'_> {
     /// Creates the pod and polls it until `finish` returns a result. The pod is deleted afterwards.
     pub(super) async fn follow<T>(
         &self,
-        errand: Errand<'_>,
+        run: PodRun<'_>,
         finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
-        let (key, mut has_begun) = (&errand.pod.key, false);
-        let stores = matches!(errand.task, Task::Save { .. } | Task::Store);
-        let done = match self.watch(errand, &mut has_begun, finish).await {
+        let (key, mut has_begun) = (&run.pod.key, false);
+        let stores_snapshot = matches!(run.task, Task::Save { .. } | Task::Store);
+        let done = match self.watch(run, &mut has_begun, finish).await {
             // If the pod was evicted, the connection breaks before the kubelet reports the eviction.
-            Err(error @ Error::NotSent(_)) => Err(self.taken_away(key).await.unwrap_or(error)),
-            Err(Error::Bad(why)) if stores => Err(Error::NotStored(format!("{} failed: {why}", key.name))),
+            Err(error @ Error::NotSent(_)) => Err(self.wait_for_removal(key).await.unwrap_or(error)),
+            Err(Error::Bad(why)) if stores_snapshot => {
+                Err(Error::NotStored(format!("{} failed: {why}", key.name)))
+            }
             // If the pod is rejected or never starts, this machine can still transfer the snapshot.
-            Err(Error::NoSecret(why)) if stores && !has_begun => Err(Error::NeedsHelp(why)),
-            Err(error @ (Error::Cluster(_) | Error::Late { .. })) if stores && !has_begun => {
+            Err(Error::NoSecret(why)) if stores_snapshot && !has_begun => Err(Error::NeedsHelp(why)),
+            Err(error @ (Error::Cluster(_) | Error::Late { .. })) if stores_snapshot && !has_begun => {
                 Err(Error::NeedsHelp(error.to_string()))
             }
             done => done,
@@ -90,39 +93,40 @@ impl Source<'_> {
 
     async fn watch<T>(
         &self,
-        Errand { task, pod, mut unsent, time }: Errand<'_>,
+        PodRun { task, pod, mut unsent, time }: PodRun<'_>,
         has_begun: &mut bool,
         finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
         super::store::pod::end().await;
         self.writer.create(&as_nodes_allow(&self.reader, pod).await).await?;
         let (key, name) = (&pod.key, &pod.key.name);
-        let (mut last, mut since, mut moved, mut finished) = (String::new(), Instant::now(), 0, 0);
+        let (mut last, mut last_progress_at, mut bytes_moved, mut reported_transfers) =
+            (String::new(), Instant::now(), 0, 0);
         let mut stage = None;
         loop {
             let waits_for = match self.reader.object(key).await {
                 Lookup::Absent => return Err(Error::Deleted(key.clone())),
                 Lookup::Failed(reason) => Some(format!("the API server to answer: {reason}")),
                 Lookup::Found(found) => {
-                    for transfer in finished_transfers(&found).skip(finished) {
+                    for transfer in finished_transfers(&found).skip(reported_transfers) {
                         report(Update::Moved(transfer));
-                        finished += 1;
+                        reported_transfers += 1;
                     }
-                    let now = progress(&found);
-                    let is_new = stage.replace(discriminant(&now)) != Some(discriminant(&now));
-                    let waits_for = match task.next(name, now, unsent.is_some()) {
+                    let current = progress(&found);
+                    let is_new_stage = stage.replace(discriminant(&current)) != Some(discriminant(&current));
+                    let waits_for = match task.next(name, current, unsent.is_some()) {
                         Next::Evicted(how) => return Err(Error::Evicted(key.clone(), how)),
                         Next::DoWithout(why) => return Err(Error::NeedsHelp(why)),
                         Next::Failed(why) => return Err(Error::Bad(why)),
-                        Next::AwaitStart(why) => Some(self.why_it_waits(&found, why).await?),
+                        Next::AwaitStart(why) => Some(self.describe_pending(&found, why).await?),
                         Next::Watch => {
                             if let Some(transfer) = transfer_in(&self.reader, key).await {
-                                if std::mem::replace(&mut moved, transfer.bytes) != transfer.bytes {
-                                    since = Instant::now();
+                                if std::mem::replace(&mut bytes_moved, transfer.bytes) != transfer.bytes {
+                                    last_progress_at = Instant::now();
                                 }
                                 report(Update::Moved(transfer));
                             }
-                            tokio::time::sleep(PAUSE).await;
+                            tokio::time::sleep(POLL_INTERVAL).await;
                             None
                         }
                         Next::Finish if let Some(done) = finish(&found).await? => return Ok(done),
@@ -132,16 +136,16 @@ impl Source<'_> {
                             {
                                 (unsent, *has_begun) = (None, true);
                             }
-                            let starts = task == Task::Prove && unsent.is_some();
-                            Some(if starts { format!("{name} to start") } else { task.awaited(name) })
+                            let is_starting = task == Task::Prove && unsent.is_some();
+                            Some(if is_starting { format!("{name} to start") } else { task.awaited(name) })
                         }
                         Next::Finish | Next::Wait | Next::MarkStopped => {
                             *has_begun |= unsent.is_none();
                             Some(task.awaited(name))
                         }
                     };
-                    if is_new {
-                        since = Instant::now();
+                    if is_new_stage {
+                        last_progress_at = Instant::now();
                     }
                     waits_for
                 }
@@ -153,8 +157,8 @@ impl Source<'_> {
             let is_moving = stage == Some(discriminant(&Progress::Moves));
             // Until the first byte, the pod may be waiting for a NetworkPolicy to admit it. Allow it time to report
             // that failure itself.
-            let time = if is_moving && moved == 0 { time + POLICY_DELAY } else { time };
-            if since.elapsed() >= time {
+            let time = if is_moving && bytes_moved == 0 { time + POLICY_DELAY } else { time };
+            if last_progress_at.elapsed() >= time {
                 let last = if is_moving && task != Task::Ask {
                     format!("{name} to move the snapshot")
                 } else {
@@ -162,7 +166,7 @@ impl Source<'_> {
                 };
                 return Err(Error::Late { time, last: format!("waiting for {last}") });
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -177,10 +181,10 @@ impl Source<'_> {
     }
 
     /// Describes why a pod has not started, and fails if a Secret is missing. Mount failures only appear in Events.
-    async fn why_it_waits(&self, pod: &Object, why: String) -> Result<String, Error> {
+    async fn describe_pending(&self, pod: &Object, why: String) -> Result<String, Error> {
         let events = self.reader.events(&pod.key, pod.uid().unwrap_or_default()).await;
-        let of_mount = events.into_iter().find(|event| event.reason == "FailedMount");
-        let why = match of_mount.map(|event| event.message) {
+        let mount_failure = events.into_iter().find(|event| event.reason == "FailedMount");
+        let why = match mount_failure.map(|event| event.message) {
             Some(why) if why.contains("secret \"") && why.ends_with("not found") => {
                 return Err(Error::NoSecret(why));
             }
@@ -191,13 +195,13 @@ impl Source<'_> {
     }
 
     /// Waits briefly to see whether the pod was deleted or evicted.
-    async fn taken_away(&self, pod: &ObjectKey) -> Option<Error> {
+    async fn wait_for_removal(&self, pod: &ObjectKey) -> Option<Error> {
         let reported = async {
             loop {
                 match self.reader.object(pod).await.map(|found| progress(&found)) {
                     Lookup::Absent => return Error::Deleted(pod.clone()),
                     Lookup::Found(Progress::Evicted(how)) => return Error::Evicted(pod.clone(), how),
-                    _ => tokio::time::sleep(PAUSE).await,
+                    _ => tokio::time::sleep(POLL_INTERVAL).await,
                 }
             }
         };

@@ -13,7 +13,7 @@ use tar::{Builder, Header};
 use self::libraries::Files;
 use crate::{desired::PROGRAM, value::canonical::hex};
 
-const AUTHORITIES: &str = "etc/ssl/certs/ca-certificates.crt";
+const CA_BUNDLE_PATH: &str = "etc/ssl/certs/ca-certificates.crt";
 
 /// The user and group that members run as by default.
 const USER: &str = "65532:65532";
@@ -29,12 +29,12 @@ pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
 
 /// Builds the image archive for a program and the files that it needs.
 pub(crate) fn archive_with(program: &[u8], needed: &Files, name: &str) -> io::Result<Vec<u8>> {
-    let authorities = authorities();
-    let mut files = vec![(Path::new(AUTHORITIES), authorities.as_bytes(), 0o644)];
+    let ca_bundle = system_ca_bundle();
+    let mut files = vec![(Path::new(CA_BUNDLE_PATH), ca_bundle.as_bytes(), 0o644)];
     // The kernel only starts a loader that is executable.
     files.extend(needed.iter().map(|(path, content)| (path.as_path(), content.as_slice(), 0o755)));
     files.push((Path::new(PROGRAM), program, 0o755));
-    let layer = packed(&files)?;
+    let layer = build_tar(&files)?;
     let hash = hex(&Sha256::digest(&layer));
     let config = json!({
         "architecture": if ARCH == "aarch64" { "arm64" } else { "amd64" },
@@ -46,14 +46,14 @@ pub(crate) fn archive_with(program: &[u8], needed: &Files, name: &str) -> io::Re
     });
     let manifest = json!([{ "Config": "config.json", "RepoTags": [name], "Layers": ["layer.tar"] }]);
     let text = |value: &Value| value.to_string().into_bytes();
-    packed(&[
+    build_tar(&[
         ("config.json", &text(&config), 0o644),
         ("layer.tar", &layer, 0o644),
         ("manifest.json", &text(&manifest), 0o644),
     ])
 }
 
-fn packed(files: &[(impl AsRef<Path>, &[u8], u32)]) -> io::Result<Vec<u8>> {
+fn build_tar(files: &[(impl AsRef<Path>, &[u8], u32)]) -> io::Result<Vec<u8>> {
     let mut archive = Builder::new(Vec::new());
     for (path, content, mode) in files {
         let mut header = Header::new_ustar();
@@ -66,10 +66,10 @@ fn packed(files: &[(impl AsRef<Path>, &[u8], u32)]) -> io::Result<Vec<u8>> {
 }
 
 /// Returns the CAs that this machine trusts, as PEM. One of them may have signed the bucket server's certificate.
-fn authorities() -> String {
+fn system_ca_bundle() -> String {
     let found = rustls_native_certs::load_native_certs().certs;
     let mut all: Vec<String> =
-        found.iter().map(|one| pem::encode(&Pem::new("CERTIFICATE", one.as_ref()))).collect();
+        found.iter().map(|certificate| pem::encode(&Pem::new("CERTIFICATE", certificate.as_ref()))).collect();
     all.sort_unstable();
     all.concat()
 }
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_image_has_the_program_and_is_the_same_each_time() {
+    fn image_contains_the_program_and_is_reproducible() {
         let image = archive(b"a program", "etcdctl-stack:1").unwrap();
         assert!(image == archive(b"a program", "etcdctl-stack:1").unwrap());
         let mut names = Vec::new();

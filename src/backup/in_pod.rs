@@ -26,16 +26,17 @@ use crate::{
 };
 
 /// How long the restored etcd may take to start and read its data.
-const LONG: Duration = Duration::from_secs(15 * 60);
+const RESTORE_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 
 /// The file in which `save` passes its `Backup` to `store`.
-fn handover() -> PathBuf {
+fn handover_path() -> PathBuf {
     Path::new(SHARED).join("backup.json")
 }
 
-fn handed_over() -> Result<Backup, Failure> {
-    let made = input::file(handover(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
-    made.map_err(Failure::NotHandedOver)
+fn read_handover() -> Result<Backup, Failure> {
+    let backup =
+        input::file(handover_path(), limit::PROOF).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+    backup.map_err(Failure::NotHandedOver)
 }
 
 /// Saves a snapshot of a healthy member. With [`Confirmed::No`], uses the first member, healthy or not.
@@ -45,13 +46,15 @@ pub async fn save(
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<Backup, Failure> {
-    let made = match confirmed {
+    let backup = match confirmed {
         Confirmed::ByQuorum => members.save(place, now).await?,
         Confirmed::No => members.save_unconfirmed(place, now).await?,
     };
-    let linked = fs::hard_link(&made.saved.path, Path::new(SHARED).join(SNAPSHOT));
-    linked.and_then(|()| fs::write(handover(), serde_json::to_vec(&made)?)).map_err(Failure::NotShared)?;
-    Ok(made)
+    let linked = fs::hard_link(&backup.saved.path, Path::new(SHARED).join(SNAPSHOT));
+    linked
+        .and_then(|()| fs::write(handover_path(), serde_json::to_vec(&backup)?))
+        .map_err(Failure::NotShared)?;
+    Ok(backup)
 }
 
 /// Stores the snapshot from [`save`]. If `members` is given, proves the snapshot first.
@@ -61,31 +64,31 @@ pub async fn store(
     clock: &Clock,
     say: impl FnMut(&str),
 ) -> Result<Stored, Failure> {
-    let made = handed_over()?;
+    let backup = read_handover()?;
     let proven_at = match members {
-        Some(members) => Some(prove(members, &made, clock).await?),
+        Some(members) => Some(prove(members, &backup, clock).await?),
         None => None,
     };
-    let location = store.keep(&made.saved.path, say).await.map_err(|error| match error {
+    let location = store.keep(&backup.saved.path, say).await.map_err(|error| match error {
         // The file disappears with the pod, so avoid the advice that says where it was kept.
         store::Error::NotStored { error, .. } => Failure::Bucket(error),
         other => other.into(),
     })?;
-    Ok(Stored { location, proven_at, ..made.saved.into() })
+    Ok(Stored { location, proven_at, ..backup.saved.into() })
 }
 
 /// Waits for the restored etcd, compares its hash with the member's, and writes the proof.
-async fn prove(members: &Members<'_>, made: &Backup, clock: &Clock) -> Result<Timestamp, Failure> {
-    let end = Instant::now() + LONG;
+async fn prove(members: &Members<'_>, backup: &Backup, clock: &Clock) -> Result<Timestamp, Failure> {
+    let deadline = Instant::now() + RESTORE_TIMEOUT;
     loop {
-        match members.copy(made.saved.revision).await {
-            Ok(copy) => break made.agrees_with(&copy)?,
-            Err(error) if Instant::now() > end => return Err(Failure::CopyUnread(error)),
+        match members.copy(backup.saved.revision).await {
+            Ok(copy) => break backup.require_same_hash(&copy)?,
+            Err(error) if Instant::now() > deadline => return Err(Failure::CopyUnread(error)),
             Err(_) => sleep(Duration::from_secs(1)).await,
         }
     }
     let now = clock.now();
-    snapshot::record_proof(&made.saved.path, &made.saved.sha256, now).map_err(Failure::NotShared)?;
+    snapshot::record_proof(&backup.saved.path, &backup.saved.sha256, now).map_err(Failure::NotShared)?;
     Ok(now)
 }
 
@@ -93,7 +96,8 @@ async fn prove(members: &Members<'_>, made: &Backup, clock: &Clock) -> Result<Ti
 /// deleted first, to make room for the previous snapshot, on which the log is replayed.
 pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Failure> {
     let unproven = |why: &str| Ok(format!("The change log was not proven: {why}"));
-    let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) = (&stored.location, handed_over()?)
+    let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) =
+        (&stored.location, read_handover()?)
     else {
         return unproven("the member did not tell its hash");
     };

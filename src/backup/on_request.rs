@@ -66,8 +66,8 @@ impl<'a> Work<'a> {
             let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };
             self.pod = Some(key.clone());
             let stored = self.source.save_by_pod(key, saving, self.time).await;
-            let is_on_claim = self.source.desired.stack.backup_claim().is_some();
-            let stored = if is_on_claim { stored.map(Some) } else { or_here(stored) };
+            let is_on_pvc = self.source.desired.stack.backup_claim().is_some();
+            let stored = if is_on_pvc { stored.map(Some) } else { fall_back_to_local(stored) };
             if let Some(stored) = stored.map_err(Failure::InPod)? {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
             }
@@ -84,13 +84,13 @@ impl<'a> Work<'a> {
         is_proven: bool,
         say: impl FnMut(&str),
     ) -> Result<Stored, Failure> {
-        let made = match taken {
+        let backup = match taken {
             Taken::ByPod(_, stored) => return Ok(stored),
-            Taken::Here(made) => made,
+            Taken::Here(backup) => backup,
         };
-        let (file, mut stored) = (&made.saved.path, Stored::from(made.saved.clone()));
+        let (file, mut stored) = (&backup.saved.path, Stored::from(backup.saved.clone()));
         if is_proven {
-            made.agrees_with(&self.prove_file(file, Some(stored.revision)).await?)?;
+            backup.require_same_hash(&self.prove_file(file, Some(stored.revision)).await?)?;
             stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
         }
         if route != Route::Folder
@@ -115,7 +115,9 @@ impl<'a> Work<'a> {
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
             let copy @ Copy { revision, .. } = self.prove_file(&file, None).await?;
             if let Location::Point(_, built) = location {
-                copy.is_as_built(build::hash(&file, &mut || None, built, built).map_err(store::Error::Log)?)?;
+                copy.require_built_hash(
+                    build::hash(&file, &mut || None, built, built).map_err(store::Error::Log)?,
+                )?;
             }
             let bytes = file.metadata().map_or(0, |found| found.len());
             (file, Stored { location, revision, sha256, bytes, proven_at: None })
@@ -130,7 +132,7 @@ impl<'a> Work<'a> {
         if let Some(pod) = &self.pod {
             self.source.end(pod).await;
         }
-        self.unproven.as_deref().map(failure::kept)
+        self.unproven.as_deref().map(failure::file_kept_message)
     }
 
     async fn prove_file(&mut self, path: &Path, revision: Option<i64>) -> Result<Copy, Failure> {
@@ -151,10 +153,10 @@ impl<'a> Work<'a> {
         };
         let copy = self.source.prove(&pod, None, None, self.time).await.map_err(|error| match error {
             // The pod's ServiceAccount may not exist.
-            Error::Cluster(_) if !error.is_about_disk() => Error::NeedsHelp(error.to_string()),
+            Error::Cluster(_) if !error.is_disk_request_rejected() => Error::NeedsHelp(error.to_string()),
             other => other,
         });
-        let Some(Copy { revision, .. }) = or_here(copy)? else { return Ok(None) };
+        let Some(Copy { revision, .. }) = fall_back_to_local(copy)? else { return Ok(None) };
         Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }))
     }
 
@@ -176,7 +178,7 @@ impl<'a> Work<'a> {
 }
 
 /// Turns [`Error::NeedsHelp`] into a note and `None`, which means that this machine has to do the transfer.
-fn or_here<T>(done: Result<T, Error>) -> Result<Option<T>, Error> {
+fn fall_back_to_local<T>(done: Result<T, Error>) -> Result<Option<T>, Error> {
     let Err(Error::NeedsHelp(why)) = done else { return done.map(Some) };
     report(Update::Note(format!("no pod can move the snapshot, so it goes through this machine: {why}")));
     Ok(None)

@@ -123,7 +123,11 @@ impl Route {
         }
         let reason = match folder {
             Some(folder) => {
-                format!("the snapshot cannot be saved in `{}`: {}", folder.display(), writable(folder).err()?)
+                format!(
+                    "the snapshot cannot be saved in `{}`: {}",
+                    folder.display(),
+                    require_writable(folder).err()?
+                )
             }
             None => "there is no folder to save the snapshot in".to_owned(),
         };
@@ -138,9 +142,9 @@ impl Route {
 }
 
 /// Fails unless a folder can be written, or created.
-fn writable(folder: &Path) -> io::Result<()> {
-    let there = folder.ancestors().find(|one| one.exists()).unwrap_or(Path::new("."));
-    Ok(access(there.join("."), Access::WRITE_OK)?)
+fn require_writable(folder: &Path) -> io::Result<()> {
+    let nearest_existing = folder.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
+    Ok(access(nearest_existing.join("."), Access::WRITE_OK)?)
 }
 
 #[cfg(test)]
@@ -173,7 +177,7 @@ mod tests {
             assert_eq!(stacks.each_ref().map(|stack| Route::of(stack, saver)), routes, "{saver:?}");
         }
         let strict =
-            [ByPod(Fallback::Folder), ByPod(Fallback::StopAtRisk), Folder].map(|it| it.strict_if(true));
+            [ByPod(Fallback::Folder), ByPod(Fallback::StopAtRisk), Folder].map(|route| route.strict_if(true));
         assert_eq!(strict, [ByPod(Fallback::Stop), ByPod(Fallback::StopAtRisk), Folder]);
         let cut_off = [ByPod(Fallback::Stop), Uploaded].map(Route::by_port_forward);
         assert_eq!(cut_off, [ThroughHere(Fallback::Stop), Uploaded]);

@@ -59,26 +59,36 @@ impl Members<'_> {
     /// Picks the member to take a snapshot from, and returns its client and name.
     async fn sender(&self) -> Result<(Client, String), Error> {
         let clients: Vec<_> = self.urls.iter().map(|url| self.member(url)).collect();
-        let ask = async |ordinal: usize| {
+        let query_status = async |ordinal: usize| {
             let (status, name) =
-                (async { clients[ordinal].clone()?.status().await }, name(&self.urls[ordinal]));
+                (async { clients[ordinal].clone()?.status().await }, member_name(&self.urls[ordinal]));
             Candidate { ordinal, status: status.await.map_err(|error| format!("{name}: {error}")), name }
         };
-        let mut voters = join_all((0..clients.len()).map(ask)).await;
-        voters.retain(|one| !one.status.as_ref().is_ok_and(|status| status.role != Role::Voter));
-        let first = |alarms: &[Alarm]| match snapshots::senders(&voters, None, alarms) {
-            Ok(senders) => Ok((clients[senders[0]].clone().map_err(nobody)?, name(&self.urls[senders[0]]))),
+        let mut voters = join_all((0..clients.len()).map(query_status)).await;
+        voters.retain(|candidate| !candidate.status.as_ref().is_ok_and(|status| status.role != Role::Voter));
+        let pick_sender = |alarms: &[Alarm]| match snapshots::senders(&voters, None, alarms) {
+            Ok(senders) => Ok((
+                clients[senders[0]].clone().map_err(no_sender_error)?,
+                member_name(&self.urls[senders[0]]),
+            )),
             Err(complaints) => Err(Error::Nobody(complaints.join("; "))),
         };
         // Only a healthy member can say which alarms are raised.
-        let (healthy, _) = first(&[])?;
-        first(&healthy.alarms().await.map_err(nobody)?)
+        let (healthy, _) = pick_sender(&[])?;
+        pick_sender(&healthy.alarms().await.map_err(no_sender_error)?)
     }
 
     /// Saves a snapshot of the first member, without requiring a quorum.
     pub(super) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
         let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
-        Ok(Backup::of(&self.member(url).map_err(nobody)?, name(url), Confirmed::No, place, now).await?)
+        Ok(Backup::of(
+            &self.member(url).map_err(no_sender_error)?,
+            member_name(url),
+            Confirmed::No,
+            place,
+            now,
+        )
+        .await?)
     }
 
     /// Returns the revision and hash of the restored etcd in this pod, which serves under a member's host name.
@@ -117,10 +127,10 @@ pub(crate) fn certificate_in(folder: &Path) -> Result<Credentials, String> {
     all().map_err(|error| format!("cannot read the certificate in `{}`: {error}", folder.display()))
 }
 
-fn name(url: &Uri) -> String {
+fn member_name(url: &Uri) -> String {
     url.host().and_then(|host| host.split('.').next()).unwrap_or_default().to_owned()
 }
 
-fn nobody(error: etcd::Error) -> Error {
+fn no_sender_error(error: etcd::Error) -> Error {
     Error::Nobody(error.to_string())
 }

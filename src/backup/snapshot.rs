@@ -46,7 +46,7 @@ pub(super) use contents::contents_of;
 pub(crate) use contents::{auth, has_fence};
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME};
-use partial::{folder, has_room, keep, open};
+use partial::{folder, keep, open, require_free_space};
 pub(crate) use passing::save_and_send;
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
@@ -194,7 +194,7 @@ pub(crate) async fn save_as(
     now: Timestamp,
 ) -> Result<Saved, Error> {
     let (file, path) = create(cluster_id, revision, place, now)?;
-    let Verified { bytes, sha256 } = fill(file, member.snapshot(), &path).await?;
+    let Verified { bytes, sha256 } = write_and_persist(file, member.snapshot(), &path).await?;
     Ok(Saved { path, bytes, sha256, revision })
 }
 
@@ -245,7 +245,7 @@ pub(crate) async fn save_pieces(
     pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
 ) -> Result<(), Error> {
     let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
-    fill(file, pieces, path).await.map(drop)
+    write_and_persist(file, pieces, path).await.map(drop)
 }
 
 /// Calls `write` to fill a temporary file, and renames that file to `path` if it succeeds.
@@ -270,8 +270,8 @@ pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> R
     let in_file = |reason| Error::File { path: path.to_owned(), reason };
     let mut file = File::open(path).map_err(in_file)?;
     if let Some(sha256) = sha256 {
-        let (read, whole) = (file.try_clone().map_err(in_file)?, path.to_owned());
-        let found = task::spawn_blocking(move || of_file(read, &whole)).await;
+        let (read, owned_path) = (file.try_clone().map_err(in_file)?, path.to_owned());
+        let found = task::spawn_blocking(move || verify_file(read, &owned_path)).await;
         if !found.is_ok_and(|found| found.is_ok_and(|found| found == sha256)) {
             return Err(Error::Another(path.to_owned()));
         }
@@ -298,22 +298,22 @@ pub fn sha256(path: &Path) -> Result<String, Error> {
     if !path.metadata().map_err(in_file)?.is_file() {
         return Err(in_file(io::Error::other("it is not a regular file")));
     }
-    of_file(File::open(path).map_err(in_file)?, path)
+    verify_file(File::open(path).map_err(in_file)?, path)
 }
 
-fn of_file(mut file: File, path: &Path) -> Result<String, Error> {
-    let (mut hash, mut piece) = (Hash::default(), vec![0; BUFFER]);
+fn verify_file(mut file: File, path: &Path) -> Result<String, Error> {
+    let (mut hash, mut piece) = (SnapshotHasher::default(), vec![0; BUFFER]);
     loop {
         match file.read(&mut piece) {
-            Ok(0) => return hash.verified().map(|verified| verified.sha256),
-            Ok(length) => hash.take(&piece[..length]),
+            Ok(0) => return hash.verify().map(|verified| verified.sha256),
+            Ok(length) => hash.update(&piece[..length]),
             Err(reason) => return Err(Error::File { path: path.to_owned(), reason }),
         }
     }
 }
 
 /// Writes and verifies the temporary file, then renames it to `path`. An error or cancellation removes the file.
-async fn fill<P: AsRef<[u8]>, E: Into<Error>>(
+async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
     partial: NamedTempFile,
     snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
@@ -331,15 +331,15 @@ async fn write<P: AsRef<[u8]>, E: Into<Error>>(
     let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
     let copy = file.try_clone().map_err(in_folder)?;
     let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(copy));
-    let mut hash = Hash::default();
+    let mut hash = SnapshotHasher::default();
     while let Some(piece) = snapshot.try_next().await.map_err(Into::into)? {
         if hash.bytes == 0 {
-            has_room(file, piece.as_ref()).map_err(in_folder)?;
+            require_free_space(file, piece.as_ref()).map_err(in_folder)?;
         }
-        hash.take(piece.as_ref());
+        hash.update(piece.as_ref());
         writer.write_all(piece.as_ref()).await.map_err(in_folder)?;
     }
-    let verified = hash.verified()?;
+    let verified = hash.verify()?;
     writer.flush().await.map_err(in_folder)?;
     writer.get_ref().sync_all().await.map_err(in_folder)?;
     Ok(verified)
@@ -347,7 +347,7 @@ async fn write<P: AsRef<[u8]>, E: Into<Error>>(
 
 /// A database consists of whole pages, so the length shows whether there is a
 /// trailer; `etcdutl` checks it the same way (`etcdutl/snapshot/v3_snapshot.go`).
-pub(super) fn has_trailer(bytes: u64) -> Result<(), Error> {
+pub(super) fn require_trailer(bytes: u64) -> Result<(), Error> {
     if bytes > etcd::TRAILER && bytes % 512 == etcd::TRAILER {
         Ok(())
     } else {
@@ -361,7 +361,7 @@ struct Verified {
 }
 
 /// The hash of a stream except for its last 32 bytes.
-struct Hash {
+struct SnapshotHasher {
     /// Uses `ring`, which unlike `sha2` is also fast on CPUs without SHA instructions.
     sha256: digest::Context,
     /// The last 32 bytes seen, which are the trailer if the stream ends here.
@@ -369,24 +369,24 @@ struct Hash {
     bytes: u64,
 }
 
-impl Default for Hash {
+impl Default for SnapshotHasher {
     fn default() -> Self {
-        Hash { sha256: digest::Context::new(&digest::SHA256), tail: Vec::new(), bytes: 0 }
+        SnapshotHasher { sha256: digest::Context::new(&digest::SHA256), tail: Vec::new(), bytes: 0 }
     }
 }
 
-impl Hash {
-    fn take(&mut self, piece: &[u8]) {
+impl SnapshotHasher {
+    fn update(&mut self, piece: &[u8]) {
         self.bytes += piece.len() as u64;
         self.tail.extend_from_slice(piece);
-        let known = self.tail.len().saturating_sub(TRAILER);
-        self.sha256.update(&self.tail[..known]);
-        self.tail.drain(..known);
+        let before_tail = self.tail.len().saturating_sub(TRAILER);
+        self.sha256.update(&self.tail[..before_tail]);
+        self.tail.drain(..before_tail);
     }
 
-    fn verified(self) -> Result<Verified, Error> {
-        let Hash { sha256, tail, bytes } = self;
-        has_trailer(bytes)?;
+    fn verify(self) -> Result<Verified, Error> {
+        let SnapshotHasher { sha256, tail, bytes } = self;
+        require_trailer(bytes)?;
         let (got, wanted) = (hex(sha256.finish().as_ref()), hex(&tail));
         if got == wanted { Ok(Verified { bytes, sha256: got }) } else { Err(Error::Damaged { got, wanted }) }
     }
@@ -417,10 +417,10 @@ mod tests {
 
     async fn save_as(path: &Path, snapshot: etcd::Snapshot) -> Result<Verified, String> {
         let file = open(path).map_err(|error| error.to_string())?;
-        fill(file, snapshot, path).await.map_err(|error| error.to_string())
+        write_and_persist(file, snapshot, path).await.map_err(|error| error.to_string())
     }
 
-    fn left(folder: &Path) -> Vec<String> {
+    fn file_names(folder: &Path) -> Vec<String> {
         let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name());
         names.map(|name| name.into_string().unwrap()).collect()
     }
@@ -439,11 +439,11 @@ mod tests {
         assert_eq!((bytes, sha256), (40_992, hex(&whole[40_960..])));
         assert_eq!(mode(&path), 0o600);
         assert_eq!(["state", "state/snapshots"].map(|made| mode(&home.path().join(made))), [0o700; 2]);
-        assert_eq!(left(folder(&path)), ["orders.db"]);
+        assert_eq!(file_names(folder(&path)), ["orders.db"]);
     }
 
     #[tokio::test]
-    async fn what_cannot_be_verified_leaves_nothing_behind() {
+    async fn truncated_or_corrupt_snapshot_leaves_no_file() {
         let home = tempfile::tempdir().unwrap();
         let path = home.path().join("orders.db");
         let no_trailer = || pieces()[..pieces().len() - 1].to_vec();
@@ -461,7 +461,7 @@ mod tests {
         ] {
             let error = save_as(&path, stream(pieces)).await.err().unwrap();
             assert!(error.starts_with(wanted), "{error}");
-            assert_eq!(left(home.path()), [""; 0]);
+            assert_eq!(file_names(home.path()), [""; 0]);
         }
     }
 
@@ -473,13 +473,13 @@ mod tests {
         let first = || stream(pieces()[..1].to_vec());
         let error = save_as(&path, first().chain(stream::iter([Err(broken)])).boxed()).await.err().unwrap();
         assert_eq!(error, "the member did not send a snapshot: interrupted after 7000 bytes: broken pipe");
-        assert_eq!(left(home.path()), [""; 0]);
+        assert_eq!(file_names(home.path()), [""; 0]);
 
         let mut hanging = Box::pin(save_as(&path, first().chain(stream::pending()).boxed()));
         assert!(futures::poll!(&mut hanging).is_pending());
-        assert_eq!(left(home.path()).len(), 1);
+        assert_eq!(file_names(home.path()).len(), 1);
         drop(hanging);
-        assert_eq!(left(home.path()), [""; 0]);
+        assert_eq!(file_names(home.path()), [""; 0]);
     }
 
     #[tokio::test]
@@ -489,12 +489,15 @@ mod tests {
         fs::write(&path, "older").unwrap();
         let wanted = format!("the snapshot `{}` already exists", path.display());
         assert_eq!(save_as(&path, stream(pieces())).await.err(), Some(wanted.clone()));
-        assert_eq!((fs::read_to_string(&path).unwrap(), left(home.path()).len()), ("older".to_owned(), 1));
+        assert_eq!(
+            (fs::read_to_string(&path).unwrap(), file_names(home.path()).len()),
+            ("older".to_owned(), 1)
+        );
 
         fs::remove_file(&path).unwrap();
         symlink("elsewhere", &path).unwrap();
         assert_eq!(save_as(&path, stream(pieces())).await.err(), Some(wanted));
-        assert_eq!(left(home.path()), ["orders.db"]);
+        assert_eq!(file_names(home.path()), ["orders.db"]);
     }
 
     #[tokio::test]
@@ -507,22 +510,22 @@ mod tests {
             File::options().write(true).open("/dev/full")
         };
         let partial = tempfile::Builder::new().make_in(home.path(), on_full).unwrap();
-        let error = fill(partial, stream(pieces()), &path).await.err().unwrap();
+        let error = write_and_persist(partial, stream(pieces()), &path).await.err().unwrap();
         let wanted = "No space left on device (os error 28)";
         let folder = home.path().display();
         assert_eq!(error.to_string(), format!("cannot save a snapshot in the folder `{folder}`: {wanted}"));
         assert_eq!(error.help(), "choose another folder with --snapshot-dir");
-        assert_eq!(left(home.path()), [""; 0]);
+        assert_eq!(file_names(home.path()), [""; 0]);
     }
 
     /// This is a compile-time check.
     #[tokio::test]
-    async fn it_can_be_saved_on_another_thread() {
-        fn sendable<T: Send>(_: T) {}
+    async fn save_future_is_send() {
+        fn assert_send<T: Send>(_: T) {}
         let dial: etcd::Dial = std::sync::Arc::new(|| Box::pin(std::future::pending()));
         let client = Client::plain("orders-0", dial, None).unwrap();
         let place = Place { folder: Path::new("/nowhere"), namespace: "shop", stack: "orders" };
-        sendable(save(&client, Confirmed::No, place, Timestamp::UNIX_EPOCH));
+        assert_send(save(&client, Confirmed::No, place, Timestamp::UNIX_EPOCH));
     }
 
     #[tokio::test]

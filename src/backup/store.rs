@@ -39,7 +39,7 @@ use crate::{
 pub mod pod;
 
 /// The timeout for bucket requests whose result is optional.
-const ASIDE: Duration = Duration::from_secs(5);
+const OPTIONAL_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The snapshots of one stack.
 #[derive(Clone)]
@@ -50,11 +50,11 @@ pub struct Store<'a> {
     /// The stack file's settings for connecting to the bucket.
     settings: Option<&'a Backup>,
     /// A CA to trust in addition to the system CAs.
-    authority: Option<PathBuf>,
+    extra_ca: Option<PathBuf>,
     /// How new snapshots in a bucket are stored.
     encoding: Encoding<'a>,
     /// Whether the request is optional. If so, it only uses a relay pod if the command has already needed one.
-    is_aside: bool,
+    is_optional: bool,
 }
 
 /// A saved or proven snapshot in any location. The JSON form must stay compatible: pods report it to other releases
@@ -142,7 +142,7 @@ impl Error {
             Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
             Error::Log(log::Error::Undecided { choices, .. }) => {
                 let each = choices.iter().map(|(typed, what)| format!("`{}` for {what}", quoted(typed)));
-                Some(format!("name one instead: {}", each.reduce(|one, other| format!("{one}. Or {other}"))?))
+                Some(format!("name one instead: {}", each.reduce(|joined, choice| format!("{joined}. Or {choice}"))?))
             }
             Error::NoBucket => Some(
                 "`backup.continuous` writes one. Without it, name a snapshot; or a revision with `--prefix`, which \
@@ -173,7 +173,7 @@ impl Location {
         match self {
             Location::Local(path) => Ok(path.clone()),
             Location::Bucket(address) => {
-                of_stack(address, stack, async |bucket| bucket.fetch(address, folder).await).await
+                with_stack_bucket(address, stack, async |bucket| bucket.fetch(address, folder).await).await
             }
             Location::Point(base, revision) => {
                 let build = async |bucket: &Bucket, recipe: Recipe| {
@@ -193,7 +193,7 @@ impl Location {
         match self {
             Location::Local(path) => Described::of(path).map_err(|error| Error::Log(error.into())),
             Location::Bucket(address) => {
-                of_stack(address, stack, async |bucket| bucket.describe(address).await).await
+                with_stack_bucket(address, stack, async |bucket| bucket.describe(address).await).await
             }
             Location::Point(base, revision) => {
                 with_recipe(base, *revision, stack, async |bucket, recipe| recipe.describe(bucket).await)
@@ -234,7 +234,7 @@ impl Location {
         if stack.only_reads(address) {
             return Ok(());
         }
-        of_stack(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
+        with_stack_bucket(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
     }
 
     /// Returns the disk space needed to download or build the snapshot, or `None` on an error or timeout.
@@ -242,11 +242,15 @@ impl Location {
         match self {
             Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
             Location::Bucket(address) => {
-                aside(address, stack, async |bucket| bucket.size_on_disk(address).await).await
+                optional_request(address, stack, async |bucket| bucket.size_on_disk(address).await).await
             }
             // The base and the result are on the disk at once.
             Location::Point(base, _) => {
-                let result = tokio::time::timeout(4 * ASIDE, self.describe(stack)).await.ok()?.ok()?.bytes;
+                let result = tokio::time::timeout(4 * OPTIONAL_REQUEST_TIMEOUT, self.describe(stack))
+                    .await
+                    .ok()?
+                    .ok()?
+                    .bytes;
                 Some(result + Box::pin(Location::Bucket(base.clone()).size(stack)).await?)
             }
         }
@@ -295,7 +299,7 @@ pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     if let Some(folder) = folder.filter(|_| all.found.is_empty())
         && let Ok(moved) = Store::in_folder(stack, folder.join(KnownSnapshot::MOVED)).catalog().await
     {
-        all.found.extend(moved.known.found.into_iter().max_by_key(|one| one.saved_at));
+        all.found.extend(moved.known.found.into_iter().max_by_key(|snapshot| snapshot.saved_at));
     }
     all
 }
@@ -334,7 +338,7 @@ async fn with_recipe<T>(
 pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     match Location::named(name) {
         Ok(Location::Bucket(address)) => {
-            let asked = aside(&address, stack, async |bucket| {
+            let asked = optional_request(&address, stack, async |bucket| {
                 let Some(size) = bucket.size(&address).await? else { return Ok(false) };
                 Ok(bucket.sha256(&address, size).await? == sha256)
             });
@@ -349,7 +353,7 @@ pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
 }
 
 /// Opens the bucket of `address` with the stack's settings, and runs a request on it.
-async fn of_stack<T>(
+async fn with_stack_bucket<T>(
     address: &Address,
     stack: &Stack,
     ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
@@ -376,14 +380,14 @@ pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, 
     {
         return Ok(false);
     }
-    let start = of_stack(address, stack, async |bucket| bucket.start(address, 2).await).await?;
+    let start = with_stack_bucket(address, stack, async |bucket| bucket.start(address, 2).await).await?;
     Ok(snapshot::foreign::is_packed(&start))
 }
 
 /// Downloads an object without verifying it.
 pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
     let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };
-    of_stack(address, stack, async |bucket| {
+    with_stack_bucket(address, stack, async |bucket| {
         let (mut pieces, mut file) = (bucket.get(address).await?, fs::File::create(to).map_err(in_file)?);
         while let Some(piece) = futures::TryStreamExt::try_next(&mut pieces).await? {
             io::Write::write_all(&mut file, &piece).map_err(in_file)?;
@@ -394,16 +398,16 @@ pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(),
 }
 
 /// Runs an optional bucket request with a short timeout. Returns `None` on any failure.
-async fn aside<T>(
+async fn optional_request<T>(
     address: &Address,
     stack: &Stack,
     ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
 ) -> Option<T> {
-    let bucket = Store { is_aside: true, ..Store::of(stack, Location::Bucket(address.clone())) }
+    let bucket = Store { is_optional: true, ..Store::of(stack, Location::Bucket(address.clone())) }
         .open(address)
         .await
         .ok()?;
-    tokio::time::timeout(ASIDE, ask(&bucket)).await.ok()?.ok()
+    tokio::time::timeout(OPTIONAL_REQUEST_TIMEOUT, ask(&bucket)).await.ok()?.ok()
 }
 
 impl fmt::Display for Location {
@@ -444,9 +448,9 @@ impl<'a> Store<'a> {
             stack: name,
             place,
             settings: backup.as_ref(),
-            authority: None,
+            extra_ca: None,
             encoding,
-            is_aside: false,
+            is_optional: false,
         }
     }
 
@@ -462,8 +466,8 @@ impl<'a> Store<'a> {
 
     /// The store in a bucket, for a CronJob pod, which has no stack file.
     pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
-        let (place, authority) = (Location::Bucket(below), Some(authority_in_pod()));
-        Store { namespace, stack, place, settings: None, authority, encoding, is_aside: false }
+        let (place, extra_ca) = (Location::Bucket(below), Some(authority_in_pod()));
+        Store { namespace, stack, place, settings: None, extra_ca, encoding, is_optional: false }
     }
 
     async fn ask<T>(
@@ -475,14 +479,14 @@ impl<'a> Store<'a> {
     }
 
     async fn open(&self, address: &Address) -> Result<Bucket, Error> {
-        let relay = if self.is_aside && !pod::was_needed().await {
+        let relay = if self.is_optional && !pod::was_needed().await {
             Ok(None)
         } else {
             Box::pin(pod::relay(address)).await
         };
         let bucket = relay.and_then(|relay| match relay {
             Some(relay) => Bucket::through(address, relay),
-            None => Bucket::open(address, self.settings, self.authority.as_deref()),
+            None => Bucket::open(address, self.settings, self.extra_ca.as_deref()),
         });
         Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.with_encoding(self.encoding))
     }
@@ -510,7 +514,7 @@ impl<'a> Store<'a> {
             Location::Local(folder) => {
                 let kept = snapshot::kept(Place { folder, namespace, stack });
                 let kept = kept.map_err(|error| Error::Folder { folder: folder.clone(), error })?;
-                let choice = input::file(self.choice_in(folder), limit::BUCKET_REPLY).ok();
+                let choice = input::file(self.choice_path(folder), limit::BUCKET_REPLY).ok();
                 Ok(Catalog::new(kept, Vec::new(), choice.and_then(|json| serde_json::from_slice(&json).ok())))
             }
             Location::Bucket(below) | Location::Point(below, _) => {
@@ -521,7 +525,7 @@ impl<'a> Store<'a> {
         }
     }
 
-    fn choice_in(&self, folder: &Path) -> PathBuf {
+    fn choice_path(&self, folder: &Path) -> PathBuf {
         folder.join(format!("{}_{}.choice.v1.json", self.namespace, self.stack))
     }
 
@@ -530,7 +534,7 @@ impl<'a> Store<'a> {
         let Location::Local(folder) = &self.place else {
             return self.with_log(async |log| Ok(log.record(choice).await?)).await;
         };
-        let path = self.choice_in(folder);
+        let path = self.choice_path(folder);
         let written = fs::write(&path, serde_json::json!(choice).to_string());
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
@@ -547,14 +551,17 @@ impl<'a> Store<'a> {
             return self.catalog().await.map_err(|error| error.to_string());
         }
         if !self.has_credentials() {
-            let is_claim = self.settings.is_some_and(|it| it.bucket.claim().is_some());
-            let has_pods = self.settings.is_some_and(|it| it.pods().is_some());
-            let why = if is_claim { "it is a PVC" } else { "no variable has credentials for it" };
+            let is_pvc = self.settings.is_some_and(|backup| backup.bucket.claim().is_some());
+            let has_pods = self.settings.is_some_and(|backup| backup.pods().is_some());
+            let why = if is_pvc { "it is a PVC" } else { "no variable has credentials for it" };
             let how = if has_pods { "lets a pod look" } else { "also tries this machine's identity" };
             return Err(format!("{why}; `etcdctl-stack backups FILE` {how}"));
         }
-        let listed =
-            tokio::time::timeout(2 * ASIDE, Store { is_aside: true, ..self.clone() }.catalog()).await;
+        let listed = tokio::time::timeout(
+            2 * OPTIONAL_REQUEST_TIMEOUT,
+            Store { is_optional: true, ..self.clone() }.catalog(),
+        )
+        .await;
         listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 

@@ -27,7 +27,7 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
-const FENCED: &str = "this snapshot has the fence of a move, an alarm CORRUPT, so the run will stop once the first member \
+const FENCE_NOTE: &str = "this snapshot has the fence of a move, an alarm CORRUPT, so the run will stop once the first member \
                       runs. Make sure that the source of that move is stopped for good. Then run `etcdctl-stack connect \
                       FILE -- etcdctl alarm disarm`, and apply again";
 
@@ -100,34 +100,34 @@ impl<'a> Finder<'a> {
             Asked::Data(data) => self.locate(data).await?,
         };
         // An approval covers a restore point's digest, which must not depend on the choice of directory.
-        let stays = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
+        let can_stay_in_bucket = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
             Location::Local(file) => {
                 self.notes.extend(
                     (!means_keys(&Names::of(stack), prefix) && snapshot::has_fence(file))
-                        .then(|| FENCED.to_owned()),
+                        .then(|| FENCE_NOTE.to_owned()),
                 );
-                verified(file)
+                verify_file(file)
             }
-            _ if stays && location.for_pods(stack).is_some() => {
+            _ if can_stay_in_bucket && location.for_pods(stack).is_some() => {
                 let Described { sha256, bytes, contents } = location.describe(stack).await?;
                 Ok(Restore::Snapshot { path: location.to_string(), sha256, bytes, contents })
             }
-            _ => verified(&location.fetch(stack, self.folder()?).await?),
+            _ => verify_file(&location.fetch(stack, self.folder()?).await?),
         }
     }
 
     /// Returns the location of a snapshot. For a restore point in a bucket, that is its base snapshot and revision.
     pub async fn locate(&mut self, data: &Data) -> Result<Location, Error> {
         let (base, point) = match data {
-            Data::Snapshot(snapshot) => return self.snapshot(snapshot, None).await,
-            Data::Point(None, Point::End) if let Some(end) = self.end_despite_rescue().await => {
+            Data::Snapshot(snapshot) => return self.locate_snapshot(snapshot, None).await,
+            Data::Point(None, Point::End) if let Some(end) = self.end_during_unfinished_restore().await => {
                 return Box::pin(self.locate(&end)).await;
             }
             Data::Point(None, point) => (None, *point),
-            Data::Point(Some(snapshot), point) => match self.snapshot(snapshot, Some(*point)).await? {
+            Data::Point(Some(snapshot), point) => match self.locate_snapshot(snapshot, Some(*point)).await? {
                 Location::Bucket(base) | Location::Point(base, _) => (Some(base), *point),
-                Location::Local(file) => return self.earlier_in(&file, *point),
+                Location::Local(file) => return self.build_earlier_revision(&file, *point),
             },
         };
         let found =
@@ -138,7 +138,7 @@ impl<'a> Finder<'a> {
 
     /// Resolves `@end` if it is ambiguous only because of snapshots that an unfinished restore saved. Their
     /// revisions can be lower than the change log's, so they look like snapshots of a rolled-back volume.
-    async fn end_despite_rescue(&self) -> Option<Data> {
+    async fn end_during_unfinished_restore(&self) -> Option<Data> {
         let (rescued, catalog) = (self.rescued?, Store::in_bucket(self.stack)?.catalog().await.ok()?);
         let judge = Judge::knowing(&catalog.known, None, Some(rescued));
         judge.chosen().filter(|_| catalog.end().is_err())?.path.parse().ok()
@@ -156,10 +156,14 @@ impl<'a> Finder<'a> {
         self.folder.as_deref().ok_or(store::Error::NoFolder)
     }
 
-    async fn snapshot(&mut self, snapshot: &Snapshot, point: Option<Point>) -> Result<Location, Error> {
+    async fn locate_snapshot(
+        &mut self,
+        snapshot: &Snapshot,
+        point: Option<Point>,
+    ) -> Result<Location, Error> {
         match snapshot {
             Snapshot::Latest => self.latest(point).await,
-            Snapshot::File(file) => self.unpacked(snapshot, file),
+            Snapshot::File(file) => self.unpack_if_needed(snapshot, file),
             Snapshot::Address(address)
                 if self.allows_bare || store::is_packed(address, self.stack).await? =>
             {
@@ -168,7 +172,7 @@ impl<'a> Finder<'a> {
                 let copy =
                     name.and_then(|name| crate::backup::snapshot::partial::open(&name)).map_err(failed)?;
                 store::download(address, self.stack, copy.path()).await?;
-                Ok(match self.unpacked(snapshot, copy.path())? {
+                Ok(match self.unpack_if_needed(snapshot, copy.path())? {
                     Location::Local(same) if same == copy.path() => Location::Bucket(address.clone()),
                     unpacked => unpacked,
                 })
@@ -177,7 +181,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    fn unpacked(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
+    fn unpack_if_needed(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
         let folder = self.folder.clone().unwrap_or_else(std::env::temp_dir);
         let plain = foreign::as_snapshot(file, &folder, self.allows_bare)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
@@ -193,12 +197,13 @@ impl<'a> Finder<'a> {
         // If the stack has a bucket, search only there. The local directory is just the download target.
         let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
         let catalog = store.catalog().await?;
-        let none =
+        let not_found =
             || Error::NoLatest(format!("there is no proven snapshot of this stack in `{}`", store.place()));
-        let latest = catalog.latest().map_err(store::Error::Log)?.ok_or_else(none)?;
+        let latest = catalog.latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
         let judge = Judge::of(&catalog.known);
-        let more = judge.left_out_by(&latest.path).into_iter().filter(|one| point.is_none() && one.is_log());
-        for KnownSnapshot { revision, path, .. } in more {
+        let newer_logs =
+            judge.left_out_by(&latest.path).into_iter().filter(|backup| point.is_none() && backup.is_log());
+        for KnownSnapshot { revision, path, .. } in newer_logs {
             self.notes.push(format!(
                 "the change log has more, up to revision {revision}: `--restore {path}` restores that"
             ));
@@ -207,7 +212,7 @@ impl<'a> Finder<'a> {
     }
 
     /// Builds a snapshot of an earlier revision from the history in a local snapshot file.
-    fn earlier_in(&self, file: &Path, point: Point) -> Result<Location, Error> {
+    fn build_earlier_revision(&self, file: &Path, point: Point) -> Result<Location, Error> {
         let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
         let sha256 = snapshot::sha256(file)?;
         let built = recipe::file_in(self.folder()?, &sha256[..16], revision);
@@ -221,7 +226,7 @@ impl<'a> Finder<'a> {
 }
 
 /// Verifies the file's checksum, so that a restore never starts from a corrupt snapshot.
-fn verified(file: &Path) -> Result<Restore, Error> {
+fn verify_file(file: &Path) -> Result<Restore, Error> {
     let failed = |error: io::Error| Error::File { path: file.to_owned(), error };
     let path = path::absolute(file).map_err(failed)?;
     let sha256 = snapshot::sha256(&path)?;

@@ -23,7 +23,7 @@ use crate::{
 
 /// The timeout for uploading one part and receiving the response. It is long because we cannot observe a part's
 /// progress. A broken connection fails much sooner.
-const SLOWEST_PART: Duration = Duration::from_secs(3600);
+const PART_TIMEOUT: Duration = Duration::from_secs(3600);
 
 /// Maps the Azure CLI's variable names to those of `object_store`.
 const ALIASES: [(&str, &str); 2] = [
@@ -51,30 +51,30 @@ pub(crate) fn has_credentials(cloud: Cloud) -> bool {
             "AZURE_FEDERATED_TOKEN_FILE",
         ],
     };
-    let is_one = |name: &str| names.iter().any(|start| name.starts_with(start));
-    environment().iter().any(|(name, value)| !value.is_empty() && is_one(name))
+    let is_credential = |name: &str| names.iter().any(|start| name.starts_with(start));
+    environment().iter().any(|(name, value)| !value.is_empty() && is_credential(name))
 }
 
 /// A connection to a bucket.
 pub trait Server: ObjectStore {
     /// Returns the paginated listing API, or `None` if this store lists everything at once.
-    fn in_pages(&self) -> Option<&dyn PaginatedListStore> {
+    fn as_paginated(&self) -> Option<&dyn PaginatedListStore> {
         None
     }
 }
 
 impl Server for LocalFileSystem {}
 
-macro_rules! in_pages {
+macro_rules! impl_paginated_server {
     ($($cloud:ty),*) => {$(
         impl Server for $cloud {
-            fn in_pages(&self) -> Option<&dyn PaginatedListStore> {
+            fn as_paginated(&self) -> Option<&dyn PaginatedListStore> {
                 Some(self)
             }
         }
     )*};
 }
-in_pages!(
+impl_paginated_server!(
     object_store::aws::AmazonS3,
     object_store::azure::MicrosoftAzure,
     object_store::gcp::GoogleCloudStorage
@@ -84,7 +84,7 @@ in_pages!(
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
     /// Short requests, which should fail quickly because the user is waiting.
-    Asking,
+    Request,
     /// Uploads, which retry long enough to survive an outage. With `true`, checksums are also sent to S3 servers
     /// other than Amazon's.
     Uploading(bool),
@@ -122,8 +122,8 @@ impl Settings {
         {
             let pem = input::file(path, limit::CREDENTIAL)
                 .map_err(|reason| Error::File { path: path.to_owned(), reason })?;
-            let authorities = Certificate::from_pem_bundle(&pem).map_err(unusable)?;
-            options = authorities.into_iter().fold(options, ClientOptions::with_root_certificate);
+            let certificates = Certificate::from_pem_bundle(&pem).map_err(settings_error)?;
+            options = certificates.into_iter().fold(options, ClientOptions::with_root_certificate);
         }
         Ok(Settings { bucket: bucket.clone(), variables, options, relay: None })
     }
@@ -137,17 +137,17 @@ impl Settings {
         if let Some(relay) = &self.relay {
             return Ok(Box::new(relay.clone()));
         }
-        let (max_retries, retry_timeout, silence) = match purpose {
-            Purpose::Asking => (4, Duration::from_secs(60), SILENCE),
+        let (max_retries, retry_timeout, read_timeout) = match purpose {
+            Purpose::Request => (4, Duration::from_secs(60), SILENCE),
             // Retries reuse the request's signature, and its token may expire after five minutes.
-            Purpose::Uploading(_) => (20, Duration::from_secs(240), SLOWEST_PART),
+            Purpose::Uploading(_) => (20, Duration::from_secs(240), PART_TIMEOUT),
         };
         let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries, retry_timeout };
-        let (name, options) = (&self.bucket.bucket, self.options.clone().with_read_timeout(silence));
+        let (name, options) = (&self.bucket.bucket, self.options.clone().with_read_timeout(read_timeout));
         macro_rules! builder {
             ($of:ident, $prefix:literal) => {{
                 let builder = $of::new().with_client_options(options).with_http_connector(replies::Connector);
-                self.known($prefix)
+                self.config_entries($prefix)
                     .fold(builder, |all, (key, value)| all.with_config(key, value))
                     .with_retry(retry)
             }};
@@ -165,7 +165,7 @@ impl Settings {
                 {
                     builder = builder.with_checksum_algorithm(Checksum::SHA256);
                 }
-                Box::new(builder.build().map_err(unusable)?)
+                Box::new(builder.build().map_err(settings_error)?)
             }
             Cloud::Claim => {
                 let folder = LocalFileSystem::new_with_prefix(self.bucket.mount());
@@ -177,22 +177,22 @@ impl Settings {
             }
             Cloud::Google => {
                 let builder = builder!(GoogleCloudStorageBuilder, "GOOGLE_").with_bucket_name(name);
-                Box::new(builder.build().map_err(unusable)?)
+                Box::new(builder.build().map_err(settings_error)?)
             }
             Cloud::Azure => {
                 let builder = builder!(MicrosoftAzureBuilder, "AZURE_").with_container_name(name);
-                Box::new(builder.build().map_err(unusable)?)
+                Box::new(builder.build().map_err(settings_error)?)
             }
         })
     }
 
     /// Returns the variables that start with `prefix` and are valid configuration keys.
-    fn known<K: FromStr>(&self, prefix: &str) -> impl Iterator<Item = (K, &str)> {
-        let ours = self.variables.iter().filter(move |(name, _)| name.starts_with(prefix));
-        ours.filter_map(|(name, value)| Some((name.to_ascii_lowercase().parse().ok()?, value.as_str())))
+    fn config_entries<K: FromStr>(&self, prefix: &str) -> impl Iterator<Item = (K, &str)> {
+        let matching = self.variables.iter().filter(move |(name, _)| name.starts_with(prefix));
+        matching.filter_map(|(name, value)| Some((name.to_ascii_lowercase().parse().ok()?, value.as_str())))
     }
 }
 
-fn unusable(error: object_store::Error) -> Error {
+fn settings_error(error: object_store::Error) -> Error {
     Error::Settings(server_message(&error))
 }

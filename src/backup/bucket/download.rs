@@ -10,7 +10,7 @@ use futures::{
 use object_store::{GetOptions, GetRange, GetResult};
 use tokio::time::Instant;
 
-use super::{Bucket, Error, compression, is_encrypted, key, not_read, replies};
+use super::{Bucket, Error, compression, is_encrypted, key, read_error, replies};
 use crate::{
     clients::progress::Meter,
     stack::Address,
@@ -36,16 +36,17 @@ impl Bucket {
         &self,
         from: &Address,
     ) -> Result<BoxStream<'_, Result<Bytes, Error>>, Error> {
-        if let Some(pod) = self.decrypter(from) {
+        if let Some(pod) = self.decrypting_relay(from) {
             return Ok(pod.decrypted(from).await?.boxed());
         }
-        let found = self.stream(from, GetOptions::default()).await.map_err(|error| not_read(from, &error))?;
-        let (size, version) = (found.meta.size, found.meta.e_tag.clone());
+        let found =
+            self.stream(from, GetOptions::default()).await.map_err(|error| read_error(from, &error))?;
+        let (size, etag) = (found.meta.size, found.meta.e_tag.clone());
         let meter = Meter::begin(format!("reading the snapshot from {}", from.holder()), size);
         let download =
-            Download { bucket: self, from: from.clone(), size, version, meter, pieces: found.into_stream() };
+            Download { bucket: self, from: from.clone(), size, etag, meter, pieces: found.into_stream() };
         let pieces = stream::try_unfold(download, |mut download| async move {
-            let piece = download.next().await.map_err(|error| not_read(&download.from, &error))?;
+            let piece = download.next().await.map_err(|error| read_error(&download.from, &error))?;
             Ok(piece.map(|piece| (piece, download)))
         });
         if is_encrypted(from) { self.keys.decrypting(from, pieces.boxed()).await } else { Ok(pieces.boxed()) }
@@ -53,7 +54,7 @@ impl Bucket {
 
     /// Reads and decrypts a whole object in memory, up to the size limit of a change log segment.
     pub(crate) async fn whole(&self, from: &Address) -> Result<Vec<u8>, Error> {
-        if let Some(pod) = self.decrypter(from) {
+        if let Some(pod) = self.decrypting_relay(from) {
             let (mut pieces, mut all) = (pod.decrypted(from).await?, Vec::new());
             while let Some(piece) = pieces.try_next().await? {
                 all.extend(piece);
@@ -72,7 +73,7 @@ impl Bucket {
         };
         let bytes = match read.await {
             Err(object_store::Error::NotFound { .. }) => Err("it was deleted".to_owned()),
-            read => read.map_err(|error| not_read(from, &error))?,
+            read => read.map_err(|error| read_error(from, &error))?,
         };
         let bytes = bytes.map_err(|why| Error::Unusable(from.clone(), why))?;
         if is_encrypted(from) { self.keys.decrypt(from, &bytes, u64::MAX) } else { Ok(bytes.into()) }
@@ -92,7 +93,7 @@ struct Download<'a> {
     bucket: &'a Bucket,
     from: Address,
     size: u64,
-    version: Option<String>,
+    etag: Option<String>,
     meter: Arc<Meter>,
     pieces: BoxStream<'static, object_store::Result<Bytes>>,
 }
@@ -112,7 +113,7 @@ impl Download<'_> {
                     tokio::time::sleep(Duration::from_secs(1)).await;
                     let rest = Some(GetRange::Offset(self.meter.bytes()));
                     let options =
-                        GetOptions { range: rest, if_match: self.version.clone(), ..GetOptions::default() };
+                        GetOptions { range: rest, if_match: self.etag.clone(), ..GetOptions::default() };
                     self.pieces = match self.bucket.stream(&self.from, options).await {
                         Ok(found) => found.into_stream(),
                         Err(error) => stream::iter([Err(error)]).boxed(),

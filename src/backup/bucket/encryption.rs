@@ -42,17 +42,17 @@ pub fn is_encrypted(address: &Address) -> bool {
 
 impl Keys {
     /// Returns an upload buffer for a new object. The buffer encrypts if the object's name ends with `.age`.
-    pub fn outgoing(&self, to: &Address) -> Result<Outgoing, Error> {
-        let ready = Ready::default();
+    pub fn outgoing(&self, to: &Address) -> Result<UploadBuffer, Error> {
+        let ready = SharedBuffer::default();
         if !is_encrypted(to) {
-            return Ok(Outgoing { encrypting: None, ready });
+            return Ok(UploadBuffer { encrypting: None, ready });
         }
         let failed = |why: String| Error::Key(format!("{to} cannot be encrypted: {why}"));
         let keys = self.public.iter().map(|key| recipient::parse(key));
         let keys = keys.collect::<Result<Vec<_>, _>>().map_err(failed)?;
         let encryptor = Encryptor::with_recipients(keys.iter().map(|key| key.as_ref() as &dyn Recipient));
         let encrypting = encryptor.map_err(|error| failed(error.to_string()))?.wrap_output(ready.clone());
-        Ok(Outgoing { encrypting: Some(encrypting.map_err(|error| failed(error.to_string()))?), ready })
+        Ok(UploadBuffer { encrypting: Some(encrypting.map_err(|error| failed(error.to_string()))?), ready })
     }
 
     /// Decrypts a small object, or the first bytes of a large one.
@@ -60,8 +60,8 @@ impl Keys {
         let keys = self.identities(from)?;
         let opened =
             Decryptor::new_buffered(bytes).and_then(|file| file.decrypt(keys.iter().map(as_identity)));
-        let plain = io::Read::take(opened.map_err(|error| not_opened(from, error))?, most);
-        input::all(plain, limit::SEGMENT).map_err(|error| not_read(from, error))
+        let plain = io::Read::take(opened.map_err(|error| header_error(from, error))?, most);
+        input::all(plain, limit::SEGMENT).map_err(|error| read_error(from, error))
     }
 
     /// Decrypts an object piece by piece.
@@ -73,13 +73,13 @@ impl Keys {
         let (keys, from) = (self.identities(from)?, from.clone());
         let file = Decryptor::new_async_buffered(pieces.map_err(io::Error::other).into_async_read()).await;
         let plain = file.and_then(|file| file.decrypt_async(keys.iter().map(as_identity)));
-        let plain = plain.map_err(|error| not_opened(&from, error))?;
+        let plain = plain.map_err(|error| header_error(&from, error))?;
         let pieces = stream::try_unfold(plain, |mut plain| async move {
             let mut piece = vec![0; CHUNK];
             let length = plain.read(&mut piece).await?;
             Ok((length > 0).then(|| (Bytes::from(piece).slice(..length), plain)))
         });
-        Ok(pieces.map_err(move |error| not_read(&from, error)).boxed())
+        Ok(pieces.map_err(move |error| read_error(&from, error)).boxed())
     }
 
     fn identities(&self, of: &Address) -> Result<Vec<Box<dyn Identity + Send + Sync>>, Error> {
@@ -101,18 +101,18 @@ fn as_identity(key: &Box<dyn Identity + Send + Sync>) -> &dyn Identity {
     key.as_ref()
 }
 
-fn not_opened(from: &Address, error: DecryptError) -> Error {
+fn header_error(from: &Address, error: DecryptError) -> Error {
     match error {
         DecryptError::NoMatchingKeys => {
             Error::Key(format!("{from} was not encrypted to any of the keys in {VARIABLE}"))
         }
-        DecryptError::Io(error) => not_read(from, error),
+        DecryptError::Io(error) => read_error(from, error),
         _ => damaged(from),
     }
 }
 
 /// Recovers a download error that `age` passed through. Any other I/O error means that the object is corrupt.
-fn not_read(from: &Address, error: io::Error) -> Error {
+fn read_error(from: &Address, error: io::Error) -> Error {
     error.downcast().unwrap_or_else(|_| damaged(from))
 }
 
@@ -121,12 +121,12 @@ fn damaged(from: &Address) -> Error {
 }
 
 /// Buffers the bytes of an upload, encrypting them if necessary.
-pub struct Outgoing {
-    encrypting: Option<StreamWriter<Ready>>,
-    ready: Ready,
+pub struct UploadBuffer {
+    encrypting: Option<StreamWriter<SharedBuffer>>,
+    ready: SharedBuffer,
 }
 
-impl Outgoing {
+impl UploadBuffer {
     /// Appends the object's next bytes. `is_last` finishes the encryption.
     pub fn add(&mut self, bytes: &[u8], is_last: bool) -> io::Result<()> {
         match &mut self.encrypting {
@@ -152,15 +152,15 @@ impl Outgoing {
 
 /// The bytes to send. The buffer is shared because `age` owns its writer until the encryption finishes.
 #[derive(Clone, Default)]
-struct Ready(Arc<Mutex<Vec<u8>>>);
+struct SharedBuffer(Arc<Mutex<Vec<u8>>>);
 
-impl Ready {
+impl SharedBuffer {
     fn bytes(&self) -> MutexGuard<'_, Vec<u8>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Write for Ready {
+impl Write for SharedBuffer {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.bytes().write(bytes)
     }

@@ -7,8 +7,8 @@ impl Error {
     /// Returns advice for the user, or `None` if the cause is not recognised.
     pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
         match self {
-            Error::Settings(_) => Some(credentials(cloud)),
-            Error::Refused { reason, .. } => of_refusal(reason, cloud, has_credentials(cloud)),
+            Error::Settings(_) => Some(credentials_help(cloud)),
+            Error::Refused { reason, .. } => help_for_failed_request(reason, cloud, has_credentials(cloud)),
             Error::Key(_) => Some(format!(
                 "set {VARIABLE} to the private key for `backup.encrypt_to`, and to any earlier ones"
             )),
@@ -17,24 +17,29 @@ impl Error {
     }
 }
 
-fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<String> {
-    let says = |words: &[&str]| words.iter().any(|word| reason.contains(word));
-    let help = if says(&["NoSuchBucket", "InvalidBucketName", "ContainerNotFound", "InvalidResourceName"]) {
+fn help_for_failed_request(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<String> {
+    let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
+    let help = if mentions_any(&[
+        "NoSuchBucket",
+        "InvalidBucketName",
+        "ContainerNotFound",
+        "InvalidResourceName",
+    ]) {
         "create the bucket, or correct its name in `backup.bucket`"
-    } else if says(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
+    } else if mentions_any(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
         "set `backup.region` to the region of the bucket"
-    } else if says(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
+    } else if mentions_any(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "give these credentials the permissions that docs/buckets.md lists, or use others"
-    } else if says(&["certificate"]) {
+    } else if mentions_any(&["certificate"]) {
         "trust the server's CA, as docs/buckets.md describes"
-    } else if says(&["NoSuchKey", "BlobNotFound"]) {
+    } else if mentions_any(&["NoSuchKey", "BlobNotFound"]) {
         "`etcdctl-stack backups FILE` lists what the bucket has"
     } else if !has_credentials
-        || says(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
+        || mentions_any(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
     {
         // Without credentials in the environment, a connection error may come from the cloud's metadata service.
-        return Some(credentials(cloud));
-    } else if says(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
+        return Some(credentials_help(cloud));
+    } else if mentions_any(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
         "this machine has to reach the bucket's server: check the network, and `backup.endpoint`. With `backup.image`, a pod does that instead"
     } else {
         return None;
@@ -42,7 +47,7 @@ fn of_refusal(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<Strin
     Some(help.to_owned())
 }
 
-fn credentials(cloud: Cloud) -> String {
+fn credentials_help(cloud: Cloud) -> String {
     let (usual, others) = match cloud {
         Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
         Cloud::Claim => {
@@ -59,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_error_about_credentials_gets_the_help_about_them() {
+    fn advice_matches_the_cause_of_the_error() {
         for (reason, help) in [
             ("InvalidBucketName: The specified bucket is not valid.", "`backup.bucket`"),
             ("connection closed before message completed", "has to reach"),
@@ -67,8 +72,8 @@ mod tests {
             ("ExpiredToken: The provided token has expired.", "AWS_ACCESS_KEY_ID"),
             ("SignatureDoesNotMatch", "AWS_ACCESS_KEY_ID"),
         ] {
-            assert!(of_refusal(reason, Cloud::S3, true).unwrap().contains(help), "{reason}");
+            assert!(help_for_failed_request(reason, Cloud::S3, true).unwrap().contains(help), "{reason}");
         }
-        assert_eq!(of_refusal("SlowDown", Cloud::S3, true), None);
+        assert_eq!(help_for_failed_request("SlowDown", Cloud::S3, true), None);
     }
 }

@@ -7,14 +7,14 @@ use tokio::{fs::File, io::AsyncReadExt as _};
 use super::{
     Described, Error,
     compression::Compressor,
-    encryption::{Keys, Outgoing},
+    encryption::{Keys, UploadBuffer},
 };
 use crate::{stack::Address, value::snapshot_name::is_compressed};
 
 /// The size of every part but the last.
-const PART: usize = 8 << 20;
+const PART_SIZE: usize = 8 << 20;
 /// How much of the file is read at a time.
-const PIECE: usize = 1 << 20;
+const READ_SIZE: usize = 1 << 20;
 
 /// A file that is being uploaded.
 pub struct Parts {
@@ -24,7 +24,7 @@ pub struct Parts {
     /// `None` once the last piece has been read. An empty file has one piece too.
     unread: Option<u64>,
     compressor: Option<Compressor>,
-    outgoing: Outgoing,
+    outgoing: UploadBuffer,
 }
 
 /// One part of an upload.
@@ -51,15 +51,15 @@ impl Parts {
 
     /// Whether the first part is certain to be the only one. Encryption adds a little, and so can compression.
     pub fn is_single(&self) -> bool {
-        self.size <= (PART - PIECE) as u64
+        self.size <= (PART_SIZE - READ_SIZE) as u64
     }
 
     pub async fn next(&mut self) -> io::Result<Part> {
         let mut bytes_read = 0;
         while let Some(unread) = self.unread
-            && self.outgoing.ready() < PART
+            && self.outgoing.ready() < PART_SIZE
         {
-            let mut piece = vec![0; PIECE.min(usize::try_from(unread).unwrap_or(PIECE))];
+            let mut piece = vec![0; READ_SIZE.min(usize::try_from(unread).unwrap_or(READ_SIZE))];
             bytes_read += self.file.read_exact(&mut piece).await?;
             let is_last = unread == piece.len() as u64;
             self.unread = if is_last { None } else { Some(unread - piece.len() as u64) };
@@ -68,6 +68,6 @@ impl Parts {
             }
             self.outgoing.add(&piece, is_last)?;
         }
-        Ok(Part { bytes: self.outgoing.take(PART), bytes_read })
+        Ok(Part { bytes: self.outgoing.take(PART_SIZE), bytes_read })
     }
 }

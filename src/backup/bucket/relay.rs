@@ -16,7 +16,7 @@ use object_store::{
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _};
 
-use super::{Described, Error, connect::Server, not_read};
+use super::{Described, Error, connect::Server, read_error};
 use crate::{
     clients::etcd::{Dial, Stream},
     stack::Address,
@@ -74,21 +74,24 @@ pub(super) async fn send(to: &mut impl Stream, bytes: &[u8]) -> io::Result<()> {
     to.flush().await
 }
 
-fn failed(why: impl ToString) -> object_store::Error {
+fn relay_error(why: impl ToString) -> object_store::Error {
     object_store::Error::Generic { store: "pod", source: why.to_string().into() }
 }
 
-async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> Result<T> {
-    tokio::time::timeout(crate::value::transfer::SILENCE, work).await.map_err(failed)?.map_err(failed)
+async fn with_timeout<T>(work: impl Future<Output = io::Result<T>>) -> Result<T> {
+    tokio::time::timeout(crate::value::transfer::SILENCE, work)
+        .await
+        .map_err(relay_error)?
+        .map_err(relay_error)
 }
 
-fn found((path, size): (String, u64)) -> ObjectMeta {
+fn object_meta((path, size): (String, u64)) -> ObjectMeta {
     ObjectMeta { location: path.into(), last_modified: Default::default(), size, e_tag: None, version: None }
 }
 
 impl Relay {
     async fn ask(&self, ask: Ask, path: &str) -> Result<(Reply, BoxStream<'static, Result<Bytes>>)> {
-        let (reply, pod) = in_time(async {
+        let (reply, pod) = with_timeout(async {
             let mut pod = (self.dial)().await?;
             send(&mut pod, &serde_json::to_vec(&(&self.token, ask, path))?).await?;
             Ok((receive_json::<Result<Reply, Refusal>>(&mut pod).await?, pod))
@@ -100,10 +103,10 @@ impl Relay {
         };
         // An empty message marks the end of the data, so a broken connection is never mistaken for the end.
         let pieces = stream::try_unfold(pod, |mut pod| async move {
-            let piece = in_time(receive(&mut pod)).await?;
+            let piece = with_timeout(receive(&mut pod)).await?;
             Ok((!piece.is_empty()).then(|| (Bytes::from(piece), pod)))
         });
-        Ok((reply.map_err(|why| why.map_or_else(absent, failed))?, pieces.boxed()))
+        Ok((reply.map_err(|why| why.map_or_else(absent, relay_error))?, pieces.boxed()))
     }
 
     /// Whether the pod responds. The request also resets the pod's idle timeout.
@@ -114,8 +117,8 @@ impl Relay {
     pub(super) async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
         let reply = self.ask(Ask::Describe, &snapshot.path).await;
         reply
-            .and_then(|(reply, _)| reply.described.ok_or_else(|| failed("no answer")))
-            .map_err(|why| not_read(snapshot, &why))
+            .and_then(|(reply, _)| reply.described.ok_or_else(|| relay_error("no answer")))
+            .map_err(|why| read_error(snapshot, &why))
     }
 
     /// Streams an object that the pod decrypts.
@@ -124,8 +127,8 @@ impl Relay {
         from: &Address,
     ) -> Result<BoxStream<'static, Result<Bytes, Error>>, Error> {
         let (pieces, from) =
-            (self.ask(Ask::Decrypt, &from.path).await.map_err(|why| not_read(from, &why))?.1, from.clone());
-        Ok(pieces.map_err(move |why| not_read(&from, &why)).boxed())
+            (self.ask(Ask::Decrypt, &from.path).await.map_err(|why| read_error(from, &why))?.1, from.clone());
+        Ok(pieces.map_err(move |why| read_error(&from, &why)).boxed())
     }
 }
 
@@ -140,11 +143,11 @@ impl ObjectStore for Relay {
             None => (0, None),
             Some(GetRange::Offset(start)) => (start, None),
             Some(GetRange::Bounded(range)) => (range.start, Some(range.end)),
-            Some(GetRange::Suffix(_)) => return Err(failed(NOT_RELAYED)),
+            Some(GetRange::Suffix(_)) => return Err(relay_error(NOT_RELAYED)),
         };
         let (mut reply, pieces) =
             self.ask(if options.head { Ask::Size } else { Ask::Read(start, end) }, key.as_ref()).await?;
-        let meta = found(reply.objects.pop().ok_or_else(|| failed("no answer"))?);
+        let meta = object_meta(reply.objects.pop().ok_or_else(|| relay_error("no answer"))?);
         let (range, payload) = (start..end.unwrap_or(meta.size), GetResultPayload::Stream(pieces));
         Ok(GetResult { payload, meta, range, attributes: Default::default(), extensions: Default::default() })
     }
@@ -153,7 +156,7 @@ impl ObjectStore for Relay {
         let (relay, below) = (self.clone(), below.cloned().unwrap_or_default());
         let all = async move { relay.ask(Ask::List, below.as_ref()).await };
         stream::once(all)
-            .map_ok(|(reply, _)| stream::iter(reply.objects).map(found).map(Ok))
+            .map_ok(|(reply, _)| stream::iter(reply.objects).map(object_meta).map(Ok))
             .try_flatten()
             .boxed()
     }
@@ -161,26 +164,26 @@ impl ObjectStore for Relay {
     async fn list_with_delimiter(&self, below: Option<&Key>) -> Result<ListResult> {
         let (Reply { objects, folders, .. }, _) = self.ask(Ask::Level, below.map_or("", Key::as_ref)).await?;
         let (objects, common_prefixes) =
-            (objects.into_iter().map(found).collect(), folders.into_iter().map(Key::from).collect());
+            (objects.into_iter().map(object_meta).collect(), folders.into_iter().map(Key::from).collect());
         Ok(ListResult { common_prefixes, objects, extensions: Default::default() })
     }
 
     async fn put_opts(&self, key: &Key, payload: PutPayload, _: PutOptions) -> Result<PutResult> {
-        let text = String::from_utf8(Bytes::from(payload).into()).map_err(|_| failed(NOT_RELAYED))?;
+        let text = String::from_utf8(Bytes::from(payload).into()).map_err(|_| relay_error(NOT_RELAYED))?;
         drop(self.ask(Ask::Write(text), key.as_ref()).await?);
         Ok(PutResult { e_tag: None, version: None, extensions: Default::default() })
     }
 
     async fn put_multipart_opts(&self, _: &Key, _: PutMultipartOptions) -> Result<Box<dyn MultipartUpload>> {
-        Err(failed(NOT_RELAYED))
+        Err(relay_error(NOT_RELAYED))
     }
 
     fn delete_stream(&self, keys: BoxStream<'static, Result<Key>>) -> BoxStream<'static, Result<Key>> {
-        keys.map(|_| Err(failed(NOT_RELAYED))).boxed()
+        keys.map(|_| Err(relay_error(NOT_RELAYED))).boxed()
     }
 
     async fn copy_opts(&self, _: &Key, _: &Key, _: CopyOptions) -> Result<()> {
-        Err(failed(NOT_RELAYED))
+        Err(relay_error(NOT_RELAYED))
     }
 }
 

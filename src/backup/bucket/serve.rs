@@ -14,33 +14,33 @@ use tokio::{
 };
 
 use super::{
-    Bucket, Error, not_read,
+    Bucket, Error, read_error,
     relay::{Ask, Refusal, Reply, receive_json, send},
     server_message,
 };
 use crate::{stack::Address, value::canonical::sha256};
 
 /// The pod exits after this long without a request, since its client may have been killed.
-const IDLE: Duration = Duration::from_secs(300);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
 
 type Pieces<'a> = LocalBoxStream<'a, Result<Bytes, Error>>;
 
 impl Bucket {
     /// Serves requests whose token hashes to `hash`, until the idle timeout expires.
     pub(crate) async fn serve(&self, bucket: &Address, listener: TcpListener, hash: &str) -> io::Result<()> {
-        let mut open = FuturesUnordered::new();
+        let mut connections = FuturesUnordered::new();
         loop {
             tokio::select! {
-                accepted = listener.accept() => open.push(self.answer(bucket, accepted?.0, hash)),
-                Some(_) = open.next() => {}
-                () = tokio::time::sleep(IDLE), if open.is_empty() => return Ok(()),
+                accepted = listener.accept() => connections.push(self.handle_connection(bucket, accepted?.0, hash)),
+                Some(_) = connections.next() => {}
+                () = tokio::time::sleep(IDLE_TIMEOUT), if connections.is_empty() => return Ok(()),
             }
         }
     }
 
-    async fn answer(&self, bucket: &Address, mut tool: TcpStream, hash: &str) -> io::Result<()> {
-        tool.set_nodelay(true)?;
-        let (token, ask, path): (String, Ask, String) = receive_json(&mut tool).await?;
+    async fn handle_connection(&self, bucket: &Address, mut client: TcpStream, hash: &str) -> io::Result<()> {
+        client.set_nodelay(true)?;
+        let (token, ask, path): (String, Ask, String) = receive_json(&mut client).await?;
         if sha256(&token.into()) != hash {
             return Ok(());
         }
@@ -49,21 +49,21 @@ impl Bucket {
             Ok((reply, pieces)) => (Ok(reply), pieces),
             Err(why) => (Err(why), stream::empty().boxed_local()),
         };
-        send(&mut tool, &serde_json::to_vec(&reply)?).await?;
+        send(&mut client, &serde_json::to_vec(&reply)?).await?;
         while let Some(piece) = pieces.try_next().await.map_err(io::Error::other)? {
             if !piece.is_empty() {
-                send(&mut tool, &piece).await?;
+                send(&mut client, &piece).await?;
             }
         }
-        send(&mut tool, &[]).await?;
+        send(&mut client, &[]).await?;
         // Let the client close first. A port-forward drops data in flight soon after this side closes.
-        drop(tokio::time::timeout(IDLE, tool.read_u8()).await);
+        drop(tokio::time::timeout(IDLE_TIMEOUT, client.read_u8()).await);
         Ok(())
     }
 
     async fn reply<'a>(&'a self, ask: Ask, address: &'a Address) -> Result<(Reply, Pieces<'a>), Refusal> {
         let (mut reply, mut pieces) = (Reply::default(), stream::empty().boxed_local());
-        let why = |error: Error| match error {
+        let to_message = |error: Error| match error {
             Error::Refused { reason, .. } => reason,
             Error::Key(why) => format!("{why}, in the Secret that `backup.secret` names and on this machine"),
             other => other.to_string(),
@@ -72,25 +72,29 @@ impl Bucket {
             Ask::Hello => {}
             Ask::Size => reply
                 .objects
-                .push((address.path.clone(), self.size(address).await.map_err(why)?.ok_or(None)?)),
+                .push((address.path.clone(), self.size(address).await.map_err(to_message)?.ok_or(None)?)),
             Ask::Read(start, end) => {
                 let range = end
                     .map(|end| GetRange::Bounded(start..end))
                     .or((start > 0).then_some(GetRange::Offset(start)));
                 let found = self.stream(address, GetOptions { range, ..GetOptions::default() }).await;
-                let found = found.map_err(|it| {
-                    (!matches!(it, object_store::Error::NotFound { .. })).then(|| server_message(&it))
+                let found = found.map_err(|error| {
+                    (!matches!(error, object_store::Error::NotFound { .. })).then(|| server_message(&error))
                 })?;
                 reply.objects.push((address.path.clone(), found.meta.size));
-                pieces = found.into_stream().map_err(|error| not_read(address, &error)).boxed_local();
+                pieces = found.into_stream().map_err(|error| read_error(address, &error)).boxed_local();
             }
-            Ask::Decrypt => pieces = self.decrypted(address).await.map_err(why)?.boxed_local(),
-            Ask::Describe => reply.described = Some(self.describe(address).await.map_err(why)?),
+            Ask::Decrypt => pieces = self.decrypted(address).await.map_err(to_message)?.boxed_local(),
+            Ask::Describe => reply.described = Some(self.describe(address).await.map_err(to_message)?),
             Ask::List => reply.objects.extend(
-                self.list(address).await.map_err(why)?.into_iter().map(|(one, size)| (one.path, size)),
+                self.list(address)
+                    .await
+                    .map_err(to_message)?
+                    .into_iter()
+                    .map(|(object, size)| (object.path, size)),
             ),
-            Ask::Level => (reply.folders, reply.objects) = self.level(address).await.map_err(why)?,
-            Ask::Write(text) => self.write(text.as_bytes(), address).await.map_err(why)?,
+            Ask::Level => (reply.folders, reply.objects) = self.level(address).await.map_err(to_message)?,
+            Ask::Write(text) => self.write(text.as_bytes(), address).await.map_err(to_message)?,
         }
         Ok((reply, pieces))
     }

@@ -22,12 +22,12 @@ use crate::{
 };
 
 /// The extension of the file that describes an encrypted snapshot.
-const ABOUT: &str = "about.json";
+const DESCRIPTION_EXTENSION: &str = "about.json";
 /// How many proofs are read at once.
-const AT_ONCE: usize = 8;
+const CONCURRENT_PROOF_READS: usize = 8;
 /// The size of each range request when looking up values in a remote database.
-const BLOCK: u64 = 64 << 10;
-const BLOCKS: usize = 64;
+const BLOCK_SIZE: u64 = 64 << 10;
+const MAX_BLOCKS: usize = 64;
 
 /// A snapshot's metadata. It is stored as JSON next to an encrypted snapshot, and at the end of a compressed
 /// snapshot.
@@ -57,70 +57,77 @@ impl Bucket {
     ///
     /// Fails if the snapshot is missing or truncated, or no private key matches.
     pub async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
-        if let Some(pod) = self.decrypter(snapshot) {
+        if let Some(pod) = self.decrypting_relay(snapshot) {
             return pod.describe(snapshot).await;
         }
         let bytes = self.head(snapshot).await?.size;
         if is_encrypted(snapshot) {
             // Check the key now, so that a restore never starts with a snapshot that it cannot decrypt.
-            self.keys.decrypt(snapshot, &self.range(snapshot, 0..bytes.min(4 * BLOCK)).await?, 1)?;
-            return self.about(snapshot).await;
+            self.keys.decrypt(snapshot, &self.range(snapshot, 0..bytes.min(4 * BLOCK_SIZE)).await?, 1)?;
+            return self.read_description(snapshot).await;
         }
         if is_compressed(&snapshot.path) {
             let why = "it does not end with its description. If another tool compressed it, download it and name the file";
             let described = self.description_at_end(snapshot, bytes).await?;
             return described.ok_or_else(|| compression::damaged(snapshot, why));
         }
-        snapshot::has_trailer(bytes)?;
-        let sha256 = hex(&self.end(snapshot, bytes, TRAILER).await?);
+        snapshot::require_trailer(bytes)?;
+        let sha256 = hex(&self.read_suffix(snapshot, bytes, TRAILER).await?);
         let mut blocks: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
         // The bbolt reader is synchronous, so run it, download the first block that it missed, and repeat.
         loop {
-            let lacks = Cell::new(None);
+            let missing_block = Cell::new(None);
             let contents = snapshot::contents_of(&|at, into| {
                 for (at, byte) in (at..bytes).zip(&mut *into) {
-                    let Some(block) = blocks.get(&(at / BLOCK)) else {
-                        lacks.set(lacks.get().or(Some(at / BLOCK)));
+                    let Some(block) = blocks.get(&(at / BLOCK_SIZE)) else {
+                        missing_block.set(missing_block.get().or(Some(at / BLOCK_SIZE)));
                         return None;
                     };
-                    *byte = *block.get(usize::try_from(at % BLOCK).ok()?)?;
+                    *byte = *block.get(usize::try_from(at % BLOCK_SIZE).ok()?)?;
                 }
                 (at.checked_add(into.len() as u64)? <= bytes).then_some(())
             });
-            let block = match lacks.get() {
-                Some(block) if blocks.len() < BLOCKS => block,
+            let block = match missing_block.get() {
+                Some(block) if blocks.len() < MAX_BLOCKS => block,
                 _ => return Ok(Described { sha256, bytes, contents }),
             };
-            blocks.insert(block, self.range(snapshot, block * BLOCK..bytes.min((block + 1) * BLOCK)).await?);
+            blocks.insert(
+                block,
+                self.range(snapshot, block * BLOCK_SIZE..bytes.min((block + 1) * BLOCK_SIZE)).await?,
+            );
         }
     }
 
-    async fn about(&self, encrypted: &Address) -> Result<Described, Error> {
-        let about = beside(encrypted, ABOUT);
-        let described = self.read(&about).await?.and_then(|json| serde_json::from_slice(&json).ok());
+    async fn read_description(&self, encrypted: &Address) -> Result<Described, Error> {
+        let description = metadata_address(encrypted, DESCRIPTION_EXTENSION);
+        let described = self.read(&description).await?.and_then(|json| serde_json::from_slice(&json).ok());
         let reason =
             "it is missing or damaged; download the snapshot, decrypt it with `age -d`, and name that file";
-        described
-            .ok_or_else(|| Error::Refused { what: format!("reading {about}"), reason: reason.to_owned() })
+        described.ok_or_else(|| Error::Refused {
+            what: format!("reading {description}"),
+            reason: reason.to_owned(),
+        })
     }
 
     /// Reads the description that a compressed snapshot of this size ends with; `None` if it is truncated.
     async fn description_at_end(&self, snapshot: &Address, size: u64) -> Result<Option<Described>, Error> {
-        Ok(compression::description_in(&self.end(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?))
+        Ok(compression::description_in(
+            &self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?,
+        ))
     }
 
     /// Returns a snapshot's SHA-256 without verifying it. If an unencrypted snapshot is truncated, the result
     /// matches no proof.
     pub(crate) async fn sha256(&self, snapshot: &Address, size: u64) -> Result<String, Error> {
         if is_encrypted(snapshot) {
-            return Ok(self.about(snapshot).await?.sha256);
+            return Ok(self.read_description(snapshot).await?.sha256);
         }
         if is_compressed(&snapshot.path)
             && let Some(described) = self.description_at_end(snapshot, size).await?
         {
             return Ok(described.sha256);
         }
-        Ok(hex(&self.end(snapshot, size, TRAILER).await?))
+        Ok(hex(&self.read_suffix(snapshot, size, TRAILER).await?))
     }
 
     /// Returns how much disk a snapshot needs once it is downloaded. This needs no private key.
@@ -128,7 +135,7 @@ impl Bucket {
         if !is_compressed(&snapshot.path) {
             Ok(self.head(snapshot).await?.size)
         } else if is_encrypted(snapshot) {
-            Ok(self.about(snapshot).await?.bytes)
+            Ok(self.read_description(snapshot).await?.bytes)
         } else {
             Ok(self.describe(snapshot).await?.bytes)
         }
@@ -139,13 +146,13 @@ impl Bucket {
         if !is_encrypted(to) {
             return self.put(file, to).await;
         }
-        let about = beside(to, ABOUT);
-        self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &about).await?;
+        let description = metadata_address(to, DESCRIPTION_EXTENSION);
+        self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &description).await?;
         let stored = self.put(file, to).await;
         // Clean up only on a PVC. A server may still complete an upload that appeared to fail, and that snapshot
         // would need its description.
         if stored.is_err() && to.cloud == Cloud::Claim && matches!(self.size(to).await, Ok(None)) {
-            drop(self.delete(&about).await);
+            drop(self.delete(&description).await);
         }
         stored
     }
@@ -170,7 +177,7 @@ impl Bucket {
     ///
     /// Fails if the upload fails.
     pub async fn store_proof(&self, snapshot: &Address, copy: &Path) -> Result<(), Error> {
-        self.put(&snapshot::proof_of(copy), &beside(snapshot, PROOF)).await
+        self.put(&snapshot::proof_of(copy), &metadata_address(snapshot, PROOF)).await
     }
 
     /// Lists a stack's snapshots, newest first, and reads their proofs.
@@ -180,12 +187,13 @@ impl Bucket {
     /// If the server refuses to list them.
     pub async fn kept(&self, below: &Address, namespace: &str, stack: &str) -> Result<Vec<Kept>, Error> {
         let snapshots = self.listed(below, namespace, stack).await?;
-        let proven = async |(kept, address): (Kept, Address)| match self.proof(&address, kept.bytes).await {
+        let with_proof = async |(kept, address): (Kept, Address)| match self.proof(&address, kept.bytes).await
+        {
             Ok(proof) => kept.with(proof),
             // The snapshot may have moved to archive storage. That should not hide the other snapshots.
             Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
         };
-        Ok(stream::iter(snapshots).map(proven).buffered(AT_ONCE).collect().await)
+        Ok(stream::iter(snapshots).map(with_proof).buffered(CONCURRENT_PROOF_READS).collect().await)
     }
 
     /// Like [`Self::kept`], but does not read the proofs.
@@ -202,13 +210,13 @@ impl Bucket {
         };
         let mut all: Vec<(Kept, Address)> =
             self.level(below).await?.1.into_iter().filter_map(snapshot).collect();
-        all.sort_by_key(|(one, _)| std::cmp::Reverse((one.saved_at, one.revision)));
+        all.sort_by_key(|(kept, _)| std::cmp::Reverse((kept.saved_at, kept.revision)));
         Ok(all)
     }
 
     /// Reads a snapshot's proof. Returns `None` if it is missing or was written for a different SHA-256.
     async fn proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
-        let Some(proof) = self.read(&beside(address, PROOF)).await? else { return Ok(None) };
+        let Some(proof) = self.read(&metadata_address(address, PROOF)).await? else { return Ok(None) };
         Ok(Proof::of(&proof, &self.sha256(address, size).await?))
     }
 
@@ -218,9 +226,13 @@ impl Bucket {
     ///
     /// Fails if the server rejects a deletion.
     pub async fn delete_snapshot(&self, address: &Address) -> Result<(), Error> {
-        self.delete(&beside(address, PROOF)).await?;
+        self.delete(&metadata_address(address, PROOF)).await?;
         self.delete(address).await?;
-        if is_encrypted(address) { self.delete(&beside(address, ABOUT)).await } else { Ok(()) }
+        if is_encrypted(address) {
+            self.delete(&metadata_address(address, DESCRIPTION_EXTENSION)).await
+        } else {
+            Ok(())
+        }
     }
 
     /// Downloads a snapshot to a local directory, unless an intact copy is already there.
@@ -230,8 +242,10 @@ impl Bucket {
     /// Fails if the snapshot is missing or corrupt, or cannot be saved.
     pub async fn fetch(&self, from: &Address, folder: &Path) -> Result<PathBuf, Error> {
         let file = folder.join(plain_name(from));
-        let is_here = snapshot::sha256(&file).ok();
-        if is_here.is_some() && is_here == Some(self.sha256(from, self.head(from).await?.size).await?) {
+        let local_sha256 = snapshot::sha256(&file).ok();
+        if local_sha256.is_some()
+            && local_sha256 == Some(self.sha256(from, self.head(from).await?.size).await?)
+        {
             return Ok(file);
         }
         self.download(from, &file).await?;
@@ -254,7 +268,7 @@ pub(crate) fn plain_name(address: &Address) -> &str {
 }
 
 /// Returns the address of a snapshot's proof or description.
-fn beside(snapshot: &Address, extension: &str) -> Address {
+fn metadata_address(snapshot: &Address, extension: &str) -> Address {
     let path = Path::new(snapshot.path.trim_end_matches(ENCRYPTED)).with_extension(extension);
     Address { path: path.display().to_string(), ..snapshot.clone() }
 }

@@ -6,23 +6,25 @@ use crate::stack::{Backup, Cloud};
 
 /// Checks that the server may receive a snapshot: it must be the cloud's default, or named by the user.
 pub fn may_get_database(backup: &Backup) -> Result<(), Error> {
-    confirmed("the database", backup, &environment())
+    require_confirmed_server("the database", backup, &environment())
 }
 
 /// Checks that the server may receive this machine's credentials. Any server is acceptable if requests are only
 /// signed with a static key, because a signature does not reveal the key.
-pub fn may_get_credentials(backup: &Backup, set: &[(String, String)]) -> Result<(), Error> {
+pub fn require_safe_for_credentials(backup: &Backup, env_vars: &[(String, String)]) -> Result<(), Error> {
     let has = |names: &[&str]| {
-        set.iter().any(|(name, value)| names.contains(&&*name.to_ascii_uppercase()) && !value.is_empty())
+        env_vars.iter().any(|(name, value)| names.contains(&&*name.to_ascii_uppercase()) && !value.is_empty())
     };
     let only_signs = match backup.bucket.cloud {
         Cloud::S3 => {
-            set.iter().any(|(name, _)| name == "AWS_ACCESS_KEY_ID")
+            env_vars.iter().any(|(name, _)| name == "AWS_ACCESS_KEY_ID")
                 && !has(&["AWS_SESSION_TOKEN", "AWS_TOKEN", "AWS_SSE_CUSTOMER_KEY_BASE64"])
         }
         Cloud::Google | Cloud::Claim => false,
         Cloud::Azure => {
-            set.iter().any(|(name, _)| name == "AZURE_STORAGE_ACCOUNT_KEY" || name == "AZURE_STORAGE_KEY")
+            env_vars
+                .iter()
+                .any(|(name, _)| name == "AZURE_STORAGE_ACCOUNT_KEY" || name == "AZURE_STORAGE_KEY")
                 && !has(&[
                     "AZURE_STORAGE_TOKEN",
                     "AZURE_FABRIC_SESSION_TOKEN",
@@ -31,16 +33,21 @@ pub fn may_get_credentials(backup: &Backup, set: &[(String, String)]) -> Result<
                 ])
         }
     };
-    if only_signs { Ok(()) } else { confirmed("this machine's token", backup, set) }
+    if only_signs { Ok(()) } else { require_confirmed_server("this machine's token", backup, env_vars) }
 }
 
-fn confirmed(what: &'static str, backup: &Backup, set: &[(String, String)]) -> Result<(), Error> {
+fn require_confirmed_server(
+    what: &'static str,
+    backup: &Backup,
+    env_vars: &[(String, String)],
+) -> Result<(), Error> {
     // A region becomes part of a host name, so anything but a plain word can name a server.
     let is_word = |value: &str| value.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
     let is_named = |value: &str| {
-        let means_it = |name: &str| backup.variables().any(|one| one == (name, value));
-        set.iter()
-            .any(|(name, own)| means_it(name) && own.trim_end_matches('/') == value.trim_end_matches('/'))
+        let is_same_setting = |name: &str| backup.variables().any(|pair| pair == (name, value));
+        env_vars.iter().any(|(name, own)| {
+            is_same_setting(name) && own.trim_end_matches('/') == value.trim_end_matches('/')
+        })
     };
     let mut servers = backup.variables().filter(|(_, value)| !is_word(value));
     match servers.find(|(_, value)| backup.is_stored && !is_named(value)) {
@@ -75,10 +82,11 @@ mod tests {
             let text =
                 format!("[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = '{bucket}://c'\n{setting}");
             let own = crate::stack::parse_and_check("a.toml", &text).unwrap().stack.backup.unwrap();
-            let set = variables.split(' ').filter_map(|one| one.split_once('='));
-            let set: Vec<_> = set.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-            assert!(may_get_credentials(&own, &set).is_ok());
-            let needs = match may_get_credentials(&Backup { is_stored: true, ..own }, &set) {
+            let env_vars = variables.split(' ').filter_map(|pair| pair.split_once('='));
+            let env_vars: Vec<_> =
+                env_vars.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+            assert!(require_safe_for_credentials(&own, &env_vars).is_ok());
+            let needs = match require_safe_for_credentials(&Backup { is_stored: true, ..own }, &env_vars) {
                 Err(Error::Unconfirmed { variable, .. }) => Some(variable),
                 _ => None,
             };

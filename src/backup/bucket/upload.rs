@@ -18,9 +18,9 @@ use crate::{
 };
 
 /// How many parts are in memory at once.
-const AT_ONCE: usize = 2;
+const CONCURRENT_PARTS: usize = 2;
 /// How long we wait for the server to abort an upload.
-const ABORTING: Duration = Duration::from_secs(5);
+const ABORT_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Bucket {
     /// Uploads a file atomically: the object only appears once it is complete.
@@ -40,7 +40,7 @@ impl Bucket {
             {
                 self.put_with(true, file, to).await
             }
-            done => done.map_err(|error| if_full(to, error)),
+            done => done.map_err(|error| explain_full_pvc(to, error)),
         }
     }
 
@@ -57,7 +57,7 @@ impl Bucket {
     /// Names are never reused for different contents, so a failed write counts as a success if the object exists.
     /// The response to an earlier attempt may have been lost, and the bucket may forbid overwriting.
     pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
-        let payload = PutPayload::from(self.as_stored(to, bytes)?);
+        let payload = PutPayload::from(self.encrypt_if_needed(to, bytes)?);
         loop {
             let store = self.with_checksums.get();
             let put = store.unwrap_or(&self.store).put(&key(to), payload.clone()).await;
@@ -66,13 +66,13 @@ impl Bucket {
                     drop(self.with_checksums.set(self.settings.connect(Purpose::Uploading(true))?));
                 }
                 Err(_) if self.store.head(&key(to)).await.is_ok() => return Ok(()),
-                done => return done.map(drop).map_err(|error| if_full(to, error)),
+                done => return done.map(drop).map_err(|error| explain_full_pvc(to, error)),
             }
         }
     }
 
     /// Encrypts a small object if its name requires that.
-    pub(super) fn as_stored(&self, to: &Address, bytes: &[u8]) -> Result<Vec<u8>, Error> {
+    pub(super) fn encrypt_if_needed(&self, to: &Address, bytes: &[u8]) -> Result<Vec<u8>, Error> {
         let mut outgoing = self.keys.outgoing(to)?;
         outgoing
             .add(bytes, true)
@@ -100,11 +100,11 @@ impl Bucket {
             store.put(&key(to), bytes.into()).await.map_err(refused)?;
             count(bytes_read);
         } else {
-            let mut upload = Unfinished(Some(store.put_multipart(&key(to)).await.map_err(refused)?));
+            let mut upload = AbortOnDrop(Some(store.put_multipart(&key(to)).await.map_err(refused)?));
             let mut sending = FuturesUnordered::new();
             let mut is_read = false;
             while let Some(parts) = upload.0.as_mut() {
-                if !is_read && sending.len() < AT_ONCE {
+                if !is_read && sending.len() < CONCURRENT_PARTS {
                     let Part { bytes, bytes_read } = source.next().await.map_err(in_file)?;
                     is_read = bytes.is_empty();
                     let sent = (!is_read).then(|| parts.put_part(bytes.into()));
@@ -124,9 +124,9 @@ impl Bucket {
 
 /// Rewords the error for a full PVC. The OS message would be mistaken for a pod that ran out of ephemeral storage,
 /// where a retry helps. The message includes advice, because only a pod's error reaches the user, without its help.
-fn if_full(to: &Address, error: Error) -> Error {
+fn explain_full_pvc(to: &Address, error: Error) -> Error {
     match error {
-        Error::Refused { what, reason } if to.cloud == Cloud::Claim && has_no_room(&reason) => {
+        Error::Refused { what, reason } if to.cloud == Cloud::Claim && is_out_of_space(&reason) => {
             Error::Refused { what, reason: "the PVC is full; enlarge it, or delete files from it".to_owned() }
         }
         other => other,
@@ -137,7 +137,8 @@ fn if_full(to: &Address, error: Error) -> Error {
 fn delete_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
-        let age = entry.metadata().and_then(|it| it.modified()).ok().and_then(|at| at.elapsed().ok());
+        let age =
+            entry.metadata().and_then(|metadata| metadata.modified()).ok().and_then(|at| at.elapsed().ok());
         let is_upload =
             name.rsplit_once('#').is_some_and(|(name, n)| name.contains("Z.db") && n.parse::<u8>().is_ok());
         if is_upload && age > Some(Duration::from_secs(3600)) {
@@ -146,7 +147,7 @@ fn delete_abandoned(folder: &Path) {
     }
 }
 
-fn has_no_room(reason: &str) -> bool {
+fn is_out_of_space(reason: &str) -> bool {
     ["no space left", "quota exceeded"].iter().any(|words| reason.to_lowercase().contains(words))
 }
 
@@ -156,18 +157,18 @@ fn asks_for_checksum(reason: &str) -> bool {
 }
 
 /// Aborts an upload after an error, and also if its future is dropped.
-struct Unfinished(Option<Box<dyn MultipartUpload>>);
+struct AbortOnDrop(Option<Box<dyn MultipartUpload>>);
 
-impl Drop for Unfinished {
+impl Drop for AbortOnDrop {
     fn drop(&mut self) {
         let (Some(mut upload), Ok(runtime)) = (self.0.take(), Handle::try_current()) else { return };
         // Abort twice, because a part that is still in flight can survive the first request.
-        let twice = async move {
+        let abort_twice = async move {
             drop(upload.abort().await);
             tokio::time::sleep(Duration::from_millis(500)).await;
             drop(upload.abort().await);
         };
-        let abort = async move { drop(tokio::time::timeout(ABORTING, twice).await) };
+        let abort = async move { drop(tokio::time::timeout(ABORT_TIMEOUT, abort_twice).await) };
         match runtime.runtime_flavor() {
             // Block, because the process may be about to exit. The runtime's other threads drive the I/O.
             RuntimeFlavor::MultiThread => drop(thread::spawn(move || runtime.block_on(abort)).join()),

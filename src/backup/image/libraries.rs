@@ -28,10 +28,10 @@ const NAME_SERVICES: (&str, &str) = ("/etc/nsswitch.conf", "hosts: files dns\n")
 /// Fails if the loader cannot list the libraries, or a library cannot be read.
 pub fn needed_by(path: &Path, program: &[u8]) -> io::Result<Files> {
     let Some(loader) = loader(program) else { return Ok(Files::new()) };
-    let listed = list(loader, path)?;
+    let listed = list_libraries(loader, path)?;
     let mut files = Files::new();
-    for (in_image, here) in placed(loader, &listed) {
-        files.insert(in_image, fs::read(&here).map_err(|error| failed(&here, &error))?);
+    for (in_image, local_path) in image_layout(loader, &listed) {
+        files.insert(in_image, fs::read(&local_path).map_err(|error| error_with_path(&local_path, &error))?);
     }
     files.insert(NAME_SERVICES.0.into(), NAME_SERVICES.1.into());
     Ok(files)
@@ -52,23 +52,23 @@ fn loader(program: &[u8]) -> Option<&Path> {
 }
 
 /// Runs the loader with `--list` and returns its output.
-fn list(loader: &Path, program: &Path) -> io::Result<String> {
-    let ended = Command::new(loader).arg("--list").arg(program).env_remove("LD_PRELOAD").output();
-    let ended = ended.map_err(|error| failed(loader, &error))?;
-    if !ended.status.success() {
-        let said = String::from_utf8_lossy(&ended.stderr);
-        return Err(io::Error::other(format!("`{} --list` failed: {}", loader.display(), said.trim())));
+fn list_libraries(loader: &Path, program: &Path) -> io::Result<String> {
+    let output = Command::new(loader).arg("--list").arg(program).env_remove("LD_PRELOAD").output();
+    let output = output.map_err(|error| error_with_path(loader, &error))?;
+    if !output.status.success() {
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        return Err(io::Error::other(format!("`{} --list` failed: {}", loader.display(), stderr.trim())));
     }
-    Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
 /// Maps each path in the image to the local file to put there. `listed` has lines such as
 /// `libm.so.6 => /lib64/libm.so.6 (0x7f6849df0000)`.
-fn placed(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
+fn image_layout(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
     let mut libraries: BTreeMap<&str, PathBuf> = listed
         .lines()
         .filter_map(|line| line.trim().rsplit_once(" (")?.0.split_once(" => "))
-        .map(|(name, file)| (name, for_any_processor(Path::new(file))))
+        .map(|(name, file)| (name, baseline_build(Path::new(file))))
         // Some loaders list themselves.
         .filter(|(name, file)| !name.contains('/') && file != loader)
         .collect();
@@ -85,7 +85,7 @@ fn placed(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
 
 /// Returns the baseline build of a library. A build in `glibc-hwcaps/LEVEL/` needs CPU features that a node may
 /// lack, and the baseline build is two directories up.
-fn for_any_processor(library: &Path) -> PathBuf {
+fn baseline_build(library: &Path) -> PathBuf {
     let levels = library.ancestors().nth(2).filter(|folder| folder.ends_with("glibc-hwcaps"));
     match (levels, library.file_name()) {
         (Some(levels), Some(name)) => levels.with_file_name(name),
@@ -93,7 +93,7 @@ fn for_any_processor(library: &Path) -> PathBuf {
     }
 }
 
-fn failed(file: &Path, error: &io::Error) -> io::Error {
+fn error_with_path(file: &Path, error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("`{}`: {error}", file.display()))
 }
 
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     /// Compiles a C program with these flags, and returns the files that it needs.
-    fn needs(source: &str, flags: &[&str]) -> Files {
+    fn files_needed_by_c_program(source: &str, flags: &[&str]) -> Files {
         let folder = tempfile::tempdir().unwrap();
         fs::write(folder.path().join("a.c"), source).unwrap();
         assert!(Command::new("cc").arg("a.c").args(flags).current_dir(&folder).status().unwrap().success());
@@ -114,21 +114,21 @@ mod tests {
     #[test]
     fn a_static_program_needs_nothing() {
         for kind in ["-static", "-static-pie"] {
-            assert_eq!(needs("void _start(void) {}", &["-nostdlib", kind]), Files::new());
+            assert_eq!(files_needed_by_c_program("void _start(void) {}", &["-nostdlib", kind]), Files::new());
         }
     }
 
     #[test]
     #[cfg(target_env = "gnu")]
     fn a_dynamic_program_needs_its_loader_and_its_libraries() {
-        let files = needs("int main(void) {}", &[]);
+        let files = files_needed_by_c_program("int main(void) {}", &[]);
         let names: Vec<&str> = files.keys().map(|path| path.file_name().unwrap().to_str().unwrap()).collect();
         assert!(names.iter().any(|name| name.starts_with("ld-linux")), "{names:?}");
         assert!(names.contains(&GLIBC) && names.contains(&"nsswitch.conf"), "{names:?}");
     }
 
     #[test]
-    fn libraries_go_beside_glibc_with_the_resolvers_that_it_has() {
+    fn libraries_and_existing_resolvers_go_into_the_glibc_directory() {
         let folder = tempfile::tempdir().unwrap();
         let beside = |name: &str| folder.path().join(name);
         fs::write(beside("libnss_dns.so.2"), "").unwrap();
@@ -143,7 +143,7 @@ mod tests {
             (beside("libgcc_s.so.1"), "/opt/gcc (new)/libgcc_s.so.1".into()),
             (beside("libnss_dns.so.2"), beside("libnss_dns.so.2")),
         ];
-        assert_eq!(placed(Path::new("/lib64/ld.so"), &listed), expected.into());
+        assert_eq!(image_layout(Path::new("/lib64/ld.so"), &listed), expected.into());
     }
 
     #[test]
@@ -155,6 +155,6 @@ mod tests {
         );
         let expected =
             [(loader.into(), loader.into()), ("/lib/libgcc_s.so.1".into(), "/usr/lib/libgcc_s.so.1".into())];
-        assert_eq!(placed(Path::new(loader), &listed), expected.into());
+        assert_eq!(image_layout(Path::new(loader), &listed), expected.into());
     }
 }

@@ -21,7 +21,7 @@ pub struct Detour {
     /// Why each attempt has failed.
     reasons: Vec<String>,
     /// The quoted paths of the snapshots that could not be uploaded.
-    left_here: Vec<String>,
+    local_only: Vec<String>,
 }
 
 impl Detour {
@@ -29,7 +29,7 @@ impl Detour {
     pub fn new(stack: &Stack, fallback: Fallback) -> Self {
         let machine = stack.backup_claim().is_none().then_some(Carrier::Machine);
         let carriers = [Carrier::Pod].into_iter().chain(machine).collect();
-        Detour { carriers, fallback, reasons: Vec::new(), left_here: Vec::new() }
+        Detour { carriers, fallback, reasons: Vec::new(), local_only: Vec::new() }
     }
 
     /// Records that a pod could not get the snapshot from a member. Another pod may also fail, after a long wait,
@@ -57,7 +57,7 @@ impl Detour {
     }
 
     pub fn failed(&mut self, carrier: Carrier, why: &str) {
-        self.carriers.retain(|one| *one != carrier);
+        self.carriers.retain(|remaining| *remaining != carrier);
         self.reasons.push(match carrier {
             Carrier::Pod => format!("no pod can store it: {why}"),
             Carrier::Machine => format!("this machine cannot store it: {why}"),
@@ -80,16 +80,16 @@ impl Detour {
     }
 
     pub fn leave_here(&mut self, path: &str) {
-        self.left_here.push(format!("`{path}`"));
+        self.local_only.push(format!("`{path}`"));
     }
 
     /// Returns a warning for the run's result if any snapshot could not be uploaded.
     pub fn warning(&self) -> Option<String> {
-        (!self.left_here.is_empty()).then(|| {
+        (!self.local_only.is_empty()).then(|| {
             format!(
                 "the snapshot is not in the bucket, but only on this machine, in {}: {}. Copy it if this machine is not \
                  kept. `--strict-snapshot` stops such a run before it deletes or replaces data",
-                self.left_here.join(" and "),
+                self.local_only.join(" and "),
                 self.reasons()
             )
         })
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_most_likely_to_succeed_goes_first() {
+    fn machine_goes_first_only_after_a_pod_failure_and_with_credentials() {
         assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
         assert_eq!(to_bucket(Fallback::Folder).without_member("refused", false).carriers, [Pod, Machine]);
         assert_eq!(to_bucket(Fallback::Folder).without_member("refused", true).carriers, [Machine, Pod]);
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bucket_that_refuses_the_planned_pod_stops_any_run_unless_this_machine_can_store() {
+    fn failed_upload_by_the_planned_pod_disables_the_local_fallback() {
         let stops = |mut detour: Detour| {
             detour.pod_failed("denied");
             assert_eq!((detour.next(), detour.refusal()), (Some(Machine), None));
@@ -139,11 +139,11 @@ mod tests {
 
     #[test]
     fn a_run_stops_only_once_every_carrier_has_failed_and_then_gives_every_reason() {
-        let [mut lenient, mut strict] =
-            [Fallback::Folder, Fallback::Stop].map(|it| to_bucket(it).without_member("refused", false));
+        let [mut lenient, mut strict] = [Fallback::Folder, Fallback::Stop]
+            .map(|fallback| to_bucket(fallback).without_member("refused", false));
         for carrier in [Pod, Machine] {
             assert_eq!(strict.refusal(), None);
-            [&mut lenient, &mut strict].into_iter().for_each(|it| it.failed(carrier, "denied."));
+            [&mut lenient, &mut strict].into_iter().for_each(|detour| detour.failed(carrier, "denied."));
         }
         let reasons = "no pod can get it from a member: refused; no pod can store it: denied; this machine cannot \
                        store it: denied. ";

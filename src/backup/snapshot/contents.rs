@@ -40,7 +40,8 @@ pub fn contents_of(read: Read<'_>) -> Contents {
 /// Whether the snapshot contains a fence: the CORRUPT alarm that a move raises to block writes. Unlike a real
 /// alarm, a fence names an ID that was never a member.
 pub(crate) fn has_fence(path: &Path) -> bool {
-    let Ok((file, size)) = File::open(path).and_then(|file| file.metadata().map(|about| (file, about.len())))
+    let Ok((file, size)) =
+        File::open(path).and_then(|file| file.metadata().map(|metadata| (file, metadata.len())))
     else {
         return false;
     };
@@ -84,7 +85,7 @@ mod tests {
     };
 
     #[test]
-    fn a_file_that_is_cut_off_or_points_to_itself_says_nothing() {
+    fn truncated_or_cyclic_database_gives_default_contents() {
         const PAGE: usize = 512;
         let mut bytes = vec![0; 2 * PAGE];
         // The root is page 1: a branch with one entry, which has an empty key and points to page 1.

@@ -11,7 +11,7 @@ use std::{
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;
 
-use super::{BUFFER, TRAILER, bolt::Database, has_trailer, partial};
+use super::{BUFFER, TRAILER, bolt::Database, partial, require_trailer};
 use crate::value::{canonical::hex, limit};
 
 /// Why a file cannot be converted. Each message is printed after the file's name.
@@ -72,14 +72,14 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
             let files = (0..archive.len()).filter(|index| {
                 !archive
                     .by_index_raw(*index)
-                    .is_ok_and(|one| is_extra(&String::from_utf8_lossy(one.name_raw())))
+                    .is_ok_and(|entry| is_extra(&String::from_utf8_lossy(entry.name_raw())))
             });
             match files.collect::<Vec<_>>()[..] {
                 [only] => save(archive.by_index(only).map_err(broken)?, folder, allows_bare),
                 ref several => Err(Unfit::Files(several.len())),
             }
         }
-        _ => match check(&file) {
+        _ => match check_length(&file) {
             Err(Unfit::Bare) if allows_bare => save(file, folder, true),
             Ok(()) | Err(Unfit::Other) => Ok(path.to_owned()),
             Err(unfit) => Err(unfit),
@@ -92,7 +92,7 @@ fn broken(why: impl ToString) -> Unfit {
 }
 
 /// Compares the file's length with the database size in its meta page.
-fn check(file: &File) -> Result<(), Unfit> {
+fn check_length(file: &File) -> Result<(), Unfit> {
     let has = file.metadata()?.len();
     let size = Database::open(&|at, into| file.read_exact_at(into, at).ok()).ok_or(Unfit::Other)?.size;
     match has {
@@ -100,7 +100,7 @@ fn check(file: &File) -> Result<(), Unfit> {
         _ if has < size.saturating_add(TRAILER as u64) => {
             Err(Unfit::Cut { has, needs: size.saturating_add(TRAILER as u64) })
         }
-        _ => has_trailer(has).map_err(broken),
+        _ => require_trailer(has).map_err(broken),
     }
 }
 
@@ -111,17 +111,17 @@ fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf
         (partial::open(&folder.join("unpacked.db"))?, vec![0; BUFFER], Sha256::new());
     while let length @ 1.. = from.read(&mut piece).map_err(broken)? {
         if file.stream_position()? == 0 {
-            partial::has_room(file.as_file(), &piece[..length])?;
+            partial::require_free_space(file.as_file(), &piece[..length])?;
         }
         file.write_all(&piece[..length])?;
         hash.update(&piece[..length]);
         let written = file.stream_position()?;
         limit::UNPACKED.admit(written).map_err(io::Error::from)?;
-        if written > 4096 && matches!(check(file.as_file()), Err(Unfit::Other)) {
+        if written > 4096 && matches!(check_length(file.as_file()), Err(Unfit::Other)) {
             return Err(Unfit::Other);
         }
     }
-    match check(file.as_file()) {
+    match check_length(file.as_file()) {
         Err(Unfit::Bare) if allows_bare => file.write_all(&hash.finalize())?,
         checked => checked?,
     }
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn each_shape_gives_the_same_snapshot_or_is_called_what_it_is() {
+    fn supported_formats_unpack_and_invalid_files_get_specific_errors() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("x");
         let file = File::create_new(&path).unwrap();

@@ -83,23 +83,24 @@ pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
         files => files?,
     };
     let mut all: Vec<Kept> = files.flatten().filter_map(|file| read(place, &file.path())).collect();
-    all.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
+    all.sort_by_key(|snapshot| std::cmp::Reverse(snapshot.saved_at));
     Ok(all)
 }
 
 /// Returns the snapshots that are older than the `keep` newest proven snapshots. Snapshots of an earlier cluster
 /// with the same name are never returned, because they cannot be taken again.
 pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a Kept> {
-    let mut ours: Vec<&Kept> = all.iter().filter(|one| one.cluster_id == cluster_id).collect();
-    ours.sort_by_key(|one| std::cmp::Reverse(one.saved_at));
+    let mut same_cluster: Vec<&Kept> =
+        all.iter().filter(|snapshot| snapshot.cluster_id == cluster_id).collect();
+    same_cluster.sort_by_key(|snapshot| std::cmp::Reverse(snapshot.saved_at));
     // With a Helm chart, a new cluster can get the old cluster's ID, but its revisions start over. We also keep the
     // new cluster's first snapshot, because its lower revision is the only evidence of that.
-    if let Some(first) = ours.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
-        ours.truncate(first);
+    if let Some(first) = same_cluster.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
+        same_cluster.truncate(first);
     }
-    let mut proven = ours.iter().filter(|one| one.proven_at.is_some());
+    let mut proven = same_cluster.iter().filter(|snapshot| snapshot.proven_at.is_some());
     let Some(oldest) = keep.checked_sub(1).and_then(|last| proven.nth(last)) else { return Vec::new() };
-    ours.iter().copied().filter(|one| one.saved_at < oldest.saved_at).collect()
+    same_cluster.iter().copied().filter(|snapshot| snapshot.saved_at < oldest.saved_at).collect()
 }
 
 /// Records that this snapshot was restored and read.
@@ -184,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn old_snapshots_go_once_enough_newer_ones_are_proven() {
+    fn snapshots_are_outdated_once_enough_newer_ones_are_proven() {
         let all = [
             ("a", 5, true),
             ("a", 4, false),
@@ -194,28 +195,37 @@ mod tests {
             ("b", 1, true),
         ];
         let all = all.map(|(cluster_id, day, is_proven)| saved(cluster_id, day, is_proven));
-        let gone = |cluster_id: &str, keep: usize| {
-            outdated(&all, cluster_id, keep).into_iter().map(|one| one.revision).collect::<Vec<_>>()
+        let outdated_revisions = |cluster_id: &str, keep: usize| {
+            outdated(&all, cluster_id, keep).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };
         assert_eq!(
-            [gone("a", 1), gone("a", 2), gone("a", 3), gone("a", 4)],
+            [
+                outdated_revisions("a", 1),
+                outdated_revisions("a", 2),
+                outdated_revisions("a", 3),
+                outdated_revisions("a", 4)
+            ],
             [vec![4, 3, 2, 1], vec![2, 1], vec![], vec![]]
         );
-        assert!([gone("b", 1), gone("c", 1), gone("a", 0)].concat().is_empty());
+        assert!(
+            [outdated_revisions("b", 1), outdated_revisions("c", 1), outdated_revisions("a", 0)]
+                .concat()
+                .is_empty()
+        );
     }
 
     #[test]
     fn snapshots_of_an_earlier_cluster_with_the_same_id_stay() {
-        let gone = |revisions: &[(i64, i64)]| {
+        let outdated_revisions = |revisions: &[(i64, i64)]| {
             let all: Vec<Kept> = revisions
                 .iter()
                 .map(|(day, revision)| Kept { revision: *revision, ..saved("a", *day, true) })
                 .collect();
-            outdated(&all, "a", 1).into_iter().map(|one| one.revision).collect::<Vec<_>>()
+            outdated(&all, "a", 1).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };
-        assert!(gone(&[(3, 1), (2, 50), (1, 40)]).is_empty());
+        assert!(outdated_revisions(&[(3, 1), (2, 50), (1, 40)]).is_empty());
         // They are still kept once the new cluster's revision has passed the old cluster's.
-        assert_eq!(gone(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
+        assert_eq!(outdated_revisions(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
     }
 
     #[test]
@@ -225,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn snapshots_are_known_by_their_names_and_proven_by_their_hashes() {
+    fn listing_matches_snapshots_by_name_and_proofs_by_hash() {
         let home = tempfile::tempdir().unwrap();
         let file = |name: &str| {
             let path = home.path().join(name);
@@ -240,14 +250,16 @@ mod tests {
             file(other);
         }
         let place = Place { folder: home.path(), namespace: "shop", stack: "orders" };
-        let told = || {
+        let listed = || {
             let all = kept(place).unwrap();
-            all.into_iter().map(|one| (one.path, one.revision, one.proven_at.is_some())).collect::<Vec<_>>()
+            all.into_iter()
+                .map(|snapshot| (snapshot.path, snapshot.revision, snapshot.proven_at.is_some()))
+                .collect::<Vec<_>>()
         };
         record_proof(&old, &"07".repeat(32), Timestamp::UNIX_EPOCH).unwrap();
-        assert_eq!(told(), [(new.clone(), 2528, false), (old.clone(), 812, true)]);
+        assert_eq!(listed(), [(new.clone(), 2528, false), (old.clone(), 812, true)]);
         fs::write(&old, [8; 64]).unwrap();
-        assert_eq!(told(), [(new, 2528, false), (old, 812, false)]);
+        assert_eq!(listed(), [(new, 2528, false), (old, 812, false)]);
         let none = Place { folder: Path::new("/nowhere"), ..place };
         assert_eq!(kept(none).unwrap(), []);
     }

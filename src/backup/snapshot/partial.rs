@@ -19,8 +19,8 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     let folder = folder(path);
     let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
     DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
-    for made in missing {
-        sync_folder(self::folder(made))?;
+    for created in missing {
+        sync_folder(self::folder(created))?;
     }
     delete_abandoned(folder);
     let name = path.file_name().unwrap_or_default().to_string_lossy();
@@ -37,7 +37,7 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
 
 /// Checks that the disk has room for the database that starts with these bytes. The first page records the
 /// database's size, so we can fail before a download or an archive fills the disk.
-pub fn has_room(file: &File, start: &[u8]) -> io::Result<()> {
+pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
     let read = |at: u64, into: &mut [u8]| {
         into.copy_from_slice(start.get(usize::try_from(at).ok()?..)?.get(..into.len())?);
         Some(())
@@ -99,7 +99,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_page_says_whether_a_database_fits() {
+    fn free_space_check_uses_the_size_in_the_meta_page() {
         let first_page = |pages: u64| {
             let mut bytes = vec![0; 512];
             for (at, number) in [(16, super::super::bolt::MAGIC), (24, 4096), (56, pages)] {
@@ -108,12 +108,18 @@ mod tests {
             bytes
         };
         let file = tempfile::tempfile().unwrap();
-        assert!(has_room(&file, &first_page(2)).is_ok() && has_room(&file, b"no database").is_ok());
-        assert_eq!(has_room(&file, &first_page(1 << 40)).unwrap_err().kind(), io::ErrorKind::StorageFull);
+        assert!(
+            require_free_space(&file, &first_page(2)).is_ok()
+                && require_free_space(&file, b"no database").is_ok()
+        );
+        assert_eq!(
+            require_free_space(&file, &first_page(1 << 40)).unwrap_err().kind(),
+            io::ErrorKind::StorageFull
+        );
     }
 
     #[test]
-    fn only_what_a_killed_run_has_left_is_deleted() {
+    fn open_deletes_only_unlocked_partial_snapshots() {
         let folder = tempfile::tempdir().unwrap();
         let [left, other] = [".a.db.Xy12ab.partial", ".notes.partial"].map(|name| folder.path().join(name));
         let mut running = open(&folder.path().join("b.db")).unwrap();

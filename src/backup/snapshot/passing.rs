@@ -7,7 +7,7 @@ use tokio::{
     sync::oneshot,
 };
 
-use super::{BUFFER, Error, Place, Saved, Verified, create, fill};
+use super::{BUFFER, Error, Place, Saved, Verified, create, write_and_persist};
 use crate::{
     clients::etcd::{self, Client},
     value::member::Status,
@@ -24,38 +24,40 @@ pub(crate) async fn save_and_send(
     let Status { cluster_id, revision, .. } = member.status().await?;
     let (file, path) = create(cluster_id, revision, place, now)?;
     let (size, snapshot) = member.sized_snapshot().await?;
-    let ((pipe, passed), (is_sending, has_ended)) = (tokio::io::duplex(4 * BUFFER), oneshot::channel());
+    let ((pipe, pipe_reader), (sending_guard, sending_ended)) =
+        (tokio::io::duplex(4 * BUFFER), oneshot::channel());
     let send = async {
-        let sent = etcd::send_snapshot(receiver, passed, size).await;
-        drop(is_sending);
+        let sent = etcd::send_snapshot(receiver, pipe_reader, size).await;
+        drop(sending_guard);
         sent.is_ok()
     };
-    let (filled, is_sent) = tokio::join!(fill(file, passing_on(snapshot, pipe, has_ended), &path), send);
-    let Verified { bytes, sha256 } = filled?;
+    let (written, is_sent) =
+        tokio::join!(write_and_persist(file, tee_into_pipe(snapshot, pipe, sending_ended), &path), send);
+    let Verified { bytes, sha256 } = written?;
     Ok((Saved { path, bytes, sha256, revision }, is_sent))
 }
 
 /// Passes the stream through unchanged, and also writes each piece to `pipe` until the pipe's reader stops.
-fn passing_on(
+fn tee_into_pipe(
     snapshot: etcd::Snapshot,
     pipe: DuplexStream,
-    has_ended: oneshot::Receiver<()>,
+    sending_ended: oneshot::Receiver<()>,
 ) -> etcd::Snapshot {
     let next = |(mut snapshot, mut reader): (
         etcd::Snapshot,
         Option<(DuplexStream, oneshot::Receiver<()>)>,
     )| async move {
         let piece = snapshot.next().await?;
-        if let (Ok(bytes), Some((pipe, has_ended))) = (&piece, &mut reader) {
-            let is_taken = tokio::select! {
+        if let (Ok(bytes), Some((pipe, sending_ended))) = (&piece, &mut reader) {
+            let is_written = tokio::select! {
                 written = pipe.write_all(bytes) => written.is_ok(),
-                _ = has_ended => false,
+                _ = sending_ended => false,
             };
-            reader = reader.filter(|_| is_taken);
+            reader = reader.filter(|_| is_written);
         }
         Some((piece, (snapshot, reader)))
     };
-    stream::unfold((snapshot, Some((pipe, has_ended))), next).boxed()
+    stream::unfold((snapshot, Some((pipe, sending_ended))), next).boxed()
 }
 
 #[cfg(test)]
@@ -67,14 +69,15 @@ mod tests {
 
     #[tokio::test]
     async fn every_piece_is_saved_even_if_the_reader_gives_up_and_keeps_its_pipe() {
-        let ((pipe, mut passed), (is_sending, has_ended)) = (tokio::io::duplex(4), oneshot::channel());
+        let ((pipe, mut pipe_reader), (sending_guard, sending_ended)) =
+            (tokio::io::duplex(4), oneshot::channel());
         let pieces = stream::iter([b"abc", b"def", b"ghi", b"jkl", b"mno"].map(|piece| Ok(piece.to_vec())));
         let mut sent = [0; 5];
         let send = async {
-            passed.read_exact(&mut sent).await.unwrap();
-            drop(is_sending);
+            pipe_reader.read_exact(&mut sent).await.unwrap();
+            drop(sending_guard);
         };
-        let (saved, ()) = tokio::join!(passing_on(pieces.boxed(), pipe, has_ended).try_concat(), send);
+        let (saved, ()) = tokio::join!(tee_into_pipe(pieces.boxed(), pipe, sending_ended).try_concat(), send);
         assert_eq!((saved.unwrap().as_slice(), &sent), (b"abcdefghijklmno".as_slice(), b"abcde"));
     }
 }

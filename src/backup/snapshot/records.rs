@@ -36,7 +36,7 @@ impl Records {
             return Err(Error::Unreadable);
         }
         let compacted = Database::open(&read).ok_or(Error::Unreadable)?.get("meta", COMPACTED[0]);
-        let compacted = compacted.and_then(|key| place(&key)).map_or(0, |((revision, _), _)| revision);
+        let compacted = compacted.and_then(|key| decode_key(&key)).map_or(0, |((revision, _), _)| revision);
         Ok(Records { file, size, compacted })
     }
 
@@ -50,7 +50,7 @@ impl Records {
         for entry in Database::open(&read).ok_or(Error::Unreadable)?.entries(Some(KEYS), self.size) {
             let (key, value) = entry.ok_or(Error::Unreadable)?;
             let (place, is_delete) =
-                place(&key).filter(|(place, _)| *place > last).ok_or(Error::Unreadable)?;
+                decode_key(&key).filter(|(place, _)| *place > last).ok_or(Error::Unreadable)?;
             each(place, &Written::decode(is_delete, value).ok_or(Error::Unreadable)?)?;
             last = place;
         }
@@ -73,13 +73,13 @@ impl Records {
 }
 
 /// Encodes the bbolt key of a change. A trailing `t` marks a tombstone.
-pub fn key((revision, within): Place, is_delete: bool) -> Bytes {
-    let mark: &[u8] = if is_delete { b"t" } else { b"" };
-    [&revision.to_be_bytes()[..], b"_", &within.to_be_bytes(), mark].concat().into()
+pub fn key((revision, sub_revision): Place, is_delete: bool) -> Bytes {
+    let tombstone: &[u8] = if is_delete { b"t" } else { b"" };
+    [&revision.to_be_bytes()[..], b"_", &sub_revision.to_be_bytes(), tombstone].concat().into()
 }
 
 /// Decodes the bbolt key of a change. The boolean is true for a tombstone.
-fn place(key: &[u8]) -> Option<(Place, bool)> {
+fn decode_key(key: &[u8]) -> Option<(Place, bool)> {
     let number = |at: usize| Some(i64::from_be_bytes(key.get(at..at + 8)?.try_into().ok()?));
     Some(((number(0)?, number(9)?), key.len() > 17))
 }

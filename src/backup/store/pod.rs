@@ -30,9 +30,9 @@ use crate::{
 
 /// How many commands can run a relay pod at once. The pods use a fixed set of names, so killed commands cannot
 /// leave more than this many behind.
-const NAMES: usize = 8;
+const MAX_RELAY_PODS: usize = 8;
 /// How long the pod may take to be scheduled, pull its image and mount its volume.
-const START: Duration = Duration::from_secs(180);
+const START_TIMEOUT: Duration = Duration::from_secs(180);
 
 tokio::task_local! {
     static ALLOWED: Arc<(Pods, Mutex<State>)>;
@@ -87,11 +87,11 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
     let (pods, mut state) = (&allowed.0, allowed.1.lock().await);
     let own = pods.stack.backup.clone().filter(|_| pods.stack.can_fetch(address));
     if let Some(own) = own.as_ref().filter(|_| state.is_direct.is_none()) {
-        state.is_direct = Some(pods.is_needless(own).await);
+        state.is_direct = Some(pods.can_read_directly(own).await);
     }
     let backup = match own {
         Some(own) if state.is_direct == Some(false) => own,
-        None if address.claim().is_some() => pods.for_claim(address),
+        None if address.claim().is_some() => pods.settings_for_pvc(address),
         _ => return Ok(None),
     };
     if let Some((reads, .., relay)) = &state.running
@@ -122,13 +122,13 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
 fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
     match progress(pod) {
         Progress::Moves => false,
-        Progress::Waits(_) => pod.created().is_some_and(|at| at + START < now),
+        Progress::Waits(_) => pod.created().is_some_and(|at| at + START_TIMEOUT < now),
         _ => true,
     }
 }
 
 impl Pods {
-    async fn is_needless(&self, backup: &Backup) -> bool {
+    async fn can_read_directly(&self, backup: &Backup) -> bool {
         let lacks_key =
             self.decrypts && !backup.encrypt_to.is_empty() && std::env::var_os(VARIABLE).is_none();
         let ask = async {
@@ -136,14 +136,14 @@ impl Pods {
         };
         !lacks_key
             && bucket::has_credentials(backup.bucket.cloud)
-            && matches!(tokio::time::timeout(super::ASIDE, ask).await, Ok(Ok(_)))
+            && matches!(tokio::time::timeout(super::OPTIONAL_REQUEST_TIMEOUT, ask).await, Ok(Ok(_)))
     }
 
-    fn for_claim(&self, address: &Address) -> Backup {
-        let bare = BucketPods { image: self.image.clone(), secret: None, service_account: None };
+    fn settings_for_pvc(&self, address: &Address) -> Backup {
+        let default_pods = BucketPods { image: self.image.clone(), secret: None, service_account: None };
         Backup {
             bucket: address.clone(),
-            unscheduled: Some(self.stack.backup.as_ref().and_then(Backup::pods).unwrap_or(bare)),
+            unscheduled: Some(self.stack.backup.as_ref().and_then(Backup::pods).unwrap_or(default_pods)),
             region: None,
             account: None,
             endpoint: None,
@@ -161,19 +161,22 @@ impl Pods {
     }
 
     async fn create(&self, backup: &Backup, hash: &str) -> Result<Object, String> {
-        for pod in (0..NAMES).filter_map(|number| relay_pod(&self.stack, backup, number, hash)) {
+        for pod in (0..MAX_RELAY_PODS).filter_map(|number| relay_pod(&self.stack, backup, number, hash)) {
             match self.writer.create(&pod).await {
                 Err(kubernetes::Error::AlreadyExists(_)) => {}
                 created => return created.map_err(|error| error.to_string()),
             }
-            if let Some(left) = self.reader.object(&pod.key).await.found()
-                && is_job_of(&Names::of(&self.stack), left)
-                && is_abandoned(left, self.clock.now())
+            if let Some(existing) = self.reader.object(&pod.key).await.found()
+                && is_job_of(&Names::of(&self.stack), existing)
+                && is_abandoned(existing, self.clock.now())
             {
-                drop(self.writer.delete(&left.key, left.uid().unwrap_or_default()).await);
+                drop(self.writer.delete(&existing.key, existing.uid().unwrap_or_default()).await);
             }
         }
-        Err(format!("{NAMES} other commands have such a pod; try again in {} s", START.as_secs()))
+        Err(format!(
+            "{MAX_RELAY_PODS} other commands have such a pod; try again in {} s",
+            START_TIMEOUT.as_secs()
+        ))
     }
 
     async fn start(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {
@@ -192,7 +195,7 @@ impl Pods {
         )));
         let began = tokio::time::Instant::now();
         loop {
-            let waits = match self.reader.object(&pod.key).await.found().map(progress) {
+            let wait_reason = match self.reader.object(&pod.key).await.found().map(progress) {
                 Some(Progress::Moves) if relay.answers().await => return Ok(relay),
                 Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
                     return Err(why);
@@ -200,8 +203,12 @@ impl Pods {
                 Some(Progress::Waits(why)) => why,
                 _ => String::new(),
             };
-            if began.elapsed() > START {
-                return Err(format!("{} has not started in {} s{waits}", pod.key.name, START.as_secs()));
+            if began.elapsed() > START_TIMEOUT {
+                return Err(format!(
+                    "{} has not started in {} s{wait_reason}",
+                    pod.key.name,
+                    START_TIMEOUT.as_secs()
+                ));
             }
             tokio::time::sleep(Duration::from_millis(250)).await;
         }
