@@ -74,7 +74,8 @@ pub async fn find(
     };
     let read = read(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
     Ok(read.map(|(loaded, run)| {
-        let target = stacks::target(&loaded, global); let who = inert(short_name(&run.who));
+        let target = stacks::target(&loaded, global);
+        let who = inert(short_name(&run.who));
         output.say(&output.progress.wrap(
             "",
             0,
