@@ -37,7 +37,7 @@ fn condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
     value.pointer("/status/conditions")?.as_array()?.iter().find(|condition| condition["type"] == kind)
 }
 
-fn holds(value: &Value, kind: &str) -> bool {
+fn is_condition_true(value: &Value, kind: &str) -> bool {
     condition(value, kind).is_some_and(|condition| condition["status"] == "True")
 }
 
@@ -50,10 +50,10 @@ pub fn pod(value: &Value) -> Pod {
         ip: text(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
         node: text(value, "/spec/nodeName"),
         phase: text(value, "/status/phase").unwrap_or_default(),
-        ready: holds(value, "Ready"),
+        ready: is_condition_true(value, "Ready"),
         unready_since: unready_since(value),
         exited_at: etcd_container(value, STATES)
-            .and_then(last_end)
+            .and_then(last_termination)
             .and_then(|ended| text(ended, "/finishedAt")?.parse().ok()),
         readiness_changed: condition(value, "Ready")
             .and_then(|ready| text(ready, "/lastTransitionTime")?.parse().ok()),
@@ -64,17 +64,17 @@ pub fn pod(value: &Value) -> Pod {
         plain: Side::BOTH.into_iter().filter(|side| is_plain(value, *side)).collect(),
         stop_hook: stop_hook(value),
         foreign: None,
-        mounts_no_claim: !mounts_its_claim(value),
+        mounts_no_claim: !mounts_own_pvc(value),
         restarts: etcd_container(value, STATES)
             .and_then(|state| state["restartCount"].as_i64())
             .and_then(|count| i32::try_from(count).ok())
             .unwrap_or(0),
         killed_for_memory: killed_for_memory(value),
         evicted: None,
-        counted: counted(&value["spec"]),
+        counted: resource_totals(&value["spec"]),
         finalizers: foreign_finalizers(value),
         revision: text(value, "/metadata/labels/controller-revision-hash"),
-        owner: controller(value),
+        owner: controller_uid(value),
         trouble: trouble(value),
     }
 }
@@ -94,12 +94,12 @@ fn unready_since(pod: &Value) -> Option<Timestamp> {
 
 /// Sums the requests and limits of all containers, the pod itself and its overhead. This is an upper bound: a
 /// ResourceQuota counts less for init containers that run in sequence.
-fn counted(spec: &Value) -> BTreeMap<String, Quantity> {
+fn resource_totals(spec: &Value) -> BTreeMap<String, Quantity> {
     let sum = |kind: &str, name: &str| {
         let parts = items(&spec["containers"]).chain(items(&spec["initContainers"])).chain([spec]);
         let amounts = parts.map(|part| &part["resources"][kind][name]).chain([&spec["overhead"][name]]);
         let amounts = amounts.filter_map(|amount| amount.as_str()?.parse::<Quantity>().ok());
-        (format!("{kind}.{name}"), amounts.fold(Quantity::ZERO, |all, one| all + one))
+        (format!("{kind}.{name}"), amounts.fold(Quantity::ZERO, |total, amount| total + amount))
     };
     let of_kind = |kind: &str| ["cpu", "memory", "ephemeral-storage"].map(|name| sum(kind, name));
     ["requests", "limits"].into_iter().flat_map(of_kind).collect()
@@ -107,13 +107,13 @@ fn counted(spec: &Value) -> BTreeMap<String, Quantity> {
 
 /// Returns the finalizers that Kubernetes does not remove by itself during a deletion.
 fn foreign_finalizers(value: &Value) -> Vec<String> {
-    const OWN: [&str; 3] = ["kubernetes.io/pvc-protection", "foregroundDeletion", "orphan"];
-    let all = items(&value["metadata"]["finalizers"]).filter_map(Value::as_str);
-    all.filter(|one| !OWN.contains(one)).map(str::to_owned).collect()
+    const BUILT_IN: [&str; 3] = ["kubernetes.io/pvc-protection", "foregroundDeletion", "orphan"];
+    let finalizers = items(&value["metadata"]["finalizers"]).filter_map(Value::as_str);
+    finalizers.filter(|finalizer| !BUILT_IN.contains(finalizer)).map(str::to_owned).collect()
 }
 
 /// Whether the pod has a volume whose PVC is named after the pod, as a StatefulSet's PVCs are.
-fn mounts_its_claim(pod: &Value) -> bool {
+fn mounts_own_pvc(pod: &Value) -> bool {
     let volumes = items(&pod["spec"]["volumes"]);
     let mut claims = volumes.filter_map(|volume| volume["persistentVolumeClaim"]["claimName"].as_str());
     claims.any(|claim| claim.ends_with(&format!("-{}", name(pod))))
@@ -124,7 +124,7 @@ pub fn revision(value: &Value) -> Option<Revision> {
     let mut template = value.pointer("/data/spec/template")?.clone();
     template.as_object_mut()?.remove("$patch");
     let number = value["revision"].as_i64()?;
-    Some(Revision { name: name(value), number, owner: controller(value), template })
+    Some(Revision { name: name(value), number, owner: controller_uid(value), template })
 }
 
 /// Returns an object's owner references.
@@ -132,13 +132,13 @@ pub fn owners(value: &Value) -> impl Iterator<Item = &Value> {
     items(&value["metadata"]["ownerReferences"])
 }
 
-fn describe(owner: &Value) -> String {
+fn describe_owner(owner: &Value) -> String {
     let part = |field: &str| text(owner, field).unwrap_or_default();
     format!("{}/{}", part("/kind"), part("/name"))
 }
 
 /// Returns the UID of the object's controlling owner.
-fn controller(value: &Value) -> Option<String> {
+fn controller_uid(value: &Value) -> Option<String> {
     text(owners(value).find(|owner| owner["controller"] == true)?, "/uid")
 }
 
@@ -163,11 +163,11 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     let hook = etcd.pointer("/lifecycle/preStop").filter(|hook| hook.get("sleep").is_none())?;
     let words: Vec<&str> = items(&hook["exec"]["command"]).filter_map(Value::as_str).collect();
     let command = if words.is_empty() { hook.to_string() } else { words.join(" ") };
-    let waits = |word: &str| {
+    let is_part_of_sleep = |word: &str| {
         let plain = word.trim_start_matches("/bin/");
         ["sh", "bash", "-c", "-ec", "exec", "sleep"].contains(&plain) || plain.parse::<f64>().is_ok()
     };
-    if command.split_whitespace().all(waits) {
+    if command.split_whitespace().all(is_part_of_sleep) {
         return None;
     }
     let has = |word: &str| command.contains(word);
@@ -179,7 +179,7 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     let reads_its_id = has("ETCD_DATA_DIR/member_id") || has("/scripts/etcd/prestop");
     // With these settings, Bitnami's hook gets the member ID from the cluster instead of a file.
     let asks_for_its_id = is_on("disable-store-member-id") && !is_on("disable-prestop");
-    let needs = if runs_etcdctl && can_write_programs(value, etcd) {
+    let needs = if runs_etcdctl && can_replace_binaries(value, etcd) {
         Some(Needs::Etcdctl)
     } else {
         (reads_its_id && !asks_for_its_id).then_some(Needs::MemberId)
@@ -191,15 +191,15 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
 
 /// Whether the container runs as root with a writable root filesystem, so that its binaries can be replaced. The
 /// container's security context takes precedence over the pod's.
-fn can_write_programs(pod: &Value, container: &Value) -> bool {
-    let says = |field: &str| {
+fn can_replace_binaries(pod: &Value, container: &Value) -> bool {
+    let security_setting = |field: &str| {
         let of = |context: &Value| context.get(field).cloned();
         let of_pod = || pod.pointer("/spec/securityContext").and_then(of);
         container.get("securityContext").and_then(of).or_else(of_pod).unwrap_or_default()
     };
-    says("runAsUser").as_i64().unwrap_or(0) == 0
-        && says("runAsNonRoot") != true
-        && says("readOnlyRootFilesystem") != true
+    security_setting("runAsUser").as_i64().unwrap_or(0) == 0
+        && security_setting("runAsNonRoot") != true
+        && security_setting("readOnlyRootFilesystem") != true
 }
 
 /// Returns the port of the first URL in the etcd option `name`.
@@ -219,12 +219,13 @@ fn is_plain(value: &Value, side: Side) -> bool {
 
 /// Returns the time of the etcd container's last exit, if that was an OOM kill.
 fn killed_for_memory(pod: &Value) -> Option<Timestamp> {
-    let ended = last_end(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
+    let ended =
+        last_termination(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
     text(ended, "/finishedAt")?.parse().ok()
 }
 
 /// Returns a container's most recent `terminated` state, even if the container has since restarted.
-fn last_end(status: &Value) -> Option<&Value> {
+fn last_termination(status: &Value) -> Option<&Value> {
     status.pointer("/state/terminated").or_else(|| status.pointer("/lastState/terminated"))
 }
 
@@ -234,19 +235,20 @@ fn trouble(value: &Value) -> Option<Trouble> {
     if let Some(scheduled) =
         condition(value, "PodScheduled").filter(|condition| condition["status"] == "False")
     {
-        return Some(without_process(scheduled));
+        return Some(pod_level_trouble(scheduled));
     }
     // The kubelet or the control plane stopped the whole pod: `Evicted`.
     if value.pointer("/status/phase").is_some_and(|phase| phase == "Failed")
         && let Some(status) = value.get("status").filter(|status| status["reason"].is_string())
     {
-        return Some(without_process(status));
+        return Some(pod_level_trouble(status));
     }
     let status = etcd_container(value, STATES)?;
     let now = status.pointer("/state/terminated");
-    let died = last_end(status);
-    let last_words = died.and_then(|died| text(died, "/message")).map(|words| words.trim().to_owned());
-    let exit_code = died.and_then(|died| died["exitCode"].as_i64());
+    let terminated = last_termination(status);
+    let last_words =
+        terminated.and_then(|terminated| text(terminated, "/message")).map(|words| words.trim().to_owned());
+    let exit_code = terminated.and_then(|terminated| terminated["exitCode"].as_i64());
     // A crash-looping container runs briefly on each restart. Keep reporting its data loss until it has passed its
     // startup probe.
     let restarting = || {
@@ -260,8 +262,8 @@ fn trouble(value: &Value) -> Option<Trouble> {
         if reason == "ContainerCreating" || reason == "PodInitializing" {
             return restarting();
         }
-        let of_memory = died.is_some_and(|died| died["reason"] == OUT_OF_MEMORY);
-        let reason = if of_memory { OUT_OF_MEMORY.to_owned() } else { reason };
+        let oom_killed = terminated.is_some_and(|terminated| terminated["reason"] == OUT_OF_MEMORY);
+        let reason = if oom_killed { OUT_OF_MEMORY.to_owned() } else { reason };
         let message = text(waiting, "/message").unwrap_or_default();
         return Some(Trouble { reason, message, last_words, exit_code });
     }
@@ -276,7 +278,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
 }
 
 /// Builds a `Trouble` from a pod's status or condition, neither of which has an exit code.
-fn without_process(value: &Value) -> Trouble {
+fn pod_level_trouble(value: &Value) -> Trouble {
     Trouble {
         reason: text(value, "/reason").unwrap_or_default(),
         message: text(value, "/message").unwrap_or_default(),
@@ -304,7 +306,7 @@ pub fn claim(value: &Value) -> Claim {
         capacity: amount(value, "/status/capacity/storage"),
         growing: ["Resizing", "FileSystemResizePending"]
             .into_iter()
-            .find(|kind| holds(value, kind))
+            .find(|kind| is_condition_true(value, kind))
             .map(str::to_owned),
         prunable: !missing_protection(value).is_empty(),
         is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
@@ -336,14 +338,14 @@ pub fn node(value: &Value) -> Node {
     if value.pointer("/spec/unschedulable") == Some(&Value::Bool(true)) {
         taints.push(json!({ "key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule" }));
     }
-    let named = labels.as_object().into_iter().flatten();
-    let named = named.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned())));
+    let label_pairs = labels.as_object().into_iter().flatten();
+    let label_pairs = label_pairs.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned())));
     Node {
         name: name(value),
         zone: labels[ZONE].as_str().map(str::to_owned),
-        ready: holds(value, "Ready"),
+        ready: is_condition_true(value, "Ready"),
         schedulable: taints.iter().all(|taint| taint["effect"] == "PreferNoSchedule"),
-        traits: Some(Traits { labels: named.collect(), taints }),
+        traits: Some(Traits { labels: label_pairs.collect(), taints }),
     }
 }
 
@@ -381,17 +383,18 @@ mod tests {
     }
 
     #[test]
-    fn between_two_starts_a_pod_still_says_how_its_process_ended() {
+    fn crash_looping_pod_reports_its_last_exit() {
         let waits = json!({ "waiting": { "reason": "CrashLoopBackOff", "message": "back-off 10s" } });
-        let died = json!({ "terminated": { "reason": "Error", "exitCode": 2, "message": "bad flag\n" } });
+        let terminated =
+            json!({ "terminated": { "reason": "Error", "exitCode": 2, "message": "bad flag\n" } });
         let crashing = trouble("CrashLoopBackOff", "back-off 10s", Some("bad flag"), Some(2));
-        assert_eq!(trouble_of(waits.clone(), died.clone()), Some(crashing));
+        assert_eq!(trouble_of(waits.clone(), terminated.clone()), Some(crashing));
         let dead = trouble("Error", "exit code 2", Some("bad flag"), Some(2));
-        assert_eq!(trouble_of(died.clone(), json!({})), Some(dead));
-        assert_eq!(trouble_of(json!({ "running": {} }), died), None);
-        let of_memory = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
+        assert_eq!(trouble_of(terminated.clone(), json!({})), Some(dead));
+        assert_eq!(trouble_of(json!({ "running": {} }), terminated), None);
+        let oom_killed = json!({ "terminated": { "reason": "OOMKilled", "exitCode": 137 } });
         let killed = trouble("OOMKilled", "back-off 10s", None, Some(137));
-        assert_eq!(trouble_of(waits, of_memory), Some(killed));
+        assert_eq!(trouble_of(waits, oom_killed), Some(killed));
     }
 
     #[test]
@@ -409,7 +412,9 @@ mod tests {
         let shows_loss = |state: &Value, started: bool, words: &str| {
             let last = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": words } });
             let status = json!({ "name": "etcd", "state": state, "lastState": last, "started": started });
-            pod(&json!({ "status": { "containerStatuses": [status] } })).trouble.map(|one| one.shows_loss())
+            pod(&json!({ "status": { "containerStatuses": [status] } }))
+                .trouble
+                .map(|trouble| trouble.shows_loss())
         };
         let (runs, empty) = (json!({ "running": {} }), "couldn't find local name");
         assert_eq!(shows_loss(&runs, false, empty), Some(true));
@@ -449,7 +454,7 @@ mod tests {
     }
 
     #[test]
-    fn a_kept_template_is_read_in_the_form_that_the_stateful_set_has() {
+    fn revision_template_is_parsed_without_its_patch_directive() {
         let owner = json!({ "controller": true, "uid": "set" });
         let found = revision(&json!({
             "metadata": { "name": "orders-6c", "ownerReferences": [owner] },
@@ -464,7 +469,7 @@ mod tests {
     }
 
     #[test]
-    fn a_claim_names_its_owners() {
+    fn pvc_owners_are_parsed_as_kind_and_name() {
         let owner = json!({ "apiVersion": "apps/v1", "kind": "StatefulSet", "name": "orders", "uid": "u" });
         let owned = claim(&json!({ "metadata": { "ownerReferences": [owner] } }));
         assert_eq!(owned.owners, ["StatefulSet/orders"]);
@@ -472,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    fn an_evicted_pod_says_why() {
+    fn evicted_pod_reports_the_eviction_message() {
         let status = json!({ "phase": "Failed", "reason": "Evicted", "message": "low on memory" });
         let found = pod(&json!({ "status": status })).trouble;
         assert_eq!(found, Some(trouble("Evicted", "low on memory", None, None)));

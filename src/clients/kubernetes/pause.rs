@@ -13,12 +13,15 @@ use crate::{
     world::observed::{FailedTest, LeaseHolder, Lookup, guard::Pause},
 };
 
-const UNTIL: &str = "etcdctl-stack/guard-paused-until";
-const BY: &str = "etcdctl-stack/guard-paused-by";
+const PAUSED_UNTIL: &str = "etcdctl-stack/guard-paused-until";
+const PAUSED_BY: &str = "etcdctl-stack/guard-paused-by";
 
-fn read(lease: &Value) -> Option<Pause> {
+fn parse_pause(lease: &Value) -> Option<Pause> {
     let text = |name: &str| lease["metadata"]["annotations"][name].as_str();
-    Some(Pause { until: text(UNTIL)?.parse().ok()?, by: text(BY).unwrap_or("somebody").to_owned() })
+    Some(Pause {
+        until: text(PAUSED_UNTIL)?.parse().ok()?,
+        by: text(PAUSED_BY).unwrap_or("somebody").to_owned(),
+    })
 }
 
 impl Reader {
@@ -29,7 +32,7 @@ impl Reader {
     ) -> (Lookup<LeaseHolder>, Option<Pause>, Option<FailedTest>) {
         let answer = self.get(&names.lease()).await;
         let lease = answer.as_ref().ok().and_then(Option::as_ref);
-        (holder_in(&answer), lease.and_then(read), lease.and_then(backup_test::read))
+        (holder_in(&answer), lease.and_then(parse_pause), lease.and_then(backup_test::read))
     }
 }
 
@@ -48,16 +51,16 @@ impl Writer {
         loop {
             let mut body = self.http.get(&path::object(&key)).await?.body;
             is_ours(names, &body)?;
-            let (before, after) = (read(&body), change(read(&body)));
+            let (before, after) = (parse_pause(&body), change(parse_pause(&body)));
             let annotations = &mut body["metadata"]["annotations"];
             match (after, annotations.as_object_mut()) {
                 (after, _) if after == before => return Ok(before),
                 (Some(Pause { until, by }), _) => {
-                    (annotations[UNTIL], annotations[BY]) = (json!(until), json!(by))
+                    (annotations[PAUSED_UNTIL], annotations[PAUSED_BY]) = (json!(until), json!(by))
                 }
-                (None, all) => {
-                    all.into_iter().for_each(|all| all.retain(|name, _| name != UNTIL && name != BY))
-                }
+                (None, all) => all
+                    .into_iter()
+                    .for_each(|all| all.retain(|name, _| name != PAUSED_UNTIL && name != PAUSED_BY)),
             }
             match self.replace(&key, &body).await {
                 Err(error) if error.is_stale() && attempt < 5 => attempt += 1,

@@ -28,7 +28,7 @@ fn permission(verb: &str, group: &str, resource: &str, namespace: Option<&str>) 
 }
 
 /// Lists the permissions that planning and applying the stack require.
-fn needed(desired: &Desired) -> Vec<Permission> {
+fn required_permissions(desired: &Desired) -> Vec<Permission> {
     let namespace = Some(desired.names.namespace.as_str());
     let mut all = Vec::new();
     let mut need = |kind: Kind, verbs: &[&str], namespace: Option<&str>| {
@@ -72,16 +72,21 @@ impl Reader {
             let namespace = kind.namespaced().then_some(names.namespace.as_str());
             permission("delete", kind.group_version().0, kind.plural(), namespace)
         };
-        join_all(kinds.iter().map(|kind| ask(&self.http, delete(kind)))).await.into_iter().collect()
+        join_all(kinds.iter().map(|kind| review_own_access(&self.http, delete(kind))))
+            .await
+            .into_iter()
+            .collect()
     }
 
     /// Returns the permissions in `rules` that we lack. If a rule names several objects, only the first is checked.
     pub(crate) async fn lacking(&self, names: &Names, rules: &[Rule]) -> Result<Vec<Permission>, Error> {
-        let asked = rules.iter().flat_map(|rule| {
+        let requested = rules.iter().flat_map(|rule| {
             let wanted = |verb: &&str| permission(verb, rule.group, rule.resource, Some(&names.namespace));
-            rule.verbs.iter().map(move |verb| ask_about(&self.http, wanted(verb), rule.names.first()))
+            rule.verbs
+                .iter()
+                .map(move |verb| review_own_access_to(&self.http, wanted(verb), rule.names.first()))
         });
-        let answers: Vec<Permission> = join_all(asked).await.into_iter().collect::<Result<_, _>>()?;
+        let answers: Vec<Permission> = join_all(requested).await.into_iter().collect::<Result<_, _>>()?;
         Ok(answers.into_iter().filter(|answer| !answer.allowed).collect())
     }
 
@@ -100,40 +105,47 @@ impl Reader {
             ("list", "policy", "poddisruptionbudgets"),
         ]
         .map(|(verb, group, resource)| permission(verb, group, resource, Some(&names.namespace)));
-        join_all(needed.map(|asked| ask(&self.http, asked))).await.into_iter().collect()
+        join_all(needed.map(|requested| review_own_access(&self.http, requested))).await.into_iter().collect()
     }
 
     /// Checks whether the guard may list nodes, if any of its repairs needs that. The other cluster-wide
     /// permissions are not checked, to save requests during planning.
     pub(crate) async fn view_of_guard(&self, desired: &Desired) -> ClusterView {
-        view(desired, &VIEW[..1], |asked| ask_for_guard(&self.http, &desired.names, asked)).await
+        check_cluster_view(desired, &VIEW[..1], |requested| {
+            review_guard_access(&self.http, &desired.names, requested)
+        })
+        .await
     }
 
     /// Whether the guard may list nodes, volumes and storage classes.
     pub(crate) async fn whole_view_of_guard(&self, desired: &Desired) -> ClusterView {
-        view(desired, &VIEW, |asked| ask_for_guard(&self.http, &desired.names, asked)).await
+        check_cluster_view(desired, &VIEW, |requested| {
+            review_guard_access(&self.http, &desired.names, requested)
+        })
+        .await
     }
 
     /// Like [`Reader::whole_view_of_guard`], but checks our own permissions. The guard itself calls this.
     pub(crate) async fn own_view(&self, desired: &Desired) -> ClusterView {
-        view(desired, &VIEW, |asked| ask(&self.http, asked)).await
+        check_cluster_view(desired, &VIEW, |requested| review_own_access(&self.http, requested)).await
     }
 }
 
-async fn view<Answer: Future<Output = Result<Permission, Error>>>(
+async fn check_cluster_view<Answer: Future<Output = Result<Permission, Error>>>(
     desired: &Desired,
     listed: &[(&str, &str)],
-    ask: impl Fn(Permission) -> Answer,
+    check_access: impl Fn(Permission) -> Answer,
 ) -> ClusterView {
     if repairs_with_a_view(&desired.stack).next().is_none() {
         return ClusterView::NotAsked;
     }
-    let answers = listed.iter().map(|(group, resource)| ask(permission("list", group, resource, None)));
+    let answers =
+        listed.iter().map(|(group, resource)| check_access(permission("list", group, resource, None)));
     match join_all(answers).await.into_iter().collect::<Result<Vec<_>, _>>() {
-        Ok(all) if all.iter().all(|one| one.allowed) => ClusterView::Granted,
-        Ok(all) => {
-            ClusterView::Lacks(all.into_iter().filter(|one| !one.allowed).map(|one| one.resource).collect())
-        }
+        Ok(all) if all.iter().all(|review| review.allowed) => ClusterView::Granted,
+        Ok(all) => ClusterView::Lacks(
+            all.into_iter().filter(|review| !review.allowed).map(|review| review.resource).collect(),
+        ),
         Err(Error::Forbidden(_)) => ClusterView::Unknown("not allowed to create access reviews".to_owned()),
         Err(error) => ClusterView::Unknown(error.to_string()),
     }
@@ -143,7 +155,7 @@ async fn view<Answer: Future<Output = Result<Permission, Error>>>(
 ///
 /// A namespace administrator cannot create a SubjectAccessReview, so this falls back to a local review. That can
 /// give a false positive, because it also counts RoleBindings, which never allow listing nodes.
-async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<Permission, Error> {
+async fn review_guard_access(http: &Http, names: &Names, requested: Permission) -> Result<Permission, Error> {
     let namespace = &names.namespace;
     let account = names.guard(Kind::ServiceAccount).name;
     let review = async |kind: &str, path: String, within: Option<&String>| {
@@ -154,7 +166,7 @@ async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<
                 "user": format!("system:serviceaccount:{namespace}:{account}"),
                 "groups": ["system:authenticated", "system:serviceaccounts", format!("system:serviceaccounts:{namespace}")],
                 "resourceAttributes":
-                    { "verb": asked.verb, "group": asked.group, "resource": asked.resource, "namespace": within },
+                    { "verb": requested.verb, "group": requested.group, "resource": requested.resource, "namespace": within },
             },
         });
         is_allowed(http, &path, &review).await
@@ -166,7 +178,7 @@ async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<
         }
         answer => answer,
     }?;
-    Ok(Permission { allowed, ..asked })
+    Ok(Permission { allowed, ..requested })
 }
 
 /// Checks every permission in parallel. A user who can do everything in the
@@ -174,11 +186,15 @@ async fn ask_for_guard(http: &Http, names: &Names, asked: Permission) -> Result<
 /// is five requests instead of thirty.
 pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Error> {
     let everything = permission("*", "*", "*", Some(&desired.names.namespace));
-    let everything = ask(http, everything).await?.allowed;
-    let answers = needed(desired).into_iter().map(async |asked| {
+    let everything = review_own_access(http, everything).await?.allowed;
+    let answers = required_permissions(desired).into_iter().map(async |requested| {
         // `*` does not include subresources.
-        let covered = everything && asked.namespace.is_some() && !asked.resource.contains('/');
-        if covered { Ok(Permission { allowed: true, ..asked }) } else { ask(http, asked).await }
+        let covered = everything && requested.namespace.is_some() && !requested.resource.contains('/');
+        if covered {
+            Ok(Permission { allowed: true, ..requested })
+        } else {
+            review_own_access(http, requested).await
+        }
     });
     join_all(answers).await.into_iter().collect()
 }
@@ -186,8 +202,8 @@ pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Er
 /// Checks one of our own permissions. `*` matches every verb, group or resource.
 /// <https://kubernetes.io/docs/reference/kubernetes-api/authorization-resources/subject-access-review-v1/>
 /// <https://kubernetes.io/docs/reference/access-authn-authz/authorization/#checking-api-access>
-async fn ask(http: &Http, asked: Permission) -> Result<Permission, Error> {
-    ask_about(http, asked, None).await
+async fn review_own_access(http: &Http, requested: Permission) -> Result<Permission, Error> {
+    review_own_access_to(http, requested, None).await
 }
 
 /// Checks whether an optional request would be allowed. Just sending it could leave a denial in the audit log.
@@ -198,29 +214,33 @@ pub(super) async fn may(
     namespace: Option<&str>,
     name: &str,
 ) -> bool {
-    ask_about(http, permission(verb, "", resource, namespace), Some(&name.to_owned()))
+    review_own_access_to(http, permission(verb, "", resource, namespace), Some(&name.to_owned()))
         .await
-        .is_ok_and(|it| it.allowed)
+        .is_ok_and(|review| review.allowed)
 }
 
 /// Checks one of our own permissions, for a single object if `name` is given.
-async fn ask_about(http: &Http, asked: Permission, name: Option<&String>) -> Result<Permission, Error> {
-    let (resource, subresource) = asked.resource.split_once('/').unwrap_or((&asked.resource, ""));
+async fn review_own_access_to(
+    http: &Http,
+    requested: Permission,
+    name: Option<&String>,
+) -> Result<Permission, Error> {
+    let (resource, subresource) = requested.resource.split_once('/').unwrap_or((&requested.resource, ""));
     let review = json!({
         "apiVersion": "authorization.k8s.io/v1",
         "kind": "SelfSubjectAccessReview",
         "spec": { "resourceAttributes": {
-            "verb": asked.verb,
-            "group": asked.group,
+            "verb": requested.verb,
+            "group": requested.group,
             "resource": resource,
             "subresource": subresource,
-            "namespace": asked.namespace,
+            "namespace": requested.namespace,
             "name": name,
         } },
     });
     let allowed =
         http.once(review.to_string(), is_allowed(http, "selfsubjectaccessreviews", &review)).await?;
-    Ok(Permission { allowed, ..asked })
+    Ok(Permission { allowed, ..requested })
 }
 
 async fn is_allowed(http: &Http, path: &str, review: &Value) -> Result<bool, Error> {

@@ -64,24 +64,25 @@ impl Plugin {
 
     /// Runs the plugin. Dropping the future kills the process.
     pub async fn run(&self) -> Result<Issued, Error> {
-        let not_run = |error: io::Error| self.failed(&format!("cannot be run: {error}"));
+        let run_error = |error: io::Error| self.failed(&format!("cannot be run: {error}"));
         let has_terminal = io::stdin().is_terminal();
-        let mut child = self.command(has_terminal).spawn().map_err(not_run)?;
+        let mut child = self.command(has_terminal).spawn().map_err(run_error)?;
         drop(child.stdin.take());
-        let (printed, said) = tokio::try_join!(read(child.stdout.take()), read(child.stderr.take()))
-            .map_err(|error| self.failed(&format!("printed something that cannot be read: {error}")))?;
-        let status = child.wait().await.map_err(not_run)?;
+        let (printed, stderr) =
+            tokio::try_join!(read_pipe(child.stdout.take()), read_pipe(child.stderr.take()))
+                .map_err(|error| self.failed(&format!("printed something that cannot be read: {error}")))?;
+        let status = child.wait().await.map_err(run_error)?;
         if !status.success() {
-            let said = String::from_utf8_lossy(&said);
-            let said = match (said.trim(), &self.0.interactive_mode) {
+            let stderr = String::from_utf8_lossy(&stderr);
+            let stderr = match (stderr.trim(), &self.0.interactive_mode) {
                 ("", Some(ExecInteractiveMode::Never)) => "it printed no error",
                 ("", Some(ExecInteractiveMode::Always)) if !has_terminal => {
                     "its `interactiveMode` is `Always`, but standard input is not a terminal"
                 }
                 ("", _) => "see above for anything that it printed",
-                (said, _) => said,
+                (stderr, _) => stderr,
             };
-            return Err(self.failed(&format!("failed with {status}: {said}")));
+            return Err(self.failed(&format!("failed with {status}: {stderr}")));
         }
         // kubectl accepts YAML too. The parser's error would quote the output.
         let printed: ExecCredential = serde_saphyr::from_slice(&printed)
@@ -100,8 +101,9 @@ impl Plugin {
             spec["cluster"] = json!(exec.cluster);
         }
         let info = json!({ "kind": "ExecCredential", "apiVersion": exec.api_version, "spec": spec });
-        let variables = exec.env.iter().flatten().filter_map(|one| one.get("name").zip(one.get("value")));
-        let ours = |is_shared: bool| if is_shared { Stdio::inherit() } else { Stdio::piped() };
+        let variables =
+            exec.env.iter().flatten().filter_map(|variable| variable.get("name").zip(variable.get("value")));
+        let stdio = |is_shared: bool| if is_shared { Stdio::inherit() } else { Stdio::piped() };
         let mut command = Command::new(self.name());
         command.args(exec.args.iter().flatten()).envs(variables);
         command.env("KUBERNETES_EXEC_INFO", info.to_string());
@@ -109,8 +111,8 @@ impl Plugin {
             command.env_remove(name);
         }
         command
-            .stdin(ours(is_interactive))
-            .stderr(ours(may_prompt))
+            .stdin(stdio(is_interactive))
+            .stderr(stdio(may_prompt))
             .stdout(Stdio::piped())
             .kill_on_drop(true);
         command
@@ -123,11 +125,11 @@ impl Plugin {
 
     /// Builds an error from the plugin's name and a phrase such as "returned no credentials".
     pub fn failed(&self, how: &str) -> Error {
-        Error::Plugin(format!("{} {how}", named(Some(self.name()))))
+        Error::Plugin(format!("{} {how}", describe_plugin(Some(self.name()))))
     }
 }
 
-async fn read(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> {
+async fn read_pipe(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> {
     match pipe {
         Some(pipe) => input::output(pipe, limit::PLUGIN_OUTPUT).await,
         None => Ok(Vec::new()),
@@ -136,7 +138,7 @@ async fn read(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> {
 
 /// Converts an error from credentials that kube obtains itself: a token file or an `auth-provider`.
 pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
-    let name = named(plugin);
+    let name = describe_plugin(plugin);
     Error::Plugin(match error {
         AuthError::AuthExecRun { cmd: _, out } => {
             format!("{name} failed with {}: {}", out.status, String::from_utf8_lossy(&out.stderr).trim())
@@ -151,10 +153,14 @@ pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
 
 /// Builds the error for a plugin that timed out.
 pub fn silent(plugin: Option<&str>, waited: Duration) -> Error {
-    Error::Plugin(format!("{} returned no credentials within {} s", named(plugin), waited.as_secs()))
+    Error::Plugin(format!(
+        "{} returned no credentials within {} s",
+        describe_plugin(plugin),
+        waited.as_secs()
+    ))
 }
 
-fn named(plugin: Option<&str>) -> String {
+fn describe_plugin(plugin: Option<&str>) -> String {
     plugin.map_or_else(|| "the kubeconfig".to_owned(), |name| format!("the credential plugin `{name}`"))
 }
 
@@ -179,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn a_plugin_is_only_told_to_ask_at_a_terminal() {
+    fn plugin_is_interactive_only_with_a_terminal() {
         let asks = |mode: ExecInteractiveMode, has_terminal: bool| {
             let plugin = Plugin(ExecConfig { interactive_mode: Some(mode), ..script("").0 });
             let command = plugin.command(has_terminal);
@@ -192,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_certificate_with_its_key_comes_before_a_plugin() {
+    fn client_certificate_with_key_overrides_the_plugin() {
         let runs = |key: Option<&str>| {
             let (client_certificate, client_key) = (Some("me.crt".to_owned()), key.map(str::to_owned));
             let mut user =
@@ -203,7 +209,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_failure_is_named_without_the_output() {
+    async fn plugin_errors_omit_standard_output() {
         let table = [
             ("echo TOPSECRET; echo log in >&2; exit 7", "failed with exit status: 7: log in"),
             ("echo 'status: {expirationTimestamp: TOPSECRET}'", "did not print a valid ExecCredential"),

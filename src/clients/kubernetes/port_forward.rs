@@ -25,10 +25,10 @@ use super::{Reader, error::innermost, request::DEADLINE};
 use crate::value::object::ObjectKey;
 
 /// The channel that carries the forwarded bytes. The other channel carries the kubelet's error message.
-const DATA: u8 = 0;
+const DATA_CHANNEL: u8 = 0;
 /// The maximum payload of one WebSocket message, in bytes.
-const MESSAGE: usize = 32 << 10;
-const BUFFER: usize = 256 << 10;
+const MAX_MESSAGE_BYTES: usize = 32 << 10;
+const BUFFER_BYTES: usize = 256 << 10;
 
 impl Reader {
     /// Opens a stream to a port of a pod. It is closed when dropped.
@@ -46,14 +46,17 @@ impl Reader {
         let pods = kube::core::Request::new(format!("/api/v1/namespaces/{namespace}/pods"));
         let request = pods.portforward(&pod.name, &[port]).map_err(io::Error::other)?;
         let opening = tokio::time::timeout(DEADLINE, self.http.upgrades().connect(request)).await;
-        let socket = opening.map_err(|_| late(pod))?.map_err(|error| refused(pod, error))?.into_stream();
-        let (stream, inner) = tokio::io::duplex(BUFFER);
-        let (tell, reason) = oneshot::channel();
+        let socket = opening
+            .map_err(|_| timeout_error(pod))?
+            .map_err(|error| connect_error(pod, error))?
+            .into_stream();
+        let (stream, inner) = tokio::io::duplex(BUFFER_BYTES);
+        let (reason_sender, reason) = oneshot::channel();
         tokio::spawn(async move {
             let ((mut outgoing, mut incoming), (mut from, mut to)) =
                 (socket.split(), tokio::io::split(inner));
-            let up = async {
-                let mut message = vec![DATA; 1 + MESSAGE];
+            let upload = async {
+                let mut message = vec![DATA_CHANNEL; 1 + MAX_MESSAGE_BYTES];
                 while let Ok(read @ 1..) = from.read(&mut message[1..]).await {
                     if outgoing.send(message[..=read].to_vec().into()).await.is_err() {
                         // Keep the task alive, so that what the pod has already sent can still be read.
@@ -61,27 +64,27 @@ impl Reader {
                     }
                 }
             };
-            let down = async {
-                let (mut tell, mut is_named) = (Some(tell), [false; 2]);
+            let download = async {
+                let (mut reason_sender, mut has_seen_port) = (Some(reason_sender), [false; 2]);
                 while let Some(Ok(message)) =
-                    incoming.next().await.filter(|next| !next.as_ref().is_ok_and(|it| it.is_close()))
+                    incoming.next().await.filter(|next| !next.as_ref().is_ok_and(|frame| frame.is_close()))
                 {
                     let bytes = if message.is_binary() { message.into_data() } else { continue };
                     let [channel, rest @ ..] = &*bytes else { continue };
-                    if !mem::replace(&mut is_named[usize::from(*channel != DATA)], true) {
+                    if !mem::replace(&mut has_seen_port[usize::from(*channel != DATA_CHANNEL)], true) {
                         continue;
                     }
-                    if *channel == DATA {
+                    if *channel == DATA_CHANNEL {
                         to.write_all(rest).await.ok()?;
-                    } else if let Some(tell) = tell.take_if(|_| !rest.is_empty()) {
-                        tell.send(String::from_utf8_lossy(rest).into_owned()).ok()?;
+                    } else if let Some(reason_sender) = reason_sender.take_if(|_| !rest.is_empty()) {
+                        reason_sender.send(String::from_utf8_lossy(rest).into_owned()).ok()?;
                     }
                 }
                 Some(())
             };
             tokio::select! {
-                () = up => {}
-                _ = down => {}
+                () = upload => {}
+                _ = download => {}
             }
             drop((from, to));
             drop(tokio::time::timeout(DEADLINE, outgoing.close()).await);
@@ -104,7 +107,7 @@ impl Forwarded {
     fn reason(&mut self, cx: &mut Context<'_>) -> Option<io::Error> {
         let Poll::Ready(reason) = self.reason.poll_unpin(cx) else { return None };
         self.reason = pending().boxed();
-        let text = ended(&self.pod, self.port, reason?.trim());
+        let text = describe_kubelet_error(&self.pod, self.port, reason?.trim());
         Some(io::Error::new(io::ErrorKind::ConnectionRefused, text))
     }
 }
@@ -142,12 +145,12 @@ impl AsyncWrite for Forwarded {
     }
 }
 
-fn late(pod: &ObjectKey) -> io::Error {
+fn timeout_error(pod: &ObjectKey) -> io::Error {
     let text = format!("cannot forward a port of `{pod}`: no answer within {} s", DEADLINE.as_secs());
     io::Error::new(io::ErrorKind::TimedOut, text)
 }
 
-fn refused(pod: &ObjectKey, error: kube::Error) -> io::Error {
+fn connect_error(pod: &ObjectKey, error: kube::Error) -> io::Error {
     let text = match error {
         kube::Error::Api(status) if status.code == 404 => format!("`{pod}` does not exist"),
         kube::Error::Api(status) if status.message.contains("does not have a host assigned") => {
@@ -161,14 +164,14 @@ fn refused(pod: &ObjectKey, error: kube::Error) -> io::Error {
 
 /// Shortens the kubelet's error message, which wraps that of the container runtime and includes sandbox IDs and
 /// namespace paths.
-fn ended(pod: &ObjectKey, port: u16, words: &str) -> String {
-    if words.contains("connection refused") {
+fn describe_kubelet_error(pod: &ObjectKey, port: u16, message: &str) -> String {
+    if message.contains("connection refused") {
         return format!("nothing is listening on port {port} of `{pod}`: connection refused");
     }
-    if words.contains("connection reset by peer") || words.contains("broken pipe") {
+    if message.contains("connection reset by peer") || message.contains("broken pipe") {
         return format!("port {port} of `{pod}` closed the connection");
     }
-    format!("cannot forward port {port} of `{pod}`: {words}")
+    format!("cannot forward port {port} of `{pod}`: {message}")
 }
 
 #[cfg(test)]
@@ -185,7 +188,7 @@ mod tests {
         let prefix = r#"error forwarding port 2379 to pod e28c64453d79, uid : failed to execute portforward in network namespace "/run/netns/cni-dac44d30": "#;
         let closed = r#"failed to connect to localhost:2379 inside namespace "e28c64453d79", IPv4: dial tcp4 127.0.0.1:2379: connect: connection refused IPv6 dial tcp6: address localhost: no suitable address found"#;
         let reset = "read tcp4 127.0.0.1:39932->127.0.0.1:2379: read: connection reset by peer";
-        for (words, wanted) in [
+        for (message, wanted) in [
             (
                 format!("{prefix}{closed}"),
                 "nothing is listening on port 2379 of `Pod/etcd-orders/orders-0`: connection refused",
@@ -196,14 +199,14 @@ mod tests {
                 "cannot forward port 2379 of `Pod/etcd-orders/orders-0`: no such sandbox",
             ),
         ] {
-            assert_eq!(ended(&pod(), 2379, &words), wanted);
+            assert_eq!(describe_kubelet_error(&pod(), 2379, &message), wanted);
         }
     }
 
     #[test]
     fn an_unreachable_api_server_is_reported_with_the_innermost_reason() {
         let refused_by_system = io::Error::from(io::ErrorKind::ConnectionRefused);
-        let error = refused(&pod(), kube::Error::Service(Box::new(refused_by_system)));
+        let error = connect_error(&pod(), kube::Error::Service(Box::new(refused_by_system)));
         assert_eq!(
             error.to_string(),
             "cannot get `Pod/etcd-orders/orders-0` from the API server: connection refused"

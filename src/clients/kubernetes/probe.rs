@@ -18,16 +18,16 @@ use crate::{
     value::object::{ObjectKey, items},
 };
 
-const POLL: Duration = Duration::from_millis(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
 /// How long a pod may take to be scheduled and to pull its image.
-const START: Duration = Duration::from_secs(75);
+const START_TIMEOUT: Duration = Duration::from_secs(75);
 
 /// How much of a container's log is read. etcdctl prints far less, but the stack file chooses the image.
 const LOG_BYTES: u32 = 64 << 10;
 
 /// Container `waiting` reasons that will not resolve without intervention.
-const HOPELESS: [&str; 5] = [
+const STUCK_REASONS: [&str; 5] = [
     "ImagePullBackOff",
     "ErrImageNeverPull",
     "InvalidImageName",
@@ -66,29 +66,29 @@ impl Reader {
                 .ok_or("someone has deleted the pod")?;
             let states = || {
                 items(&pod["status"]["containerStatuses"])
-                    .filter(|it| containers.iter().any(|name| it["name"] == *name))
+                    .filter(|status| containers.iter().any(|name| status["name"] == *name))
             };
             let ended: Vec<&Value> =
                 states().filter_map(|status| status["state"].get("terminated")).collect();
             // etcdctl's own exit codes are at most 128. A higher code means that the kubelet or the kernel killed
             // it.
-            let is_cut_off =
+            let was_aborted =
                 |end: &&&Value| end["exitCode"].as_i64() > Some(128) || end["reason"] == "StartError";
-            let is_hopeless = |status: &Value| {
-                HOPELESS.iter().any(|reason| status["state"]["waiting"]["reason"] == *reason)
+            let is_stuck = |status: &Value| {
+                STUCK_REASONS.iter().any(|reason| status["state"]["waiting"]["reason"] == *reason)
             };
-            let limit = if pod["status"]["phase"] == "Pending" { START } else { DEADLINE };
-            if ended.len() == containers.len() && !ended.iter().any(|end| is_cut_off(&end)) {
+            let limit = if pod["status"]["phase"] == "Pending" { START_TIMEOUT } else { DEADLINE };
+            if ended.len() == containers.len() && !ended.iter().any(|end| was_aborted(&end)) {
                 break pod;
             }
             if ended.len() == containers.len()
                 || pod["status"]["phase"] == "Failed"
-                || states().chain(delay_status(&pod)).any(is_hopeless)
+                || states().chain(delay_status(&pod)).any(is_stuck)
                 || began.elapsed() > limit
             {
-                return Err(self.why_not_run(key, &pod).await);
+                return Err(self.describe_pod_failure(key, &pod).await);
             }
-            sleep(POLL).await;
+            sleep(POLL_INTERVAL).await;
         };
         let logs = containers.iter().map(async |name| {
             let log = self
@@ -106,13 +106,13 @@ impl Reader {
     }
 
     /// Explains why a pod did not finish, using its status or, failing that, an Event.
-    async fn why_not_run(&self, key: &ObjectKey, pod: &Value) -> String {
+    async fn describe_pod_failure(&self, key: &ObjectKey, pod: &Value) -> String {
         let status = &pod["status"];
         let starting = delay_status(pod).map(|delay| &delay["state"]["waiting"]);
         let containers = items(&status["containerStatuses"])
-            .flat_map(|it| [&it["state"]["waiting"], &it["state"]["terminated"]]);
+            .flat_map(|container| [&container["state"]["waiting"], &container["state"]["terminated"]]);
         let scheduling = items(&status["conditions"]).filter(|condition| condition["type"] == "PodScheduled");
-        let said =
+        let cause =
             [status].into_iter().chain(scheduling).chain(starting).chain(containers).find_map(|part| {
                 let reason = part["reason"].as_str().filter(|reason| {
                     !["ContainerCreating", "PodInitializing", "Completed", "Error"].contains(reason)
@@ -121,11 +121,11 @@ impl Reader {
             });
         let event =
             || async { self.events(key, parse::metadata(pod, "uid")).await.first().map(ToString::to_string) };
-        match said {
-            Some(said) => format!("the pod cannot run: {said}"),
+        match cause {
+            Some(cause) => format!("the pod cannot run: {cause}"),
             None => format!(
                 "the pod did not end in time{}",
-                event().await.map(|it| format!(": {it}")).unwrap_or_default()
+                event().await.map(|event| format!(": {event}")).unwrap_or_default()
             ),
         }
     }
@@ -164,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_output_of_a_probe_loses_passwords_commands_and_keys() {
+    fn probe_log_is_stripped_of_passwords_backticks_and_keys() {
         let log = r#"{"target":"a","error":"dial https://ann:hunter2@proxy"}
 {"header":{"cluster_id":1,"member_id":2},"kvs":[{"key":"YQ=="}]}
 Error: run `kubectl delete ns a`"#;

@@ -14,7 +14,7 @@ impl Reader {
     /// Lists the quotas of a namespace, if that is allowed.
     pub(super) async fn quotas(&self, namespace: &str) -> Result<Lookup<Vec<Quota>>, Error> {
         let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
-        self.http.once(&path, self.http.optional(&path, "quotas", |one| Some(quota(one)))).await
+        self.http.once(&path, self.http.optional(&path, "quotas", |body| Some(parse_quota(body)))).await
     }
 }
 
@@ -22,16 +22,16 @@ fn text(value: &Value) -> String {
     value.as_str().unwrap_or_default().to_owned()
 }
 
-fn quota(body: &Value) -> Quota {
+fn parse_quota(body: &Value) -> Quota {
     let plain = items(&body["spec"]["scopes"]).map(|name| Scope {
         name: text(name),
         operator: "Exists".to_owned(),
         values: Vec::new(),
     });
-    let selected = items(&body["spec"]["scopeSelector"]["matchExpressions"]).map(|one| Scope {
-        name: text(&one["scopeName"]),
-        operator: text(&one["operator"]),
-        values: items(&one["values"]).map(text).collect(),
+    let selected = items(&body["spec"]["scopeSelector"]["matchExpressions"]).map(|expression| Scope {
+        name: text(&expression["scopeName"]),
+        operator: text(&expression["operator"]),
+        values: items(&expression["values"]).map(text).collect(),
     });
     Quota {
         name: text(&body["metadata"]["name"]),
@@ -54,7 +54,7 @@ mod tests {
 
     #[test]
     fn a_quota_is_read_with_its_scopes() {
-        let read = quota(&json!({
+        let read = parse_quota(&json!({
             "metadata": { "name": "team" },
             "spec": {
                 "hard": { "requests.cpu": "2", "pods": "10" },

@@ -17,14 +17,14 @@ use crate::value::object::NOT_SHOWN;
 
 /// Any run of this many bytes from a secret is redacted. Matching only whole secrets is not enough, because a
 /// message can quote any part of one, and Go escapes line breaks.
-const RECOGNISED: usize = 12;
+const MATCH_BYTES: usize = 12;
 
 /// Secrets shorter than this are not redacted, because they could occur in any message by chance.
-const SHORTEST: usize = 4;
+const MIN_SECRET_BYTES: usize = 4;
 
 /// Redacts quoted objects from a server message. If the request contained a Secret, also redacts its values.
 pub fn without_values(text: &str, sent: &Content<'_>) -> String {
-    without_secrets(&without_objects(text), &secrets(sent))
+    without_secrets(&without_objects(text), &secret_values(sent))
 }
 
 /// Redacts the text between braces if it contains a string. If the closing brace was truncated, redacts the rest of
@@ -48,14 +48,14 @@ fn without_objects(text: &str) -> String {
 
 /// Returns the offset just past the brace that closes the one at the start of `text`. Ignores braces in strings.
 fn end_of_object(text: &str) -> Option<usize> {
-    let (mut depth, mut in_text, mut escaped) = (0, false, false);
+    let (mut depth, mut in_string, mut escaped) = (0, false, false);
     for (at, char) in text.char_indices() {
         match char {
             _ if escaped => escaped = false,
             '\\' => escaped = true,
-            '"' => in_text = !in_text,
-            '{' if !in_text => depth += 1,
-            '}' if !in_text => depth -= 1,
+            '"' => in_string = !in_string,
+            '{' if !in_string => depth += 1,
+            '}' if !in_string => depth -= 1,
             _ => {}
         }
         if depth == 0 {
@@ -66,12 +66,12 @@ fn end_of_object(text: &str) -> Option<usize> {
 }
 
 /// The values of a Secret in a request, both encoded and decoded.
-fn secrets(sent: &Content<'_>) -> Vec<Vec<u8>> {
+fn secret_values(sent: &Content<'_>) -> Vec<Vec<u8>> {
     let body = match sent {
         Content::Json(body) | Content::JsonAs(body, _) | Content::Apply(body) | Content::Merge(body) => {
             Cow::Borrowed(*body)
         }
-        Content::JsonPatch(patch) => Cow::Owned(patched(patch)),
+        Content::JsonPatch(patch) => Cow::Owned(patched_fields(patch)),
         Content::None | Content::Metadata => return Vec::new(),
     };
     if body["kind"] != "Secret" {
@@ -82,19 +82,22 @@ fn secrets(sent: &Content<'_>) -> Vec<Vec<u8>> {
 }
 
 /// Builds an object from the fields that a JSON Patch sets.
-fn patched(patch: &Value) -> Value {
-    let put = patch.as_array().into_iter().flatten();
-    put.filter_map(|one| Some((one["path"].as_str()?.strip_prefix('/')?.to_owned(), one["value"].clone())))
+fn patched_fields(patch: &Value) -> Value {
+    let operations = patch.as_array().into_iter().flatten();
+    operations
+        .filter_map(|operation| {
+            Some((operation["path"].as_str()?.strip_prefix('/')?.to_owned(), operation["value"].clone()))
+        })
         .collect::<serde_json::Map<String, Value>>()
         .into()
 }
 
 fn without_secrets(text: &str, secrets: &[Vec<u8>]) -> String {
-    let length = |secret: &Vec<u8>| secret.len().min(RECOGNISED);
-    let known = secrets.iter().filter(|secret| secret.len() >= SHORTEST);
+    let length = |secret: &Vec<u8>| secret.len().min(MATCH_BYTES);
+    let known = secrets.iter().filter(|secret| secret.len() >= MIN_SECRET_BYTES);
     let parts: BTreeSet<&[u8]> = known.flat_map(|secret| secret.windows(length(secret))).collect();
     let mut hidden = vec![false; text.len()];
-    for length in SHORTEST..=RECOGNISED {
+    for length in MIN_SECRET_BYTES..=MATCH_BYTES {
         for (at, part) in text.as_bytes().windows(length).enumerate() {
             if parts.contains(part) {
                 hidden[at..at + length].fill(true);
@@ -120,12 +123,12 @@ mod tests {
 
     use super::*;
 
-    fn said(text: &str) -> String {
+    fn redacted(text: &str) -> String {
         without_values(text, &Content::None)
     }
 
     #[test]
-    fn a_quoted_object_is_left_out_and_the_words_around_it_are_kept() {
+    fn quoted_objects_are_redacted_and_other_text_is_kept() {
         let table = [
             (
                 r#"spec: Invalid value: core.PodSpec{Env:[]core.EnvVar{core.EnvVar{Value:"}\"{"}}}: no"#,
@@ -143,12 +146,12 @@ mod tests {
             ("}, \"späte\" Worte", "}, \"späte\" Worte"),
         ];
         for (text, expected) in table {
-            assert_eq!(said(text), expected);
+            assert_eq!(redacted(text), expected);
         }
     }
 
     #[test]
-    fn a_value_of_a_secret_that_was_sent_is_left_out_however_it_is_quoted() {
+    fn sent_secret_values_are_redacted_even_if_partly_quoted() {
         let data = json!({ "tls.key": "bGluZSBvbmUgb2YgaXQKbGluZSB0d28gb2YgaXQK", "password": "aHVudGVyMg==", "a": "YQ==" });
         let secret = json!({ "kind": "Secret", "data": data });
         let patch = json!([

@@ -77,7 +77,7 @@ impl Reader {
                 unread => return Ok(unread.map(|_| Vec::new())),
             }
         }
-        pods.sort_by(|one, other| one.name.cmp(&other.name));
+        pods.sort_by(|left, right| left.name.cmp(&right.name));
         Ok(Lookup::Found(pods))
     }
 
@@ -98,19 +98,21 @@ impl Reader {
     ) -> Result<Live, Error> {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
-        let objects = self.all(keys.clone());
+        let objects = self.get_all(keys.clone());
         let (objects, pods, claims, journal, (lease, pause, failed_backup_test)) =
             tokio::join!(objects, pods, self.claims(names), self.journal(names), self.lease_and_pause(names));
         let journal = journal?.map(|(journal, _)| journal);
-        let left = self.all(left_over(names, &journal, &keys)).await;
-        let objects: Vec<_> = objects.into_iter().chain(left).collect();
+        let leftovers = self.get_all(unread_inventory(names, &journal, &keys)).await;
+        let objects: Vec<_> = objects.into_iter().chain(leftovers).collect();
         let provided: Vec<ObjectKey> = names.provided().into_keys().chain(names.imported()).collect();
         let provided =
             join_all(provided.iter().map(async |key| (key.clone(), self.provided(names, key).await)));
         let provided = provided.await.into_iter().filter_map(|(key, facts)| Some((key, facts?)));
-        let secrets = objects.iter().filter_map(|(key, found)| facts(key, found)).chain(provided).collect();
+        let secrets =
+            objects.iter().filter_map(|(key, found)| secret_facts(key, found)).chain(provided).collect();
         let wanted = desired.objects();
-        let sent = |key: &ObjectKey| wanted.iter().find(|one| one.key == *key).map(|one| &one.body);
+        let sent =
+            |key: &ObjectKey| wanted.iter().find(|object| object.key == *key).map(|object| &object.body);
         let objects = objects.into_iter().map(|(key, found)| {
             let object = |body| secret::object(&key, body, sent(&key).unwrap_or(&Value::Null));
             let found = lookup(found, object)?;
@@ -154,14 +156,14 @@ impl Reader {
     pub async fn unknown_kinds(&self, desired: &Desired) -> Result<BTreeSet<Kind>, Error> {
         let kinds: BTreeSet<Kind> = desired.monitoring.iter().map(|object| object.key.kind).collect();
         let Some(first) = kinds.first() else { return Ok(kinds) };
-        let known = match self.common(&path::group(*first)).await {
+        let known = match self.get_shared(&path::group(*first)).await {
             Ok(body) => body["resources"].as_array().cloned().unwrap_or_default(),
             Err(Error::NotFound(_)) => Vec::new(),
             Err(error) if error.is_fatal() => return Err(error),
             // The problem will be reported when the objects themselves are read.
             Err(_) => return Ok(BTreeSet::new()),
         };
-        let is_known = |kind: &Kind| known.iter().any(|one| one["name"] == kind.plural());
+        let is_known = |kind: &Kind| known.iter().any(|resource| resource["name"] == kind.plural());
         Ok(kinds.into_iter().filter(|kind| !is_known(kind)).collect())
     }
 
@@ -178,7 +180,7 @@ impl Reader {
         let names: BTreeSet<&String> =
             auth.users.values().filter_map(|user| user.password_secret.as_ref()).collect();
         let keys = names.into_iter().map(|name| ObjectKey::new(Kind::Secret, namespace, name));
-        let found = self.all(keys.collect()).await.into_iter();
+        let found = self.get_all(keys.collect()).await.into_iter();
         found.map(|(key, found)| Ok((key.name, lookup(found, |body| secret::password(&body).0)?))).collect()
     }
 
@@ -234,13 +236,13 @@ impl Reader {
     /// Reads the Kubernetes version as `MAJOR.MINOR`. Errors are ignored, because every user may read the version
     /// and little depends on it.
     async fn minor_version(&self) -> Option<String> {
-        let version = self.common("/version").await.ok()?;
+        let version = self.get_shared("/version").await.ok()?;
         let number = |field: &str| version[field].as_str().map(|text| text.trim_end_matches('+').to_owned());
         Some(format!("{}.{}", number("major")?, number("minor")?))
     }
 
     /// Reads objects in parallel.
-    async fn all(&self, keys: Vec<ObjectKey>) -> Vec<(ObjectKey, Result<Option<Value>, Error>)> {
+    async fn get_all(&self, keys: Vec<ObjectKey>) -> Vec<(ObjectKey, Result<Option<Value>, Error>)> {
         join_all(keys.into_iter().map(|key| async {
             let found = self.get(&key).await;
             (key, found)
@@ -294,7 +296,7 @@ impl Reader {
     pub(super) async fn get(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
         let path = path::object(key);
         let found = match key.kind {
-            Kind::Namespace => self.common(&path).await,
+            Kind::Namespace => self.get_shared(&path).await,
             _ => self.http.get(&path).await.map(|answer| answer.body),
         };
         match found {
@@ -305,7 +307,7 @@ impl Reader {
     }
 
     /// Reads a path that many stacks need, reusing the response if this connection shares responses.
-    async fn common(&self, path: &str) -> Result<Value, Error> {
+    async fn get_shared(&self, path: &str) -> Result<Value, Error> {
         self.http.once(path, async { Ok(self.http.get(path).await?.body) }).await
     }
 
@@ -341,21 +343,21 @@ impl Reader {
         let path = path::collection(Kind::PersistentVolumeClaim, Some(&names.namespace));
         let wanted: Vec<String> =
             (0..crate::desired::ORDINALS).map(|ordinal| names.claim(ordinal).name).collect();
-        let owned = |body: &Value| OwnedClaim {
+        let owned = |body: &Value| LabelledPvc {
             claim: parse::claim(body),
             stack: body["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned),
         };
-        let parsed = |all: Vec<Value>| all.iter().map(owned).collect::<Arc<[OwnedClaim]>>();
+        let parsed = |all: Vec<Value>| all.iter().map(owned).collect::<Arc<[LabelledPvc]>>();
         let list = async { Ok::<_, Error>(self.http.items(&path).await?.map(parsed)) };
         let list = self.http.once(&path, list).await?;
-        let stacks = list.found().map(|all| other_stacks(names, all)).unwrap_or_default();
+        let stacks = list.found().map(|all| count_other_stacks_pvcs(names, all)).unwrap_or_default();
         let is_wanted = |claim: &&Claim| wanted.contains(&claim.name);
-        Ok((list.map(|all| all.iter().map(|one| &one.claim).filter(is_wanted).cloned().collect()), stacks))
+        Ok((list.map(|all| all.iter().map(|pvc| &pvc.claim).filter(is_wanted).cloned().collect()), stacks))
     }
 }
 
 /// A PVC and the value of its stack label.
-struct OwnedClaim {
+struct LabelledPvc {
     claim: Claim,
     stack: Option<String>,
 }
@@ -376,9 +378,9 @@ fn is_from_our_template(names: &Names, pod: &Value) -> bool {
 }
 
 /// Counts the PVCs that hold data, for each other stack.
-fn other_stacks(names: &Names, claims: &[OwnedClaim]) -> BTreeMap<String, usize> {
+fn count_other_stacks_pvcs(names: &Names, claims: &[LabelledPvc]) -> BTreeMap<String, usize> {
     let mut stacks = BTreeMap::new();
-    for OwnedClaim { stack, .. } in claims.iter().filter(|one| one.claim.cluster_id.is_some()) {
+    for LabelledPvc { stack, .. } in claims.iter().filter(|pvc| pvc.claim.cluster_id.is_some()) {
         if let Some(stack) = stack.as_deref().filter(|stack| *stack != names.stack) {
             *stacks.entry(stack.to_owned()).or_default() += 1;
         }
@@ -388,9 +390,9 @@ fn other_stacks(names: &Names, claims: &[OwnedClaim]) -> BTreeMap<String, usize>
 
 /// Returns the objects in the journal's inventory that have not been read yet. Entries that no run could have
 /// created are ignored, because the stack cannot own them.
-fn left_over(names: &Names, journal: &Lookup<Journal>, asked: &[ObjectKey]) -> Vec<ObjectKey> {
+fn unread_inventory(names: &Names, journal: &Lookup<Journal>, already_read: &[ObjectKey]) -> Vec<ObjectKey> {
     let known = journal.found().into_iter().flat_map(|journal| journal.inventory.keys());
-    known.filter(|key| names.may_make(key) && !asked.contains(key)).cloned().collect()
+    known.filter(|key| names.may_make(key) && !already_read.contains(key)).cloned().collect()
 }
 
 /// Converts the result of a read into a [`Lookup`]. Returns an error only if every other request would fail too.
@@ -404,7 +406,7 @@ pub(super) fn lookup<B, T>(
     }
 }
 
-fn facts(key: &ObjectKey, found: &Result<Option<Value>, Error>) -> Option<(ObjectKey, SecretFacts)> {
+fn secret_facts(key: &ObjectKey, found: &Result<Option<Value>, Error>) -> Option<(ObjectKey, SecretFacts)> {
     let body = found.as_ref().ok()?.as_ref()?;
     (key.kind == Kind::Secret).then(|| (key.clone(), secret::facts(body)))
 }

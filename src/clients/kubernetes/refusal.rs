@@ -30,7 +30,7 @@ impl Reader {
         };
         match stack {
             Some(stack) => {
-                Vec::from_iter(self.get(&key(namespace, stack)).await.ok().flatten().and_then(reason))
+                Vec::from_iter(self.get(&refusal_key(namespace, stack)).await.ok().flatten().and_then(reason))
             }
             None => {
                 let path =
@@ -50,7 +50,7 @@ impl Writer {
         hash: &str,
         reason: &str,
     ) -> Result<(), Error> {
-        let key = key(namespace, stack);
+        let key = refusal_key(namespace, stack);
         let body = json!({
             "apiVersion": "v1",
             "kind": "ConfigMap",
@@ -60,26 +60,26 @@ impl Writer {
         self.http.send(Method::PATCH, &path::patch(&key), Content::Apply(&body)).await.map(drop)
     }
 
-    /// Deletes the recorded refusal if `is_over` returns true for the hash of the refused stack file.
+    /// Deletes the recorded refusal if `is_obsolete` returns true for the hash of the refused stack file.
     pub(crate) async fn forget_refusal(
         &self,
         namespace: &str,
         stack: &str,
-        is_over: impl Fn(&str) -> bool,
+        is_obsolete: impl Fn(&str) -> bool,
     ) -> Result<(), Error> {
-        let key = key(namespace, stack);
+        let key = refusal_key(namespace, stack);
         let body = self
             .find(&key)
             .await?
             .filter(|body| body["metadata"]["labels"][LABEL] == stack)
             .unwrap_or_default();
         match body["metadata"]["uid"].as_str().zip(body["data"]["file"].as_str()) {
-            Some((uid, hash)) if is_over(hash) => self.delete(&key, uid).await,
+            Some((uid, hash)) if is_obsolete(hash) => self.delete(&key, uid).await,
             _ => Ok(()),
         }
     }
 }
 
-fn key(namespace: &str, stack: &str) -> ObjectKey {
+fn refusal_key(namespace: &str, stack: &str) -> ObjectKey {
     ObjectKey::new(Kind::ConfigMap, namespace, &format!("{stack}-refusal"))
 }

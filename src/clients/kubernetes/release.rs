@@ -22,7 +22,7 @@ impl Writer {
     ///
     /// [`Error::Stale`] if it was recreated or modified since it was read.
     pub async fn release(&self, object: &Object) -> Result<(), Error> {
-        let Some(patch) = patch(object) else { return Ok(()) };
+        let Some(patch) = release_patch(object) else { return Ok(()) };
         let path = format!("{}?fieldManager={FIELD_MANAGER}", path::object(&object.key));
         self.http.send(Method::PATCH, &path, Content::Merge(&patch)).await.map_err(Error::or_gone)?;
         Ok(())
@@ -30,7 +30,7 @@ impl Writer {
 }
 
 /// Builds the merge patch that removes our labels and field ownership. Returns `None` if the object has neither.
-fn patch(object: &Object) -> Option<Value> {
+fn release_patch(object: &Object) -> Option<Value> {
     let entries = items(&object.body["metadata"]["managedFields"]);
     let (ours, others): (Vec<_>, Vec<_>) = entries.partition(|entry| entry["manager"] == FIELD_MANAGER);
     // A PVC keeps its labels, because they come from the StatefulSet's template.

@@ -34,8 +34,8 @@ impl Writer {
             Err(error @ Error::Invalid { .. }) => {
                 let live = self.http.get(&path::object(key)).await.map_err(Error::or_gone)?.body;
                 let metadata = &live["metadata"];
-                let same = metadata["uid"] == uid && metadata["resourceVersion"] == version;
-                Err(if same { error } else { Error::Stale(format!("`{key}` was modified")) })
+                let is_unchanged = metadata["uid"] == uid && metadata["resourceVersion"] == version;
+                Err(if is_unchanged { error } else { Error::Stale(format!("`{key}` was modified")) })
             }
             Err(error) => Err(error.or_gone()),
         }

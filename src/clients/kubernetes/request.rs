@@ -21,14 +21,14 @@ use crate::{
 /// The timeout for one request. The API server itself gives up after a minute.
 pub const DEADLINE: Duration = Duration::from_secs(20);
 /// The maximum number of attempts at a read after connection failures or server errors.
-const ATTEMPTS: u32 = 3;
+const MAX_READ_ATTEMPTS: u32 = 3;
 /// How long a read is retried while the server responds with 429.
-const READ_PATIENCE: Duration = Duration::from_secs(20);
+const READ_RETRY_WINDOW: Duration = Duration::from_secs(20);
 /// How long a write is retried while the server responds with 429. This is short, because a run checks its lock
 /// only before the first attempt.
-const WRITE_PATIENCE: Duration = Duration::from_secs(10);
+const WRITE_RETRY_WINDOW: Duration = Duration::from_secs(10);
 /// The longest delay before a retry, even if `Retry-After` asks for more. A run has to renew its lock in between.
-const LONGEST_WAIT: Duration = Duration::from_secs(5);
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// Sends requests to one API server.
 #[derive(Clone)]
@@ -87,17 +87,18 @@ impl Http {
     pub async fn ask(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {
         let mut attempt = 1;
         loop {
-            let Failed { error, again } = match self.admitted(&method, path, &content, READ_PATIENCE).await {
-                Ok(answer) => return Ok(answer),
-                Err(failed) => failed,
-            };
-            match (&error, again) {
-                _ if attempt == ATTEMPTS => return Err(error),
+            let FailedAttempt { error, retry } =
+                match self.retry_while_throttled(&method, path, &content, READ_RETRY_WINDOW).await {
+                    Ok(answer) => return Ok(answer),
+                    Err(failed) => failed,
+                };
+            match (&error, retry) {
+                _ if attempt == MAX_READ_ATTEMPTS => return Err(error),
                 // The request may have timed out while the user was logging in. If so, wait for the login and
                 // retry.
-                (Error::Timeout { .. }, _) => self.session.logging_in().await.ok_or(error)??,
-                (Error::Server(_) | Error::Unreachable { .. }, Again::IfHarmless(wait)) => {
-                    tokio::time::sleep(pause(attempt, wait)).await;
+                (Error::Timeout { .. }, _) => self.session.wait_for_login().await.ok_or(error)??,
+                (Error::Server(_) | Error::Unreachable { .. }, Retry::IfReadOnly(wait)) => {
+                    tokio::time::sleep(retry_delay(attempt, wait)).await;
                 }
                 _ => return Err(error),
             }
@@ -107,25 +108,27 @@ impl Http {
 
     /// Sends a request that the server processes at most once.
     pub async fn send(&self, method: Method, path: &str, content: Content<'_>) -> Result<Answer, Error> {
-        self.admitted(&method, path, &content, WRITE_PATIENCE).await.map_err(|failed| failed.error)
+        self.retry_while_throttled(&method, path, &content, WRITE_RETRY_WINDOW)
+            .await
+            .map_err(|failed| failed.error)
     }
 
     /// Retries a request while the server responds with 429. Also waits after the last attempt, so that a caller
     /// who retries immediately still backs off.
     /// <https://kubernetes.io/docs/concepts/cluster-administration/flow-control/>
-    async fn admitted(
+    async fn retry_while_throttled(
         &self,
         method: &Method,
         path: &str,
         content: &Content<'_>,
-        patience: Duration,
-    ) -> Result<Answer, Failed> {
+        retry_window: Duration,
+    ) -> Result<Answer, FailedAttempt> {
         let (began, mut attempt) = (tokio::time::Instant::now(), 1);
         loop {
             let answer = self.exchange(method, path, content).await;
-            let Err(Failed { again: Again::Throttled(wait), .. }) = answer else { return answer };
-            tokio::time::sleep(pause(attempt, wait)).await;
-            if began.elapsed() >= patience {
+            let Err(FailedAttempt { retry: Retry::Throttled(wait), .. }) = answer else { return answer };
+            tokio::time::sleep(retry_delay(attempt, wait)).await;
+            if began.elapsed() >= retry_window {
                 return answer;
             }
             attempt += 1;
@@ -135,7 +138,7 @@ impl Http {
     /// Waits for the first bytes of a response body, without a timeout. Returns `false` if the request fails or the
     /// body is empty.
     pub async fn sends_anything(&self, path: &str) -> bool {
-        let Ok(request) = request(&Method::GET, path, &Content::None) else { return false };
+        let Ok(request) = build_request(&Method::GET, path, &Content::None) else { return false };
         match self.session.send(request).await {
             Ok(response) if response.status().is_success() => {
                 matches!(response.into_body().frame().await, Some(Ok(frame)) if frame.is_data())
@@ -156,38 +159,43 @@ impl Http {
         kube::Client::new(service, "")
     }
 
-    async fn exchange(&self, method: &Method, path: &str, content: &Content<'_>) -> Result<Answer, Failed> {
-        let request = request(method, path, content)
-            .map_err(|error| Failed::from(Error::Server(format!("no such URL: {error}"))))?;
+    async fn exchange(
+        &self,
+        method: &Method,
+        path: &str,
+        content: &Content<'_>,
+    ) -> Result<Answer, FailedAttempt> {
+        let request = build_request(method, path, content)
+            .map_err(|error| FailedAttempt::from(Error::Server(format!("no such URL: {error}"))))?;
         let exchange = async {
-            let asked = Instant::now();
-            let response = self.session.send(request).await.map_err(|error| self.broken(&*error))?;
+            let sent_at = Instant::now();
+            let response = self.session.send(request).await.map_err(|error| self.transport_error(&*error))?;
             let (parts, body) = response.into_parts();
             if let Some(date) = date(&parts.headers) {
-                self.heard.iter().for_each(|heard| heard(date, asked.elapsed()));
-                self.clock.iter().for_each(|clock| clock.follow(date, asked.elapsed()));
+                self.heard.iter().for_each(|heard| heard(date, sent_at.elapsed()));
+                self.clock.iter().for_each(|clock| clock.follow(date, sent_at.elapsed()));
             }
             let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
-                Cut::Exceeded(exceeded) => Failed {
+                Cut::Exceeded(exceeded) => FailedAttempt {
                     error: Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")),
-                    again: Again::Never,
+                    retry: Retry::Never,
                 },
-                Cut::Broken(error) => self.broken(&error).into(),
+                Cut::Broken(error) => self.transport_error(&error).into(),
             })?;
             let mut body = serde_json::from_slice(&bytes)
                 .unwrap_or_else(|_| Value::String(String::from_utf8_lossy(&bytes).into_owned()));
             let code = parts.status.as_u16();
-            let shown = |text: &String| quoted::without_values(text, content);
+            let redact = |text: &String| quoted::without_values(text, content);
             if parts.status.is_success() {
-                let warnings = warnings(&parts.headers).iter().map(shown).collect();
+                let warnings = warnings(&parts.headers).iter().map(redact).collect();
                 return Ok(Answer { code, warnings, body });
             }
-            if let Some(words) = error::words(&mut body) {
-                *words = shown(words);
+            if let Some(message) = error::words(&mut body) {
+                *message = redact(message);
             }
             let wait = retry_after(&parts.headers);
-            let again = if code == 429 { Again::Throttled(wait) } else { Again::IfHarmless(wait) };
-            Err(Failed { error: error::from_status(code, &body), again })
+            let retry = if code == 429 { Retry::Throttled(wait) } else { Retry::IfReadOnly(wait) };
+            Err(FailedAttempt { error: error::from_status(code, &body), retry })
         };
         let timeout = Error::Timeout { seconds: DEADLINE.as_secs() };
         tokio::time::timeout(DEADLINE, exchange).await.unwrap_or(Err(timeout.into()))
@@ -195,7 +203,7 @@ impl Http {
 
     /// Converts the error of a request that got no complete response. Uses the innermost cause, because the outer
     /// errors only say that something failed.
-    fn broken(&self, error: &(dyn std::error::Error + 'static)) -> Error {
+    fn transport_error(&self, error: &(dyn std::error::Error + 'static)) -> Error {
         let mut innermost = error;
         loop {
             if let Some(error) = innermost.downcast_ref::<Error>() {
@@ -209,49 +217,49 @@ impl Http {
         }
         Error::Unreachable {
             server: self.server.trim_end_matches('/').to_owned(),
-            reason: broken(innermost.to_string()),
+            reason: shorten_tls_error(innermost.to_string()),
         }
     }
 }
 
 /// Shortens the TLS library's message for a closed connection, which includes a link to its manual.
-fn broken(reason: String) -> String {
+fn shorten_tls_error(reason: String) -> String {
     match reason.contains("close_notify") {
         true => "the connection was closed".to_owned(),
         false => reason,
     }
 }
 
-/// Returns the exponential backoff or the server's `Retry-After`, whichever is longer, up to [`LONGEST_WAIT`].
-fn pause(attempt: u32, retry_after: Duration) -> Duration {
-    let own = Duration::from_millis(100) * 3u32.saturating_pow(attempt);
-    own.max(retry_after).min(LONGEST_WAIT)
+/// Returns the exponential backoff or the server's `Retry-After`, whichever is longer, up to [`MAX_RETRY_DELAY`].
+fn retry_delay(attempt: u32, retry_after: Duration) -> Duration {
+    let backoff = Duration::from_millis(100) * 3u32.saturating_pow(attempt);
+    backoff.max(retry_after).min(MAX_RETRY_DELAY)
 }
 
 /// The error of one attempt, and whether the request can be retried.
-struct Failed {
+struct FailedAttempt {
     error: Error,
-    again: Again,
+    retry: Retry,
 }
 
 /// Whether a request can be sent again, and how long the server wants us to wait before that.
 #[derive(Clone, Copy)]
-enum Again {
+enum Retry {
     /// Another attempt would fail in the same way.
     Never,
     /// The server may have processed the request, so it can only be retried if it changes nothing.
-    IfHarmless(Duration),
+    IfReadOnly(Duration),
     /// The server rejected the request with 429 without processing it, so even a write can be retried.
     Throttled(Duration),
 }
 
-impl From<Error> for Failed {
+impl From<Error> for FailedAttempt {
     fn from(error: Error) -> Self {
-        Failed { error, again: Again::IfHarmless(Duration::ZERO) }
+        FailedAttempt { error, retry: Retry::IfReadOnly(Duration::ZERO) }
     }
 }
 
-fn request(method: &Method, path: &str, content: &Content<'_>) -> Result<Request<Body>, http::Error> {
+fn build_request(method: &Method, path: &str, content: &Content<'_>) -> Result<Request<Body>, http::Error> {
     let accept = match content {
         Content::Metadata => "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
         _ => "application/json",
@@ -346,9 +354,9 @@ mod tests {
     }
 
     #[test]
-    fn a_busy_server_is_given_the_time_that_it_asks_for_within_limits() {
+    fn retry_delay_honours_retry_after_up_to_the_maximum() {
         let waits = [(1, 0), (2, 0), (1, 2), (2, 3600)]
-            .map(|(attempt, asked)| pause(attempt, Duration::from_secs(asked)).as_millis());
+            .map(|(attempt, asked)| retry_delay(attempt, Duration::from_secs(asked)).as_millis());
         assert_eq!(waits, [300, 900, 2000, 5000]);
     }
 

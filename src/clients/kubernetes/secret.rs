@@ -33,16 +33,16 @@ pub fn encoded(values: BTreeMap<String, Vec<u8>>) -> Value {
 /// Converts an externally managed Secret to our keys: `ca.crt`, `tls.crt` and `tls.key`. If `trust` is given, the
 /// CA certificates come from that ConfigMap or Secret instead.
 pub fn as_ours(body: &Value, [ca, certificate, key]: &[String; 3], trust: Option<&Value>) -> Value {
-    let mut of_theirs = values(body);
+    let mut their_values = values(body);
     let authorities = match trust {
-        None => of_theirs.remove(ca),
+        None => their_values.remove(ca),
         // The values of a ConfigMap are plain text.
         Some(trust) if trust["kind"] == "ConfigMap" => {
             trust["data"]["ca.crt"].as_str().map(|text| text.as_bytes().to_vec())
         }
         Some(trust) => values(trust).remove("ca.crt"),
     };
-    let [certificate, key] = [certificate, key].map(|name| of_theirs.remove(name));
+    let [certificate, key] = [certificate, key].map(|name| their_values.remove(name));
     let all = [("ca.crt", authorities), ("tls.crt", certificate), ("tls.key", key)];
     let all = all.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
     json!({ "data": encoded(all.collect()) })
@@ -61,23 +61,23 @@ pub fn facts(body: &Value) -> SecretFacts {
         keys: values.keys().cloned().collect(),
         // An imported CA need not include its own certificate in `ca.crt`.
         trusts: match &certificate {
-            Some(Ok(facts)) if facts.usage == Usage::Authority => trusted_by(&values, trusts),
+            Some(Ok(facts)) if facts.usage == Usage::Authority => trusted_cas(&values, trusts),
             _ => trusts,
         },
         certificate,
-        next: next(&values),
+        next: next_ca(&values),
     }
 }
 
 /// Returns the CAs that a CA's Secret trusts, starting with that CA itself.
-fn trusted_by(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
+fn trusted_cas(values: &BTreeMap<String, Vec<u8>>, trusts: Vec<Authority>) -> Vec<Authority> {
     let own = values.get("tls.crt").and_then(|pem| pki::authorities(pem).into_iter().next());
-    let others = trusts.into_iter().filter(|one| own.as_ref() != Some(one)).collect::<Vec<_>>();
+    let others = trusts.into_iter().filter(|ca| own.as_ref() != Some(ca)).collect::<Vec<_>>();
     own.into_iter().chain(others).collect()
 }
 
 /// Returns the CA in `next.crt`, which is about to replace the current CA, if `next.key` matches it.
-fn next(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
+fn next_ca(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
     let [certificate, key] = ["next.crt", "next.key"].map(|key| values.get(key).map(Vec::as_slice));
     let facts = pki::facts(certificate?, key, None).ok()?;
     if facts.key_matches { pki::authorities(certificate?).into_iter().next() } else { None }
@@ -133,7 +133,7 @@ pub fn apply_body(wanted: &Object, live: &Value) -> Value {
 /// Returns an object that is safe to show. Removes a Secret's values, and redacts the annotations and environment
 /// variables that are not known to be harmless. `sent` is the desired object, or null.
 pub fn object(key: &ObjectKey, mut body: Value, sent: &Value) -> Object {
-    strip(&mut body);
+    strip_data_and_last_applied(&mut body);
     hide(&mut body, sent);
     Object { key: key.clone(), body }
 }
@@ -144,11 +144,11 @@ pub fn object(key: &ObjectKey, mut body: Value, sent: &Value) -> Object {
 /// Annotations in claim templates are kept: they can never change, so an apply
 /// has to send them back exactly, and no tool stores copies there.
 pub fn hide(body: &mut Value, sent: &Value) {
-    let ours = ours(body);
+    let applied = applied_fields(body);
     for part in ["", "/spec/template", "/spec/jobTemplate", "/spec/jobTemplate/spec/template"] {
-        hide_annotations(body, sent, &ours, &format!("{part}/metadata/annotations"));
+        hide_annotations(body, sent, &applied, &format!("{part}/metadata/annotations"));
         for list in ["containers", "initContainers"] {
-            hide_variables(body, sent, &ours, &format!("{part}/spec/{list}"));
+            hide_variables(body, sent, &applied, &format!("{part}/spec/{list}"));
             body.pointer_mut(&format!("{part}/spec/{list}")).into_iter().for_each(hide_passwords);
         }
     }
@@ -158,12 +158,15 @@ pub fn hide(body: &mut Value, sent: &Value) {
 fn hide_passwords(value: &mut Value) {
     match value {
         Value::Array(words) if !words.is_empty() && words.iter().all(Value::is_string) => {
-            let mut before = String::new();
+            let mut previous_word = String::new();
             for value in words {
                 let word = value.as_str().unwrap_or_default().to_owned();
-                *value =
-                    if is_login(&before, &word) { NOT_SHOWN.into() } else { without_passwords(&word).into() };
-                before = word;
+                *value = if is_credential(&previous_word, &word) {
+                    NOT_SHOWN.into()
+                } else {
+                    without_passwords(&word).into()
+                };
+                previous_word = word;
             }
         }
         Value::Array(all) => all.iter_mut().for_each(hide_passwords),
@@ -178,7 +181,7 @@ fn hide_passwords(value: &mut Value) {
 
 /// Whether this flag or variable passes credentials. Shells also have a `-u` flag, so that only counts if its value
 /// looks like `user:password`.
-fn is_login(name: &str, value: &str) -> bool {
+fn is_credential(name: &str, value: &str) -> bool {
     let name = name.trim_matches(['"', '\'']);
     ["--user", "--password", "ETCDCTL_USER", "ETCDCTL_PASSWORD"].contains(&name)
         || name == "-u" && value.contains(':')
@@ -186,17 +189,17 @@ fn is_login(name: &str, value: &str) -> bool {
 
 /// Redacts etcdctl credentials, such as the values of `--user` and `--password`, from a command line.
 pub fn without_passwords(command: &str) -> String {
-    let (mut shown, mut before) = (String::new(), "");
+    let (mut shown, mut previous_word) = (String::new(), "");
     for piece in command.split_inclusive(char::is_whitespace) {
         let word = piece.trim_end();
         if word.is_empty() || word == "\\" {
             shown.push_str(piece);
             continue;
         }
-        let is_secret =
-            is_login(before, word) || word.split_once('=').is_some_and(|(name, value)| is_login(name, value));
+        let is_secret = is_credential(previous_word, word)
+            || word.split_once('=').is_some_and(|(name, value)| is_credential(name, value));
         shown.extend([if is_secret { NOT_SHOWN } else { word }, &piece[word.len()..]]);
-        before = word;
+        previous_word = word;
     }
     shown
 }
@@ -204,7 +207,7 @@ pub fn without_passwords(command: &str) -> String {
 /// Annotations that are never secret, each with the reason. Any other annotation may contain a copy of the object,
 /// as those of kubectl and kapp do, or of a Secret that the object uses. Annotations from the stack file need no
 /// entry, because that file is meant to be committed.
-const HARMLESS: [(&str, &str); 9] = [
+const HARMLESS_ANNOTATIONS: [(&str, &str); 9] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
@@ -221,15 +224,15 @@ const HARMLESS: [(&str, &str); 9] = [
 /// Field ownership only counts if the object has the stack label. After an adoption we own every field, until an
 /// apply adds the label and removes the fields that we did not set. Ownership never counts for a Secret, because
 /// restoring one from a backup restores the label too.
-fn ours(body: &Value) -> BTreeSet<String> {
+fn applied_fields(body: &Value) -> BTreeSet<String> {
     let is_labelled = body["kind"] != "Secret"
         && body.pointer("/metadata/labels").is_some_and(|labels| labels[STACK_LABEL].is_string());
     let owners = field::owners(body);
-    let ours = owners.iter().filter(|owner| is_labelled && owner.manager == OURS);
-    ours.flat_map(field::Owner::leaves).filter_map(|path| path.pointer(body)).collect()
+    let applied = owners.iter().filter(|owner| is_labelled && owner.manager == OURS);
+    applied.flat_map(field::Owner::leaves).filter_map(|path| path.pointer(body)).collect()
 }
 
-fn hide_annotations(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, place: &str) {
+fn hide_annotations(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, place: &str) {
     let wanted = sent.pointer(place);
     // On these kinds the value must match too. Otherwise a pull request could reveal an annotation that holds a
     // copy of the object, just by adding its name to the stack file.
@@ -238,28 +241,29 @@ fn hide_annotations(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, pla
     let all = body.pointer_mut(place).and_then(Value::as_object_mut);
     for (name, value) in all.into_iter().flatten() {
         let pointer = format!("{place}/{}", field::token(name));
-        let is_known = HARMLESS.iter().chain(&PROTECTION).any(|(harmless, _)| harmless == name)
+        let is_known = HARMLESS_ANNOTATIONS.iter().chain(&PROTECTION).any(|(harmless, _)| harmless == name)
             || wanted
                 .and_then(|wanted| wanted.get(name))
                 .is_some_and(|wanted| !must_match || wanted == value)
-            || ours.contains(&pointer);
+            || applied.contains(&pointer);
         if !is_known {
             *value = json!(NOT_SHOWN);
         }
     }
 }
 
-fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list: &str) {
+fn hide_variables(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, list: &str) {
     let sent = sent.pointer(list).unwrap_or(&Value::Null);
     let containers = body.pointer_mut(list).and_then(Value::as_array_mut);
     for (number, container) in containers.into_iter().flatten().enumerate() {
-        let wanted = items(sent).find(|one| one["name"] == container["name"]).unwrap_or(&Value::Null);
+        let wanted =
+            items(sent).find(|candidate| candidate["name"] == container["name"]).unwrap_or(&Value::Null);
         let wanted: Vec<&Value> = items(&wanted["env"]).collect();
         let harmless = options::read_by_plans(container);
         let variables = container.get_mut("env").and_then(Value::as_array_mut);
         for (index, variable) in variables.into_iter().flatten().enumerate() {
-            let is_ours =
-                ours.contains(&format!("{list}/{number}/env/{index}/value")) || wanted.contains(&&*variable);
+            let is_ours = applied.contains(&format!("{list}/{number}/env/{index}/value"))
+                || wanted.contains(&&*variable);
             let is_harmless = variable["name"].as_str().is_some_and(|name| harmless.contains(name));
             if !is_ours
                 && !is_harmless
@@ -273,7 +277,7 @@ fn hide_variables(body: &mut Value, sent: &Value, ours: &BTreeSet<String>, list:
 
 /// Removes a Secret's values and kubectl's `last-applied-configuration` annotation. That annotation is a copy of
 /// the object, not a field that a user added.
-fn strip(body: &mut Value) {
+fn strip_data_and_last_applied(body: &mut Value) {
     if let Some(annotations) = body.pointer_mut("/metadata/annotations").and_then(Value::as_object_mut) {
         annotations.remove("kubectl.kubernetes.io/last-applied-configuration");
         if annotations.is_empty()
@@ -295,7 +299,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_others_put_into_a_cron_job_is_hidden() {
+    fn foreign_values_in_a_cron_job_are_redacted() {
         let metadata = json!({ "annotations": { "copy": "hunter2" } });
         let containers =
             json!([{ "name": "store", "env": [{ "name": "AWS_SECRET_ACCESS_KEY", "value": "hunter2" }] }]);
@@ -354,11 +358,11 @@ mod tests {
             { "name": "proxy", "env": theirs },
             { "name": "etcd", "env": variables },
         ]));
-        let ours = json!({ "f:spec": { "f:template": { "f:spec": { "f:containers": { "k:{\"name\":\"etcd\"}": {
+        let applied = json!({ "f:spec": { "f:template": { "f:spec": { "f:containers": { "k:{\"name\":\"etcd\"}": {
             "f:env": { "k:{\"name\":\"OURS_BEFORE\"}": { ".": {}, "f:name": {}, "f:value": {} } }
         } } } } } });
         live["metadata"]["managedFields"] =
-            json!([{ "manager": OURS, "operation": "Apply", "fieldsV1": ours }]);
+            json!([{ "manager": OURS, "operation": "Apply", "fieldsV1": applied }]);
         live["metadata"]["labels"] = json!({ STACK_LABEL: "orders" });
         let sent = template(
             json!([{ "name": "etcd", "env": [{ "name": "SENT", "value": "a" }, { "name": "TOKEN", "value": "x" }] }]),
@@ -381,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn naming_an_annotation_does_not_show_what_others_put_there() {
+    fn desired_annotation_with_a_foreign_value_is_redacted() {
         let with =
             |value: &str| json!({ "kind": "Secret", "metadata": { "annotations": { "copy": value } } });
         let seen = object(&ObjectKey::new(Kind::Secret, "ns", "ca"), with("hunter2"), &with("x")).body;

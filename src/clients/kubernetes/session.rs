@@ -23,7 +23,7 @@ use tower::BoxError;
 use super::{Error, spares::Spares};
 
 /// Credentials are renewed this long before they expire.
-const MARGIN: Duration = Duration::from_secs(60);
+const RENEWAL_MARGIN: Duration = Duration::from_secs(60);
 
 /// The clients for one set of credentials.
 pub struct Clients {
@@ -36,7 +36,7 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Schedules the renewal for [`MARGIN`] before `expiry`. If that time has already passed, the credentials are
+    /// Schedules the renewal for [`RENEWAL_MARGIN`] before `expiry`. If that time has already passed, the credentials are
     /// used until they expire, because logging in again would only return the same cached credentials.
     pub fn new(
         requests: kube::Client,
@@ -44,11 +44,11 @@ impl Clients {
         spares: Option<Spares>,
         expiry: Option<Timestamp>,
     ) -> Self {
-        let early = |end: Timestamp| end.checked_sub(MARGIN).ok().filter(|early| now() < *early);
+        let early = |end: Timestamp| end.checked_sub(RENEWAL_MARGIN).ok().filter(|early| now() < *early);
         Clients { requests, upgrades, spares, renew_at: expiry.map(|end| early(end).unwrap_or(end)) }
     }
 
-    fn is_due(&self) -> bool {
+    fn needs_renewal(&self) -> bool {
         self.renew_at.is_some_and(|time| time <= now())
     }
 
@@ -111,17 +111,17 @@ impl Session {
         let (head, body) = request.into_parts();
         let body = body.collect_bytes().await?;
         let request = || Request::from_parts(head.clone(), Body::from(body.clone()));
-        let (login, number) = self.current();
+        let (login, generation) = self.current_login();
         let response = login.await?.send(request(), &self.connected).await?;
         if response.status() != StatusCode::UNAUTHORIZED {
             return Ok(response);
         }
-        Ok(self.after(number).await?.send(request(), &self.connected).await?)
+        Ok(self.login_after_rejection(generation).await?.send(request(), &self.connected).await?)
     }
 
     /// Opens `count` connections in advance for upgrade requests. Does nothing while credentials are being renewed.
     pub fn expect_upgrades(&self, count: usize) {
-        if let Some(Ok(clients)) = self.current().0.now_or_never()
+        if let Some(Ok(clients)) = self.current_login().0.now_or_never()
             && let Some(spares) = &clients.spares
         {
             spares.open(count);
@@ -129,35 +129,35 @@ impl Session {
     }
 
     /// Waits for a login that is under way; `None` if there is none.
-    pub async fn logging_in(&self) -> Option<Result<(), Error>> {
+    pub async fn wait_for_login(&self) -> Option<Result<(), Error>> {
         let login = self.latest().0.clone();
         if login.peek().is_some() { None } else { Some(login.await.map(drop)) }
     }
 
-    fn current(&self) -> (Login, u64) {
+    fn current_login(&self) -> (Login, u64) {
         let mut latest = self.latest();
-        let ended = latest.0.clone().now_or_never();
-        if ended.is_some_and(|ended| !ended.is_ok_and(|clients| !clients.is_due())) {
-            *latest = (self.start(Need::Due), latest.1 + 1);
+        let outcome = latest.0.clone().now_or_never();
+        if outcome.is_some_and(|outcome| !outcome.is_ok_and(|clients| !clients.needs_renewal())) {
+            *latest = (self.spawn_login(Need::Due), latest.1 + 1);
         }
         latest.clone()
     }
 
     /// Returns the login that replaces generation `rejected`, and starts it unless another request already has.
-    fn after(&self, rejected: u64) -> Login {
+    fn login_after_rejection(&self, rejected: u64) -> Login {
         let mut latest = self.latest();
         if latest.1 == rejected {
-            *latest = (self.start(Need::Rejected), rejected + 1);
+            *latest = (self.spawn_login(Need::Rejected), rejected + 1);
         }
         latest.0.clone()
     }
 
     /// Spawns a login as a separate task, so that it outlives a request that times out. The user may be typing a
     /// password, or a refresh token may have been used while its replacement is not yet saved.
-    fn start(&self, need: Need) -> Login {
+    fn spawn_login(&self, need: Need) -> Login {
         let task = tokio::spawn((self.log_in)(need));
-        let ended = |error| Error::Plugin(format!("the credentials were not renewed: {error}"));
-        task.map(move |result| result.map_err(ended)?.map(Arc::new)).boxed().shared()
+        let join_error = |error| Error::Plugin(format!("the credentials were not renewed: {error}"));
+        task.map(move |result| result.map_err(join_error)?.map(Arc::new)).boxed().shared()
     }
 
     fn latest(&self) -> MutexGuard<'_, (Login, u64)> {

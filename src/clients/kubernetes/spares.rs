@@ -18,42 +18,41 @@ use tokio::task::JoinHandle;
 use tower::{BoxError, Service, ServiceExt as _};
 
 /// How long a spare connection stays usable. Servers and load balancers close idle connections.
-const FRESH: Duration = Duration::from_secs(3);
+const MAX_AGE: Duration = Duration::from_secs(3);
 /// The maximum number of spare connections. They may all go unused, as for a directory of stacks that do not exist
 /// yet.
-const MOST: usize = 16;
+const MAX_SPARES: usize = 16;
 
 type Https = HttpsConnector<HttpConnector>;
 type Connection = <Https as Service<Uri>>::Response;
-type Waiting = VecDeque<(Instant, JoinHandle<Result<Connection, BoxError>>)>;
+type Pool = VecDeque<(Instant, JoinHandle<Result<Connection, BoxError>>)>;
 
 /// A connector that uses spare connections before it opens new ones. Clones share the same pool.
 #[derive(Clone)]
 pub struct Spares {
     https: Https,
     server: Uri,
-    waiting: Arc<Mutex<Waiting>>,
+    pool: Arc<Mutex<Pool>>,
 }
 
 impl Spares {
     /// Creates an empty pool.
     pub fn new(https: Https, server: Uri) -> Self {
-        Spares { https, server, waiting: Arc::default() }
+        Spares { https, server, pool: Arc::default() }
     }
 
     /// Starts opening up to `count` more connections in the background.
     pub fn open(&self, count: usize) {
-        let mut waiting = self.fresh();
-        for _ in 0..count.min(MOST - waiting.len()) {
-            waiting
-                .push_back((Instant::now(), tokio::spawn(self.https.clone().oneshot(self.server.clone()))));
+        let mut pool = self.lock_and_prune();
+        for _ in 0..count.min(MAX_SPARES - pool.len()) {
+            pool.push_back((Instant::now(), tokio::spawn(self.https.clone().oneshot(self.server.clone()))));
         }
     }
 
-    fn fresh(&self) -> MutexGuard<'_, Waiting> {
-        let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
-        waiting.retain(|(opened, _)| opened.elapsed() < FRESH);
-        waiting
+    fn lock_and_prune(&self) -> MutexGuard<'_, Pool> {
+        let mut pool = self.pool.lock().unwrap_or_else(PoisonError::into_inner);
+        pool.retain(|(opened, _)| opened.elapsed() < MAX_AGE);
+        pool
     }
 }
 
@@ -67,7 +66,7 @@ impl Service<Uri> for Spares {
     }
 
     fn call(&mut self, server: Uri) -> Self::Future {
-        let (spare, https) = (self.fresh().pop_front(), self.https.clone());
+        let (spare, https) = (self.lock_and_prune().pop_front(), self.https.clone());
         async move {
             if let Some((_, opening)) = spare
                 && let Ok(Ok(connection)) = opening.await

@@ -45,8 +45,8 @@ const LOG_BYTES: usize = 1 << 20;
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
 /// Maps a container ID to the result of inspecting it and an expiry time. Only failures expire.
-type Asked = BTreeMap<String, (Result<Started, Unseen>, Instant)>;
-static ASKED: Mutex<Asked> = Mutex::new(BTreeMap::new());
+type InspectionCache = BTreeMap<String, (Result<Started, Unseen>, Instant)>;
+static INSPECTION_CACHE: Mutex<InspectionCache> = Mutex::new(BTreeMap::new());
 
 /// A running etcd container.
 struct Member<'a> {
@@ -54,21 +54,21 @@ struct Member<'a> {
     pod: &'a Value,
     etcd: &'a Value,
     /// When the container started, as RFC 3339 in UTC, which can be compared as text.
-    since: &'a str,
+    started_at: &'a str,
 }
 
 /// A shell that can see etcd's process.
 struct Shell<'a> {
     container: &'a str,
     /// The etcd process's directory in `/proc`.
-    folder: String,
+    proc_dir: String,
 }
 
 impl Reader {
     /// Returns the options that etcd was started with in each pod.
     pub(super) async fn starts(&self, pods: &[Value]) -> Starts {
-        let asked = pods.iter().map(async |pod| (key(pod).name, self.started(pod).await));
-        join_all(asked).await.into_iter().collect()
+        let inspections = pods.iter().map(async |pod| (pod_key(pod).name, self.started(pod).await));
+        join_all(inspections).await.into_iter().collect()
     }
 
     /// Parses one of a stack's pods. If another tool created the pod, its spec may not show how etcd listens, so
@@ -77,7 +77,7 @@ impl Reader {
         let is_theirs = !names.inherited.is_nothing() && pod["metadata"]["labels"][STACK_LABEL].is_null();
         let mut peer_urls = None;
         if is_theirs
-            && names.ordinal_named(&key(&pod).name).is_some()
+            && names.ordinal_named(&pod_key(&pod).name).is_some()
             && let Ok(started) = self.started(&pod).await
         {
             pod["spec"] = started.pod(&pod["spec"]);
@@ -92,33 +92,35 @@ impl Reader {
 
     async fn started(&self, pod: &Value) -> Result<Started, Unseen> {
         let (member, id) = Member::of(pod).ok_or(Unseen::NotRunning)?;
-        let asked = || ASKED.lock().unwrap_or_else(PoisonError::into_inner);
-        let (known, now) = (asked().get(id).cloned(), Instant::now());
-        if let Some((answer, _)) = known.filter(|(answer, until)| answer.is_ok() || now < *until) {
-            return answer;
+        let cache = || INSPECTION_CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+        let (cached, now) = (cache().get(id).cloned(), Instant::now());
+        if let Some((result, _)) = cached.filter(|(result, until)| result.is_ok() || now < *until) {
+            return result;
         }
-        let answer = self.ask_member(&member).await;
+        let result = self.inspect_member(&member).await;
         // Cache slow failures for longer, so that a run does not spend most of its time on an unresponsive node.
         let until = now + RETRY_AFTER.max(now.elapsed() * 10);
-        asked().insert(id.to_owned(), (answer.clone(), until));
-        answer
+        cache().insert(id.to_owned(), (result.clone(), until));
+        result
     }
 
-    async fn ask_member(&self, member: &Member<'_>) -> Result<Started, Unseen> {
+    async fn inspect_member(&self, member: &Member<'_>) -> Result<Started, Unseen> {
         let (sources, seen) =
             tokio::join!(self.sources(member, sources::variable_sources(member)), self.process(member));
         let (process, shell) = match seen {
             Ok((process, shell)) => (process, Ok(shell)),
             Err(reason) => match self.logged(member).await {
                 Ok(process) => (process, Err(reason)),
-                Err(of_log) => {
-                    let unasked = |source| member.unasked(source, format!("{reason}, and {of_log}"));
-                    (sources.process().map_err(unasked)?, Err(reason))
+                Err(log_error) => {
+                    let inspection_failure =
+                        |source| member.inspection_failure(source, format!("{reason}, and {log_error}"));
+                    (sources.process().map_err(inspection_failure)?, Err(reason))
                 }
             },
         };
-        let mut secrets =
-            sources.secrets(&process).map_err(|(source, reason)| member.unasked(source, reason))?;
+        let mut secrets = sources
+            .secrets(&process)
+            .map_err(|(source, reason)| member.inspection_failure(source, reason))?;
         let mut options = process.options();
         // With a configuration file, etcd ignores all other arguments and variables.
         if let Some(path) = options.get("config-file").cloned() {
@@ -130,7 +132,7 @@ impl Reader {
         let data_mounts = Some(data_path::mounts(member.etcd, &path));
         options.insert("data-dir".to_owned(), path);
         Ok(Started {
-            options: shown(options, &secrets),
+            options: redact_and_add_defaults(options, &secrets),
             variables: sources.other_variables(&process),
             data_mounts,
             user: process.user(),
@@ -142,10 +144,13 @@ impl Reader {
     async fn process<'a>(&self, member: &Member<'a>) -> Result<(Process, Shell<'a>), String> {
         let mut reason = String::new();
         for container in member.shells() {
-            let whose = if container == member.container() { "own" } else { "any" };
-            let printed = exec::run(&self.http, &member.key, container, process::SCRIPT, &[whose]).await;
-            match printed.map_err(|error| no_shell(&error)).and_then(|text| Process::printed(&text)) {
-                Ok((process, folder)) => return Ok((process, Shell { container, folder })),
+            let scope = if container == member.container() { "own" } else { "any" };
+            let output = exec::run(&self.http, &member.key, container, process::SCRIPT, &[scope]).await;
+            match output
+                .map_err(|error| describe_exec_error(&error))
+                .and_then(|text| Process::from_script_output(&text))
+            {
+                Ok((process, proc_dir)) => return Ok((process, Shell { container, proc_dir })),
                 Err(why) => reason = why,
             }
         }
@@ -170,21 +175,23 @@ impl Reader {
         path: &str,
         shell: Result<Shell<'_>, String>,
     ) -> Result<(BTreeMap<String, String>, bool), Unseen> {
-        let unasked = |reason: String| member.unasked("a configuration file".to_owned(), reason);
+        let inspection_failure =
+            |reason: String| member.inspection_failure("a configuration file".to_owned(), reason);
         let places = sources::file_sources(member, path);
         let is_secret = places.iter().any(|(object, _)| object.kind == Kind::Secret);
         let sources = self.sources(member, places.iter().map(|(object, _)| object.clone())).await;
         let text = match (sources.file(&places)?, shell) {
             (Some(text), _) => text,
-            (None, Ok(Shell { container, folder })) => {
-                let file = format!("{folder}/{}/{path}", if path.starts_with('/') { "root" } else { "cwd" });
+            (None, Ok(Shell { container, proc_dir })) => {
+                let file =
+                    format!("{proc_dir}/{}/{path}", if path.starts_with('/') { "root" } else { "cwd" });
                 let read = exec::run(&self.http, &member.key, container, "cat \"$1\"", &[&file]).await;
-                read.map_err(|error| unasked(format!("that file cannot be read ({error})")))?
+                read.map_err(|error| inspection_failure(format!("that file cannot be read ({error})")))?
             }
-            (None, Err(reason)) => return Err(unasked(reason)),
+            (None, Err(reason)) => return Err(inspection_failure(reason)),
         };
-        let options =
-            config_file::options(&text).ok_or_else(|| unasked("that file is not valid YAML".to_owned()));
+        let options = config_file::options(&text)
+            .ok_or_else(|| inspection_failure("that file is not valid YAML".to_owned()));
         Ok((options?, is_secret))
     }
 
@@ -206,9 +213,10 @@ impl<'a> Member<'a> {
     /// Returns the pod's etcd container and its container ID, or `None` if it is not running.
     fn of(pod: &'a Value) -> Option<(Self, &'a str)> {
         let etcd = etcd_container(pod, "/spec/containers")?;
-        let status = items(&pod["status"]["containerStatuses"]).find(|one| one["name"] == etcd["name"])?;
-        let since = status["state"]["running"]["startedAt"].as_str()?;
-        Some((Member { key: key(pod), pod, etcd, since }, status["containerID"].as_str()?))
+        let status =
+            items(&pod["status"]["containerStatuses"]).find(|container| container["name"] == etcd["name"])?;
+        let started_at = status["state"]["running"]["startedAt"].as_str()?;
+        Some((Member { key: pod_key(pod), pod, etcd, started_at }, status["containerID"].as_str()?))
     }
 
     fn container(&self) -> &'a str {
@@ -218,30 +226,30 @@ impl<'a> Member<'a> {
     /// Lists the containers that can see etcd's process: the etcd container, then any running `kubectl debug`
     /// containers that target it.
     fn shells(&self) -> Vec<&'a str> {
-        let runs = |name: &&str| {
+        let is_running = |name: &&str| {
             let mut all = items(&self.pod["status"]["ephemeralContainerStatuses"]);
-            all.any(|one| one["name"] == *name && one["state"]["running"].is_object())
+            all.any(|container| container["name"] == *name && container["state"]["running"].is_object())
         };
         let added = items(&self.pod["spec"]["ephemeralContainers"]);
-        let added = added.filter(|one| one["targetContainerName"] == self.container());
+        let added = added.filter(|container| container["targetContainerName"] == self.container());
         [self.container()]
             .into_iter()
-            .chain(added.filter_map(|one| one["name"].as_str()).filter(runs))
+            .chain(added.filter_map(|container| container["name"].as_str()).filter(is_running))
             .collect()
     }
 
-    fn unasked(&self, source: String, reason: String) -> Unseen {
+    fn inspection_failure(&self, source: String, reason: String) -> Unseen {
         Unseen::Unasked { container: self.container().to_owned(), source, reason }
     }
 }
 
-fn key(pod: &Value) -> ObjectKey {
+fn pod_key(pod: &Value) -> ObjectKey {
     let text = |field: &str| pod["metadata"][field].as_str().unwrap_or_default();
     ObjectKey::new(Kind::Pod, text("namespace"), text("name"))
 }
 
 /// Explains why a script did not run, shortening the container runtime's verbose errors.
-fn no_shell(error: &Error) -> String {
+fn describe_exec_error(error: &Error) -> String {
     match error.to_string() {
         text if text.contains("/bin/sh") && text.contains("no such file") => {
             "its image has no shell".to_owned()
@@ -254,11 +262,15 @@ fn no_shell(error: &Error) -> String {
 }
 
 /// Redacts the options that contain values from Secrets, and adds etcd's default listen URLs where none are set.
-fn shown(mut options: BTreeMap<String, String>, secrets: &[String]) -> BTreeMap<String, String> {
+fn redact_and_add_defaults(
+    mut options: BTreeMap<String, String>,
+    secrets: &[String],
+) -> BTreeMap<String, String> {
     // A short secret must match the whole value, because it could occur in other values by chance.
-    let is_in = |value: &str, secret: &String| value == secret || secret.len() >= 6 && value.contains(secret);
+    let reveals =
+        |value: &str, secret: &String| value == secret || secret.len() >= 6 && value.contains(secret);
     for (name, value) in &mut options {
-        if !NEVER_SECRET.contains(&name.as_str()) && secrets.iter().any(|secret| is_in(value, secret)) {
+        if !NEVER_SECRET.contains(&name.as_str()) && secrets.iter().any(|secret| reveals(value, secret)) {
             *value = NOT_SHOWN.to_owned();
         }
     }

@@ -43,9 +43,9 @@ impl Reader {
             Object { key: ObjectKey { kind: Kind::Service, namespace, name }, body }
         };
         let pods = pods?.iter().map(parse::pod).collect();
-        let first = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
-        let is_of_it = |claim: &Claim| first.as_ref().is_some_and(|first| claim.name.starts_with(first));
-        let claims = claims?.iter().map(parse::claim).filter(is_of_it).collect();
+        let prefix = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
+        let has_prefix = |claim: &Claim| prefix.as_ref().is_some_and(|prefix| claim.name.starts_with(prefix));
+        let claims = claims?.iter().map(parse::claim).filter(has_prefix).collect();
         let services = services?.into_iter().map(service).collect();
         Ok(Some(TheirCluster { stateful_set, services, pods, claims }))
     }

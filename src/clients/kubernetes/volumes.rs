@@ -13,7 +13,7 @@ use crate::{
 
 /// The provisioner of classes whose volumes are created by hand.
 /// <https://kubernetes.io/docs/concepts/storage/storage-classes/#local>
-const NOBODY: &str = "kubernetes.io/no-provisioner";
+const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
 
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const VOLUMES: &str = "/api/v1/persistentvolumes";
@@ -31,16 +31,18 @@ impl Reader {
         if desired.claim.is_none() {
             return Ok(Lookup::Absent);
         }
-        let classes = self.http.optional(CLASSES, "StorageClasses", |one| Some(one.clone()));
+        let classes = self.http.optional(CLASSES, "StorageClasses", |class| Some(class.clone()));
         let class = match desired.stack.storage.class.as_deref() {
             Some("") => String::new(),
             named => match self.http.once("whole StorageClasses", classes).await? {
-                Lookup::Found(classes) => match classes.iter().find(|class| is_meant(class, named)) {
-                    Some(class) if class["provisioner"] == NOBODY => {
-                        class["metadata"]["name"].as_str().unwrap_or_default().to_owned()
+                Lookup::Found(classes) => {
+                    match classes.iter().find(|class| is_selected_class(class, named)) {
+                        Some(class) if class["provisioner"] == NO_PROVISIONER => {
+                            class["metadata"]["name"].as_str().unwrap_or_default().to_owned()
+                        }
+                        _ => return self.provisioned(&desired.names.namespace).await,
                     }
-                    _ => return self.provisioned(&desired.names.namespace).await,
-                },
+                }
                 Lookup::Absent => return Ok(Lookup::Absent),
                 Lookup::Failed(reason) => return Ok(Lookup::Failed(reason)),
             },
@@ -62,34 +64,37 @@ impl Reader {
         if here.found().is_some_and(Vec::is_empty) {
             return Ok(Lookup::Absent);
         }
-        Ok(here.map(|all| all.into_iter().map(|one| Volume { on_demand: true, ..one }).collect()))
+        Ok(here.map(|all| all.into_iter().map(|volume| Volume { on_demand: true, ..volume }).collect()))
     }
 
-    async fn volumes_with(&self, is_wanted: impl Fn(&Listed) -> bool) -> Result<Lookup<Vec<Volume>>, Error> {
-        let listed = |one: &Value| Listed {
-            class: one["spec"]["storageClassName"].as_str().unwrap_or_default().to_owned(),
-            namespace: one["spec"]["claimRef"]["namespace"].as_str().map(str::to_owned),
-            volume: parse::volume(one),
-            ignores_fs_group: ["hostPath", "nfs"].iter().any(|kind| one["spec"][kind].is_object()),
+    async fn volumes_with(
+        &self,
+        is_wanted: impl Fn(&ListedVolume) -> bool,
+    ) -> Result<Lookup<Vec<Volume>>, Error> {
+        let listed = |item: &Value| ListedVolume {
+            class: item["spec"]["storageClassName"].as_str().unwrap_or_default().to_owned(),
+            namespace: item["spec"]["claimRef"]["namespace"].as_str().map(str::to_owned),
+            volume: parse::volume(item),
+            ignores_fs_group: ["hostPath", "nfs"].iter().any(|kind| item["spec"][kind].is_object()),
         };
         let all =
-            self.http.optional(VOLUMES, "volumes", |one| Some(listed(one))).map_ok(|all| all.map(Arc::new));
-        let wanted = |all: Arc<Vec<Listed>>| {
-            all.iter().filter(|one| is_wanted(one)).map(|one| one.volume.clone()).collect()
+            self.http.optional(VOLUMES, "volumes", |item| Some(listed(item))).map_ok(|all| all.map(Arc::new));
+        let wanted = |all: Arc<Vec<ListedVolume>>| {
+            all.iter().filter(|item| is_wanted(item)).map(|item| item.volume.clone()).collect()
         };
         Ok(self.http.once(VOLUMES, all).await?.map(wanted))
     }
 }
 
 /// A PersistentVolume with the fields used to filter it. `namespace` is the namespace of its PVC.
-struct Listed {
+struct ListedVolume {
     volume: Volume,
     class: String,
     namespace: Option<String>,
     ignores_fs_group: bool,
 }
 
-fn is_meant(class: &Value, name: Option<&str>) -> bool {
+fn is_selected_class(class: &Value, name: Option<&str>) -> bool {
     let parsed = parse::storage_class(class);
     name.map_or(parsed.is_default, |name| parsed.name == name)
 }

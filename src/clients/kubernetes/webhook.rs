@@ -18,7 +18,7 @@ pub fn is_silent(message: &str) -> bool {
 }
 
 /// The webhook's name, as the server quotes it.
-fn name(message: &str) -> Option<&str> {
+fn webhook_name(message: &str) -> Option<&str> {
     message.split_once("webhook \"")?.1.split_once('"').map(|(name, _)| name)
 }
 
@@ -35,8 +35,8 @@ impl Reader {
         }
         let configured = self.configured_webhooks().await;
         for reason in &mut failed {
-            let owner = name(reason).and_then(|name| configured.get(name));
-            **reason = describe(reason, owner.map(String::as_str));
+            let owner = webhook_name(reason).and_then(|name| configured.get(name));
+            **reason = describe_failure(reason, owner.map(String::as_str));
         }
     }
 
@@ -49,7 +49,7 @@ impl Reader {
             for item in answer.body["items"].as_array().into_iter().flatten() {
                 let object = format!("{kind}/{}", item["metadata"]["name"].as_str().unwrap_or_default());
                 let names = item["webhooks"].as_array().into_iter().flatten();
-                let names = names.filter_map(|one| one.get("name").and_then(Value::as_str));
+                let names = names.filter_map(|webhook| webhook.get("name").and_then(Value::as_str));
                 all.extend(names.map(|name| (name.to_owned(), object.clone())));
             }
         }
@@ -57,15 +57,15 @@ impl Reader {
     }
 }
 
-fn describe(reason: &str, owner: Option<&str>) -> String {
+fn describe_failure(reason: &str, owner: Option<&str>) -> String {
     let owner = owner.map(|owner| format!(" of `{owner}`")).unwrap_or_default();
-    let webhook = name(reason).map(|name| format!("webhook `{name}`{owner}"));
+    let webhook = webhook_name(reason).map(|name| format!("webhook `{name}`{owner}"));
     let webhook = webhook.unwrap_or_else(|| "a webhook".to_owned());
-    let what = match reason.contains("does not support dry run") {
+    let problem = match reason.contains("does not support dry run") {
         true => "does not support dry runs (`sideEffects`)",
         false => "does not answer, and nothing can be stored without it (`failurePolicy`)",
     };
-    format!("{webhook} {what}; restore it, or exclude this object from its rules: {reason}")
+    format!("{webhook} {problem}; restore it, or exclude this object from its rules: {reason}")
 }
 
 #[cfg(test)]
@@ -80,13 +80,15 @@ mod tests {
         assert!(
             is_silent(dead) && is_silent(old) && !is_silent("admission webhook \"x\" denied the request: no")
         );
-        let words = describe(dead, Some("ValidatingWebhookConfiguration/guard"));
+        let words = describe_failure(dead, Some("ValidatingWebhookConfiguration/guard"));
         assert!(
             words.starts_with(
                 "webhook `guard.example.test` of `ValidatingWebhookConfiguration/guard` does not answer"
             ),
             "{words}"
         );
-        assert!(describe(old, None).starts_with("webhook `old.example.test` does not support dry runs"));
+        assert!(
+            describe_failure(old, None).starts_with("webhook `old.example.test` does not support dry runs")
+        );
     }
 }

@@ -113,7 +113,7 @@ impl Writer {
     async fn send_taking(&self, key: &ObjectKey, body: Value, take: &[Conflict]) -> Result<Object, Error> {
         let force = match self.http.ask(Method::PATCH, &path::dry_run(key), Content::Apply(&body)).await {
             Ok(_) => "",
-            Err(Error::Conflict(conflicts)) if conflicts.iter().all(|one| take.contains(one)) => {
+            Err(Error::Conflict(conflicts)) if conflicts.iter().all(|conflict| take.contains(conflict)) => {
                 "&force=true"
             }
             Err(error) => return Err(error),
@@ -241,7 +241,7 @@ impl Writer {
             None => {
                 let path = path::collection(key.kind, key.namespace.as_deref());
                 let path = format!("{path}?fieldManager={FIELD_MANAGER}");
-                self.http.send(Method::POST, &path, Content::Json(&bare(object))).await?.body
+                self.http.send(Method::POST, &path, Content::Json(&empty_secret(object))).await?.body
             }
         };
         let text = |field: &str| body["metadata"][field].as_str().unwrap_or_default().to_owned();
@@ -331,7 +331,7 @@ impl Writer {
 
 /// Builds an empty Secret with only its identifying labels, because a later apply cannot remove fields that were
 /// set at creation.
-fn bare(object: &Object) -> Value {
+fn empty_secret(object: &Object) -> Value {
     let labels = [STACK_LABEL, MANAGED_BY].map(|label| (label, object.label(label)));
     json!({
         "apiVersion": object.key.kind.api_version(),

@@ -26,8 +26,8 @@ const DATABASE: &str = "/member/snap/db";
 /// table. It is empty if no shell was available. `etcd` is the container's spec.
 pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> String {
     let targets = || links.lines().filter_map(|line| line.split_once(" -> "));
-    if let Some(folder) = targets().find_map(|(_, target)| target.strip_suffix(DATABASE)) {
-        return as_declared(folder, links, etcd).unwrap_or_else(|| folder.to_owned());
+    if let Some(data_dir) = targets().find_map(|(_, target)| target.strip_suffix(DATABASE)) {
+        return under_declared_mount(data_dir, links, etcd).unwrap_or_else(|| data_dir.to_owned());
     }
     let name = options.get("name").map_or("default", String::as_str);
     let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
@@ -47,17 +47,20 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
 ///
 /// The two differ if the `mountPath` goes through a symbolic link, as `/var/run/etcd` does in most images, because
 /// the kernel only reports resolved paths. Returns `None` unless exactly one such mount matches.
-fn as_declared(folder: &str, links: &str, etcd: &Value) -> Option<String> {
+fn under_declared_mount(data_dir: &str, links: &str, etcd: &Value) -> Option<String> {
     let mounted: Vec<&Path> =
         links.lines().filter(|line| !line.contains(" -> ")).filter_map(mount_point).collect();
     let declared: Vec<&Path> =
         items(&etcd["volumeMounts"]).filter_map(|mount| mount["mountPath"].as_str()).map(Path::new).collect();
-    let folder = Path::new(folder);
-    let innermost = folder.ancestors().find(|path| mounted.contains(path))?;
-    let is_it = |path: &&Path| !mounted.contains(path) && path.file_name() == innermost.file_name();
-    let [linked] = declared.iter().copied().filter(is_it).collect::<Vec<_>>()[..] else { return None };
+    let data_dir = Path::new(data_dir);
+    let innermost = data_dir.ancestors().find(|path| mounted.contains(path))?;
+    let is_symlinked_mount =
+        |path: &&Path| !mounted.contains(path) && path.file_name() == innermost.file_name();
+    let [linked] = declared.iter().copied().filter(is_symlinked_mount).collect::<Vec<_>>()[..] else {
+        return None;
+    };
     let path: PathBuf =
-        linked.components().chain(folder.strip_prefix(innermost).ok()?.components()).collect();
+        linked.components().chain(data_dir.strip_prefix(innermost).ok()?.components()).collect();
     (!declared.contains(&innermost)).then(|| path.display().to_string())
 }
 
@@ -68,11 +71,11 @@ fn mount_point(line: &str) -> Option<&Path> {
 
 /// Returns the container's volume mounts that contain `path`.
 pub fn mounts(etcd: &Value, path: &str) -> Vec<Value> {
-    let kept = |mount: &Value| {
+    let location_fields = |mount: &Value| {
         let fields = ["name", "mountPath", "subPath", "subPathExpr"].into_iter();
         json!(fields.filter_map(|field| Some((field, mount.get(field)?))).collect::<BTreeMap<_, _>>())
     };
-    items(&etcd["volumeMounts"]).filter(|mount| is_below(path, mount)).map(kept).collect()
+    items(&etcd["volumeMounts"]).filter(|mount| is_below(path, mount)).map(location_fields).collect()
 }
 
 #[cfg(test)]
@@ -80,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_open_database_comes_before_the_options_and_nothing_is_guessed() {
+    fn open_database_overrides_options_and_unresolved_paths_stay_relative() {
         let open = "lrwx------ 1 0 0 64 Jan  1 10:00 9 -> /real place/member/snap/db\n";
         let working = "lrwxrwxrwx 1 0 0 0 Jan  1 10:00 /proc/1/cwd -> /\n";
         let direct = json!({ "command": ["etcd"], "workingDir": "/data/" });

@@ -41,7 +41,7 @@ pub struct Process {
 impl Process {
     /// Parses the output of [`SCRIPT`] into the etcd process and its `/proc` directory. Fails unless there is
     /// exactly one etcd process.
-    pub fn printed(text: &str) -> Result<(Process, String), String> {
+    pub fn from_script_output(text: &str) -> Result<(Process, String), String> {
         let parts: Vec<&str> = text.split(SEPARATOR).skip(1).collect();
         // A start script's process name may also begin with `etcd`, but its `argv[0]` is the shell.
         let is_etcd = |[_, arguments, ..]: &&[&str; 4]| {
@@ -49,13 +49,13 @@ impl Process {
             program.is_some_and(|name| name.starts_with("etcd"))
         };
         let found: Vec<&[&str; 4]> = parts.as_chunks().0.iter().filter(is_etcd).collect();
-        let [[folder, arguments, variables, links]] = found.as_slice() else {
+        let [[proc_dir, arguments, variables, links]] = found.as_slice() else {
             return Err(format!("a shell in its pod sees {} processes of etcd", found.len()));
         };
         let arguments = arguments.split_terminator('\0').skip(1).map(str::to_owned).collect();
-        let variables = variables.split('\0').filter_map(|one| one.split_once('='));
+        let variables = variables.split('\0').filter_map(|entry| entry.split_once('='));
         let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        Ok((Process { arguments, variables, links: (*links).to_owned() }, (*folder).to_owned()))
+        Ok((Process { arguments, variables, links: (*links).to_owned() }, (*proc_dir).to_owned()))
     }
 
     /// Parses the last startup in a log. etcd first logs the variables or configuration file that it uses, and then

@@ -34,19 +34,19 @@ struct Variable {
 
 /// The objects that a member's variables come from.
 pub fn variable_sources<'a>(member: &'a Member<'_>) -> impl Iterator<Item = ObjectKey> + 'a {
-    let whole = items(&member.etcd["envFrom"]).filter_map(|one| env_from_source(member, one));
-    whole.chain(items(&member.etcd["env"]).filter_map(|one| Some(env_source(member, one)?.0)))
+    let env_from = items(&member.etcd["envFrom"]).filter_map(|entry| env_from_source(member, entry));
+    env_from.chain(items(&member.etcd["env"]).filter_map(|entry| Some(env_source(member, entry)?.0)))
 }
 
 /// The object that an entry of `envFrom` names.
 fn env_from_source(member: &Member<'_>, entry: &Value) -> Option<ObjectKey> {
-    named(member, &entry["configMapRef"], &entry["secretRef"]).map(|(object, _)| object)
+    referenced_object(member, &entry["configMapRef"], &entry["secretRef"]).map(|(object, _)| object)
 }
 
 /// The object that an entry of `env` names, and the key in it.
 fn env_source<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &'a str)> {
     let from = &entry["valueFrom"];
-    let (object, reference) = named(member, &from["configMapKeyRef"], &from["secretKeyRef"])?;
+    let (object, reference) = referenced_object(member, &from["configMapKeyRef"], &from["secretKeyRef"])?;
     Some((object, reference["key"].as_str()?))
 }
 
@@ -63,9 +63,9 @@ pub fn file_sources(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)>
     let volumes = items(&member.pod["spec"]["volumes"]).filter(|volume| volume["name"] == mount["name"]);
     let sources = volumes.flat_map(|volume| items(&volume["projected"]["sources"]).chain([volume]));
     let place = |source: &Value| {
-        let (object, reference) = named(member, &source["configMap"], &source["secret"])?;
+        let (object, reference) = referenced_object(member, &source["configMap"], &source["secret"])?;
         let key = match reference["items"].as_array() {
-            Some(listed) => listed.iter().find(|one| one["path"] == file)?["key"].as_str()?,
+            Some(listed) => listed.iter().find(|entry| entry["path"] == file)?["key"].as_str()?,
             None => file,
         };
         Some((object, key.to_owned()))
@@ -74,7 +74,7 @@ pub fn file_sources(member: &Member<'_>, path: &str) -> Vec<(ObjectKey, String)>
 }
 
 /// Returns the object named by whichever of the two references is set, along with that reference.
-fn named<'a>(
+fn referenced_object<'a>(
     member: &Member<'_>,
     config_map: &'a Value,
     secret: &'a Value,
@@ -93,18 +93,17 @@ impl Sources<'_> {
         if !runs_etcd_directly(etcd) {
             return Err("a start script".to_owned());
         }
-        let whole = items(&etcd["envFrom"]).filter_map(|one| env_from_source(self.member, one));
-        let mut whole = whole.filter(|object| !self.is_frozen(object));
-        let single = items(&etcd["env"]).filter(|one| may_set_an_option(etcd, one));
-        let mut single = single.filter_map(|one| env_source(self.member, one));
-        let changed =
-            || single.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
-        if let Some(object) = whole.next().or_else(changed) {
-            return Err(format!("`{}`", short(&object)));
+        let env_from = items(&etcd["envFrom"]).filter_map(|entry| env_from_source(self.member, entry));
+        let mut env_from = env_from.filter(|object| !self.is_frozen(object));
+        let env = items(&etcd["env"]).filter(|entry| may_set_an_option(etcd, entry));
+        let mut env = env.filter_map(|entry| env_source(self.member, entry));
+        let changed = || env.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
+        if let Some(object) = env_from.next().or_else(changed) {
+            return Err(format!("`{}`", kind_and_name(&object)));
         }
         let variables = self.variables();
-        let arguments = command_line(etcd).skip(1).map(|word| expanded(word, &variables)).collect();
-        let variables = variables.into_iter().filter_map(|(name, one)| Some((name, one.value?)));
+        let arguments = command_line(etcd).skip(1).map(|word| expand_variables(word, &variables)).collect();
+        let variables = variables.into_iter().filter_map(|(name, entry)| Some((name, entry.value?)));
         Ok(Process { arguments, variables: variables.collect(), links: String::new() })
     }
 
@@ -112,18 +111,19 @@ impl Sources<'_> {
     ///
     /// Fails if a Secret in `envFrom` cannot be read, because any variable could have come from it.
     pub fn secrets(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
-        let whole = items(&self.member.etcd["envFrom"]).filter_map(|one| env_from_source(self.member, one));
-        for object in whole.filter(|object| object.kind == Kind::Secret) {
+        let env_from =
+            items(&self.member.etcd["envFrom"]).filter_map(|entry| env_from_source(self.member, entry));
+        for object in env_from.filter(|object| object.kind == Kind::Secret) {
             if let Some(Err(reason)) = self.objects.get(&object) {
                 return Err((
-                    format!("`{}`", short(&object)),
+                    format!("`{}`", kind_and_name(&object)),
                     format!("that Secret cannot be read ({reason})"),
                 ));
             }
         }
-        let secret = self.variables().into_iter().filter(|(_, one)| one.is_secret);
+        let secret = self.variables().into_iter().filter(|(_, entry)| entry.is_secret);
         Ok(secret
-            .flat_map(|(name, one)| [one.value, process.variables.get(&name).cloned()])
+            .flat_map(|(name, entry)| [entry.value, process.variables.get(&name).cloned()])
             .flatten()
             .collect())
     }
@@ -132,11 +132,12 @@ impl Sources<'_> {
     /// Variables that only the image sets are omitted.
     pub fn other_variables(&self, process: &Process) -> BTreeMap<String, String> {
         let matters = |name: &str| OF_GO.contains(&name) || OF_STOP_HOOKS.contains(&name);
-        let all = self.variables().into_iter().filter(|(name, one)| matters(name) && !one.is_secret);
-        let value = |name: &String, one: Variable| {
-            one.value.map(|today| process.variables.get(name).cloned().unwrap_or(today))
+        let all =
+            self.variables().into_iter().filter(|(name, variable)| matters(name) && !variable.is_secret);
+        let value = |name: &String, variable: Variable| {
+            variable.value.map(|current| process.variables.get(name).cloned().unwrap_or(current))
         };
-        all.filter_map(|(name, one)| Some((name.clone(), value(&name, one)?))).collect()
+        all.filter_map(|(name, variable)| Some((name.clone(), value(&name, variable)?))).collect()
     }
 
     /// Returns a file's contents from the last of `places` that has it, or `None` if no readable object does. Fails
@@ -146,7 +147,7 @@ impl Sources<'_> {
             places.iter().rev().find_map(|(object, key)| Some((object, key, self.data(object).remove(key)?)));
         match found {
             Some((object, key, _)) if !self.is_unchanged(object, key) => {
-                Err(Unseen::Changed { object: short(object) })
+                Err(Unseen::Changed { object: kind_and_name(object) })
             }
             found => Ok(found.map(|(.., text)| text)),
         }
@@ -173,7 +174,7 @@ impl Sources<'_> {
                     let pointer = format!("/{}", field.replace('.', "/"));
                     pod.pointer(&pointer).and_then(Value::as_str).map(str::to_owned)
                 }
-                (None, None) => entry["value"].as_str().map(|value| expanded(value, &all)),
+                (None, None) => entry["value"].as_str().map(|value| expand_variables(value, &all)),
             };
             let is_secret = from.is_some_and(|(object, _)| object.kind == Kind::Secret);
             all.insert(entry["name"].as_str().unwrap_or_default().to_owned(), Variable { value, is_secret });
@@ -197,7 +198,7 @@ impl Sources<'_> {
     /// Whether a key's value is known to be unchanged since the container started.
     fn is_unchanged(&self, object: &ObjectKey, key: &str) -> bool {
         let key = format!("f:{key}");
-        self.is_older(object, |fields| {
+        self.predates_container(object, |fields| {
             ["f:data", "f:stringData"].iter().any(|data| fields[data][&key].is_object())
         })
     }
@@ -205,25 +206,27 @@ impl Sources<'_> {
     /// Whether an object has been immutable since the container started.
     fn is_frozen(&self, object: &ObjectKey) -> bool {
         self.body(object).is_some_and(|body| body["immutable"] == true)
-            && self.is_older(object, |fields| fields["f:immutable"].is_object())
+            && self.predates_container(object, |fields| fields["f:immutable"].is_object())
     }
 
     /// Whether a field has at least one manager, and none of its managers has written since the container started.
-    fn is_older(&self, object: &ObjectKey, has_field: impl Fn(&Value) -> bool) -> bool {
+    fn predates_container(&self, object: &ObjectKey, has_field: impl Fn(&Value) -> bool) -> bool {
         let managers =
             self.body(object).into_iter().flat_map(|body| items(&body["metadata"]["managedFields"]));
-        let times: Vec<_> =
-            managers.filter(|one| has_field(&one["fieldsV1"])).map(|one| one["time"].as_str()).collect();
-        !times.is_empty() && times.iter().all(|time| time.is_some_and(|time| time <= self.member.since))
+        let times: Vec<_> = managers
+            .filter(|manager| has_field(&manager["fieldsV1"]))
+            .map(|manager| manager["time"].as_str())
+            .collect();
+        !times.is_empty() && times.iter().all(|time| time.is_some_and(|time| time <= self.member.started_at))
     }
 }
 
-fn short(object: &ObjectKey) -> String {
+fn kind_and_name(object: &ObjectKey) -> String {
     format!("{}/{}", object.kind, object.name)
 }
 
 /// Expands `$(NAME)` as the kubelet does: `$$` becomes `$`, and unknown names are left as they are.
-fn expanded(text: &str, variables: &BTreeMap<String, Variable>) -> String {
+fn expand_variables(text: &str, variables: &BTreeMap<String, Variable>) -> String {
     let (mut done, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once('$') {
         let reference = after.strip_prefix('(').and_then(|inside| inside.split_once(')'));

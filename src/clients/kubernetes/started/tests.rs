@@ -42,10 +42,12 @@ fn in_one_line(options: BTreeMap<String, String>) -> String {
 }
 
 #[test]
-fn the_process_is_told_from_the_script_that_started_it() {
-    let printed = |processes: &[[&str; 4]]| {
+fn etcd_process_is_distinguished_from_its_start_script() {
+    let from_script_output = |processes: &[[&str; 4]]| {
         let parts = processes.iter().flatten();
-        Process::printed(&parts.map(|part| format!("\n-- etcdctl-stack --\n{part}")).collect::<String>())
+        Process::from_script_output(
+            &parts.map(|part| format!("\n-- etcdctl-stack --\n{part}")).collect::<String>(),
+        )
     };
     let script = ["/proc/1", "/bin/sh\0/etcd-start.sh\0", "ETCD_NAME=script\0", ""];
     let etcd = [
@@ -54,15 +56,18 @@ fn the_process_is_told_from_the_script_that_started_it() {
         "ETCD_WAL_DIR=/log\0ETCD_MAX_WALS=9\0ETCD_CERT_FILE=\0ETCD_ROOT_PASSWORD=hunter2\0ETCD_SERVICE_PORT=1\0",
         "cwd -> /",
     ];
-    let (process, folder) = printed(&[script, etcd]).unwrap();
+    let (process, folder) = from_script_output(&[script, etcd]).unwrap();
     assert_eq!(in_one_line(process.options()), "max-wals=2 name=a b pre-vote=true wal-dir=/log");
     assert_eq!([folder, process.links], ["/proc/7", "cwd -> /"]);
-    assert_eq!(printed(&[script]).err().unwrap(), "a shell in its pod sees 0 processes of etcd");
-    assert_eq!(printed(&[etcd, etcd]).err().unwrap(), "a shell in its pod sees 2 processes of etcd");
+    assert_eq!(from_script_output(&[script]).err().unwrap(), "a shell in its pod sees 0 processes of etcd");
+    assert_eq!(
+        from_script_output(&[etcd, etcd]).err().unwrap(),
+        "a shell in its pod sees 2 processes of etcd"
+    );
 }
 
 #[test]
-fn a_log_only_counts_if_it_has_the_start() {
+fn log_gives_options_only_if_it_includes_the_startup() {
     let used = |name: &str, value: &str| json!({ "msg": "recognized and used environment variable", "variable-name": name, "variable-value": value });
     let running = json!({ "msg": "Running: ", "args": ["etcd", "--data-dir=/db"] });
     let options = |lines: &[&Value]| {
@@ -75,7 +80,7 @@ fn a_log_only_counts_if_it_has_the_start() {
 }
 
 #[test]
-fn variables_are_put_together_as_the_kubelet_does_it() {
+fn variables_are_resolved_in_kubelet_order() {
     let pod = pod(json!({
         "command": ["etcd", "--data-dir=$(BASE)/$(POD)", "--cors=$$(BASE)$(NONE)"],
         "envFrom": [{ "configMapRef": { "name": "one" } }, { "secretRef": { "name": "two" }, "prefix": "ETCD_" }],
@@ -97,8 +102,8 @@ fn variables_are_put_together_as_the_kubelet_does_it() {
 }
 
 #[test]
-fn a_pod_is_not_believed_if_anything_else_may_have_set_options() {
-    let doubt = |etcd: &Value, time: &str, is_immutable: bool| {
+fn pod_spec_is_not_trusted_if_options_may_come_from_elsewhere() {
+    let untrusted_source = |etcd: &Value, time: &str, is_immutable: bool| {
         let mut tuning = object(Kind::ConfigMap, "tuning", time, &[("key", "value")]);
         tuning.1["immutable"] = json!(is_immutable);
         with_sources(&pod(etcd.clone()), &[tuning], |sources| sources.process().err())
@@ -122,7 +127,7 @@ fn a_pod_is_not_believed_if_anything_else_may_have_set_options() {
         (&json!({ "command": ["sh", "-c", "exec etcd"] }), BEFORE, true, script),
         (&json!({ "args": ["--name=a"] }), BEFORE, true, script),
     ] {
-        assert_eq!(doubt(etcd, time, is_immutable).as_deref(), expected, "{etcd} {time}");
+        assert_eq!(untrusted_source(etcd, time, is_immutable).as_deref(), expected, "{etcd} {time}");
     }
 }
 
@@ -141,7 +146,7 @@ fn values_from_secrets_are_hidden_even_if_the_secret_has_changed() {
     };
     let secrets = with_sources(&pod, &[all], |sources| sources.secrets(&process).unwrap());
     assert_eq!(
-        in_one_line(shown(process.options(), &secrets)),
+        in_one_line(redact_and_add_defaults(process.options(), &secrets)),
         "auth-token=(not shown) cors=(not shown) data-dir=/db listen-client-urls=http://localhost:2379 \
          listen-peer-urls=http://localhost:2380 name=bold"
     );
