@@ -29,7 +29,9 @@ async fn retry_until<T, E: Display>(
         && may_be_filtered(&error.to_string())
     {
         if let Some(say) = say.take() {
-            say(&format!("Trying again, because a NetworkPolicy may admit this pod late: {error}"));
+            say(&format!(
+                "Trying again, because a NetworkPolicy may take a moment to admit this new pod: {error}"
+            ));
         }
         sleep(RETRY_INTERVAL).await;
     }

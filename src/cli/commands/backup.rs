@@ -42,7 +42,7 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let stored =
         runner.run(async |work| work.keep(taken, route, should_drill, |text| output.say(text)).await).await?;
     if stored.proven_at.is_some() {
-        output.say("A copy of it was restored and read");
+        output.say("The snapshot was restored and read in a drill");
     }
     let text = if arguments.how.json { format!("{:#}", json!(stored)) } else { stored.location.to_string() };
     Ok(output.answer(&format!("{text}\n")))
@@ -131,7 +131,11 @@ async fn observe_stack(
         stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|backup| backup.pods())
     {
         let account = pods.service_account.map(|name| format!(" as ServiceAccount `{name}`"));
-        output.say(&format!("Its pods for snapshots run `{}`{}", pods.image, account.unwrap_or_default()));
+        output.say(&format!(
+            "The stack's snapshot pods run image `{}`{}",
+            pods.image,
+            account.unwrap_or_default()
+        ));
     }
     let observed = look(&cluster.reader(), stack).await.map_err(|error| output.cluster_error(&error))?;
     let desired = settle(&desired(stack), &observed.live);

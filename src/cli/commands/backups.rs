@@ -167,7 +167,7 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
                     style.good(&format!("proven up to {}", moment.revision))
                 }),
             ],
-            None => vec![style.bold(&format!("until {until}")), style.bad("no snapshot to begin from")],
+            None => vec![style.bold(&format!("until {until}")), style.bad("no base snapshot")],
         };
         first.extend(broken.iter().map(|(from, to)| style.bad(&format!("broken between {from} and {to}"))));
         let second = [format!("  cluster {cluster_id}")]

@@ -42,14 +42,13 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         let read = store.with_log(async |log| found.read_log(log, cluster, *since, output.now()).await);
         match snapshots::with_pod(&loaded, global, snapshots::Reads::Data, read).await {
             Err(error) if needs_log || member.is_err() => return Err(snapshots::failed(&error, output)),
-            Err(error) => {
-                output.warning(&error.to_string(), "this is etcd's own history instead, which has no times")
-            }
+            Err(error) => output
+                .warning(&error.to_string(), "showing etcd's own history instead, which has no timestamps"),
             Ok(()) => {}
         }
     } else if needs_log {
         return Err(output.error(
-            "only a change log has times, and this stack has none",
+            "this value of --since needs a change log, but the stack has none",
             Some("give --since a revision, or leave it out"),
         ));
     }
@@ -62,7 +61,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         Err(what) if found.range.is_none() => {
             return Err(output.error(&what, Some("`status` says what is wrong")));
         }
-        Err(what) => output.warning(&what, "this is only what the change log has"),
+        Err(what) => output.warning(&what, "showing only the change log, so recent changes may be missing"),
         Ok(()) => {}
     }
     found.judge_last();
@@ -74,7 +73,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         let what = format!("the change log has a gap: it lacks revisions {first} to {last}");
         output.warning(
             &what,
-            &format!("a very large delete causes one; `@{}` is the last point before it", first - 1),
+            &format!("a very large delete can cause a gap; `@{}` is the last point before it", first - 1),
         );
     }
     let (after, up_to) = found.range.unwrap_or_default();
@@ -111,7 +110,7 @@ async fn watchable_member(loaded: &StackFile, global: &Global) -> Result<(Id, Cl
     let member = healthy_member(loaded, global).await?;
     let status = member.status().await.map_err(error_text)?;
     if status.version.parse().is_ok_and(|version| WATCHES_FROM > version) {
-        return Err(format!("that needs etcd {WATCHES_FROM} or newer, not {}", status.version));
+        return Err(format!("reading it needs etcd {WATCHES_FROM} or newer, not {}", status.version));
     }
     Ok((status.cluster_id, member))
 }

@@ -67,7 +67,7 @@ async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) ->
     let stack = &names.stack;
     let until = when(pause.until);
     Ok(output.answer(&format!(
-        "The guard of {stack} repairs nothing until {until}.\nTo end that earlier: etcdctl-stack guard resume {target}\n"
+        "The guard of {stack} is paused and will make no repairs until {until}.\nTo resume earlier: etcdctl-stack guard resume {target}\n"
     )))
 }
 
@@ -77,10 +77,10 @@ async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, E
         cluster.resume_guard(&names).await.map_err(|error| output.cluster_error(&error))?;
     let stack = &names.stack;
     let paused = paused.map(|_| "is no longer paused".to_owned());
-    let closed = closed.iter().map(|repair| format!("may make the repair `{repair}` again"));
+    let closed = closed.iter().map(|repair| format!("may attempt the repair `{repair}` again"));
     let mut outcomes: Vec<String> = paused.into_iter().chain(closed).collect();
     if outcomes.is_empty() {
-        outcomes.push("is not paused, and has stopped no repair".to_owned());
+        outcomes.push("is not paused, and none of its repairs are suspended".to_owned());
     }
     Ok(output.answer(
         &outcomes.iter().map(|outcome| format!("The guard of {stack} {outcome}.\n")).collect::<String>(),

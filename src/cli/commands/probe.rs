@@ -36,9 +36,9 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
         return Err(failed(&format!("another client has changed {key}")));
     }
     let hint = probes::command(&desired(&loaded.checked.stack))
-        .map(|command| format!(" To try the Service and the clients' network, run `{command}`."));
+        .map(|command| format!(" To test the Service and the clients' network, run `{command}`."));
     output.say(
-        &output.with_commands(&format!("This went through a port-forward.{}", hint.unwrap_or_default())),
+        &output.with_commands(&format!("The probe went through a port-forward.{}", hint.unwrap_or_default())),
     );
     Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", started_at.elapsed().as_millis())))
 }

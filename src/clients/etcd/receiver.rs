@@ -114,7 +114,7 @@ pub async fn send_snapshot(
     };
     let sent = tokio::select! {
         sent = sending => sent,
-        time = silence => Err(Error::Ambiguous(format!("nothing has moved for {} s", time.as_secs()))),
+        time = silence => Err(Error::Ambiguous(format!("no data was transferred for {} s", time.as_secs()))),
     };
     sent.map_err(|error| interrupted(meter.bytes(), error))?;
     meter.finish();

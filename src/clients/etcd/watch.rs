@@ -170,6 +170,6 @@ impl Watch {
             let progress_request = Some(proto::WatchProgressRequest {});
             drop(self.requests.try_send(proto::WatchRequest { create_request: None, progress_request }));
         }
-        Err(Error::Unreachable(format!("its watch was silent for {} s", SILENCE.as_secs())).into())
+        Err(Error::Unreachable(format!("the watch received no response for {} s", SILENCE.as_secs())).into())
     }
 }

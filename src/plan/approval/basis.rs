@@ -20,27 +20,27 @@ use crate::{
 /// SHA-256 of each part of a plan, 64 hexadecimal digits each.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Basis {
-    /// What this version of the tool means by a plan: a number, not a hash.
+    /// The version of the plan format. This is a plain number, not a hash.
     pub semantics: u32,
-    /// The checked stack.
+    /// The validated stack file.
     pub stack: String,
     /// The requested one-time operations.
     pub asked_for: String,
-    /// The namespace's identity, or the cluster's.
+    /// The UID of the namespace or, if it does not exist yet, of the Kubernetes cluster.
     pub cluster: String,
-    /// Each object as it is and as it would be.
+    /// The current and planned state of each object.
     #[schemars(with = "BTreeMap<String, String>")]
     pub objects: BTreeMap<ObjectKey, String>,
-    /// The UID of each member's claim and whether it is being deleted: plain text, not a
+    /// The UID of each member's PVC and whether it is being deleted: plain text, not a
     /// hash.
     #[serde(default)]
     pub claims: BTreeMap<String, String>,
-    /// What others set on each object.
+    /// The foreign fields of each object.
     #[schemars(with = "BTreeMap<String, String>")]
     pub foreign: BTreeMap<ObjectKey, String>,
     /// The members.
     pub members: String,
-    /// What is done: the steps, what they delete or adopt, what admission says.
+    /// The steps, the objects and members that they delete or adopt, and the results of admission checks.
     pub steps: String,
 }
 

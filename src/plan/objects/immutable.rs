@@ -63,7 +63,7 @@ const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, WayOut); 4] = [
                         different ones",
         ),
     ),
-    ("selector", WayOut::Refuse("its pods do not match the new one, and would be orphaned")),
+    ("selector", WayOut::Refuse("its pods do not match the new selector, and would be orphaned")),
 ];
 
 /// Returns every immutable field that differs between `wanted` and `live`.

@@ -120,7 +120,7 @@ pub fn refused(
                 backquoted(&field),
                 inert(&manager)
             ),
-            "for this apply only, put their value into the stack file and remove the field from \
+            "for this apply only, put the field's current value into the stack file and remove the field from \
              `[[ownership.tolerate]]`",
         )
     });

@@ -152,7 +152,7 @@ fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
         ([], _) => return news,
         (_, []) => format!("The snapshot is in {}.", quoted_list(snapshots)),
         _ => format!(
-            "⚠️ The snapshot is in no bucket, but only on the machine that ran apply: {}.",
+            "⚠️ The snapshot is not in a bucket. It exists only on the machine that ran apply: {}.",
             quoted_list(&local_paths)
         ),
     };
@@ -179,7 +179,7 @@ mod tests {
         assert_eq!(detail(&["s3://backups/a.db"]).unwrap(), "The snapshot is in `s3://backups/a.db`.");
         assert_eq!(
             detail(&["s3://backups/a.db", "/home/runner/b.db"]).unwrap(),
-            "⚠️ The snapshot is in no bucket, but only on the machine that ran apply: `/home/runner/b.db`."
+            "⚠️ The snapshot is not in a bucket. It exists only on the machine that ran apply: `/home/runner/b.db`."
         );
     }
 }

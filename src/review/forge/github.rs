@@ -183,7 +183,8 @@ impl GitHub {
         let found: Vec<Beyond> = found.into_iter().flatten().collect();
         for note in notes {
             let node = found.iter().find(|node| Some(&node.id) == note.node.as_ref());
-            let node = node.ok_or_else(|| self.http.unexpected("a comment has no node"))?;
+            let node =
+                node.ok_or_else(|| self.http.unexpected("a comment is missing from the GraphQL result"))?;
             note.is_hidden = node.is_minimized;
             let author = node.author.as_ref().map(|author| &author.login);
             note.is_edited_by_another =

@@ -91,7 +91,7 @@ pub async fn from(
     if probed.has_passed() {
         probed.notes.extend(match empty_prefixes(probing, loaded, global).await {
             Ok(prefixes) => notes::empty_prefixes(&prefixes).map(|note| output.with_commands(&note)),
-            Err(why) => Some(format!("whether the user's keys exist is unknown: {why}")),
+            Err(why) => Some(format!("cannot check whether the user's keys exist: {why}")),
         });
     }
     if let Some(Remedy::ByHand { what }) = &mut probed.next {
@@ -155,7 +155,7 @@ async fn find_obstacle(
     let missing_permissions = reader.lacking_to_probe(namespace).await;
     if !missing_permissions.is_empty() {
         return Some(format!(
-            "that needs these permissions in namespace {namespace}: {}",
+            "the probe needs these permissions in namespace {namespace}: {}",
             missing_permissions.join(", ")
         ));
     }
@@ -196,7 +196,7 @@ fn confirm_and_announce(
             return Err(not_checked("no pod was started", output));
         }
     }
-    output.say(&format!("Starting {what}. A link that fails takes half a minute to show."));
+    output.say(&format!("Starting {what}. Detecting a failure can take half a minute."));
     Ok(())
 }
 
@@ -228,8 +228,9 @@ async fn run_pod(
     if let Err(error) = writer.delete_if_created(&pod.key).await {
         let namespace = pod.key.namespace.as_deref().unwrap_or_default();
         let name = &pod.key.name;
-        let help =
-            format!("it ends within two minutes; `kubectl -n {namespace} delete pod {name}` removes it");
+        let help = format!(
+            "the pod exits within two minutes; `kubectl -n {namespace} delete pod {name}` removes it"
+        );
         output.warning(&format!("pod {namespace}/{name} was not deleted: {error}"), &help);
     }
     result

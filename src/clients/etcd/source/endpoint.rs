@@ -104,7 +104,7 @@ impl Endpoint {
             .ok()
             .filter(|url| url.host().is_some() && is_tcp(url) && !raw_url.contains('@'));
         let url =
-            url.ok_or("ETCDCTL_ENDPOINTS has something other than https://HOST:PORT or http://HOST:PORT")?;
+            url.ok_or("ETCDCTL_ENDPOINTS has an entry that is not https://HOST:PORT or http://HOST:PORT")?;
         let host = url.host().unwrap_or_default();
         let has_tls = url.scheme_str().map_or(tls_settings.prefers_tls, |scheme| scheme == "https");
         let (tls, trust) = if has_tls {

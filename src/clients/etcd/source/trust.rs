@@ -20,8 +20,7 @@ use crate::clients::{
     pki,
 };
 
-const SKIP_VERIFY_HINT: &str =
-    "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true does without the check, if you trust the network to the source";
+const SKIP_VERIFY_HINT: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true skips the check, but only use it if you trust the network to the source";
 const KEY_TYPE_HINT: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA \
                              P-521 of `etcd --auto-tls`, or RSA below 2048 bits";
 
@@ -111,7 +110,7 @@ fn explain_certificate_error(error: &rustls::Error) -> Option<&'static str> {
             "its certificate is X.509 version 1, which cannot name a host"
         }
         _ if mentions("CaUsedAsEndEntity") => {
-            "its certificate is that of a CA: add that very certificate to ETCDCTL_CACERT"
+            "its certificate is a CA certificate: add that same certificate to ETCDCTL_CACERT"
         }
         _ if mentions("UnsupportedSignatureAlgorithm") => {
             "its certificate is signed in a way that this tool cannot verify, such as with SHA-1 or ECDSA P-521"
