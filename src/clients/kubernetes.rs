@@ -158,11 +158,11 @@ impl Reader {
     ) -> Result<(A, B), Error> {
         let connected = self.http.session.connected.notified();
         tokio::pin!(first);
-        let answered = tokio::select! {
-            answer = &mut first => Some(answer?),
+        let early_result = tokio::select! {
+            result = &mut first => Some(result?),
             () = connected => None,
         };
-        let first = async { if let Some(answer) = answered { Ok(answer) } else { first.await } };
+        let first = async { if let Some(result) = early_result { Ok(result) } else { first.await } };
         tokio::try_join!(first, rest)
     }
 

@@ -34,47 +34,50 @@ use crate::{
 };
 
 /// How many times to retry a dry run if the object changed after we read it.
-const ATTEMPTS: u32 = 5;
+const MAX_RETRIES: u32 = 5;
 
 impl Reader {
     /// Dry-runs the adoption of these objects concurrently.
     pub async fn ask_adopting(&self, wanted: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
-        let answers = wanted.iter().map(async |object| {
+        let results = wanted.iter().map(async |object| {
             let mut attempt = 0;
             loop {
-                match self.adopted(object).await {
-                    Err(error) if error.is_stale() && attempt < ATTEMPTS => attempt += 1,
+                match self.dry_run_adoption(object).await {
+                    Err(error) if error.is_stale() && attempt < MAX_RETRIES => attempt += 1,
                     Err(error) => return (object.key.clone(), refused(error)),
                     Ok(proposal) => return (object.key.clone(), proposal),
                 }
             }
         });
-        let mut answers = join_all(answers).await.into_iter().collect();
-        self.name_webhooks(&mut answers).await;
-        answers
+        let mut results = join_all(results).await.into_iter().collect();
+        self.name_webhooks(&mut results).await;
+        results
     }
 
-    async fn adopted(&self, wanted: &Object) -> Result<Proposal, Error> {
+    async fn dry_run_adoption(&self, wanted: &Object) -> Result<Proposal, Error> {
         let key = &wanted.key;
         let live = self.get(key).await?.ok_or_else(|| Error::Stale(format!("`{key}` no longer exists")))?;
         let predecessors = takeover::predecessors(&live, &wanted.body);
-        let open = self.left_conflicts(wanted, &live, &predecessors).await?;
-        let forced = forced(&self.http, wanted, &live).await?;
+        let remaining = self.remaining_conflicts(wanted, &live, &predecessors).await?;
+        let forced = dry_run_forced_apply(&self.http, wanted, &live).await?;
         let mut after = takeover::succeeded(&forced, &predecessors);
         if let Some(metadata) = after["metadata"].as_object_mut() {
             metadata.remove("managedFields");
         }
         let path = path::dry_run(key);
-        let answer = self.http.ask(Method::PATCH, &path, Content::JsonPatch(&update(&live, &after))).await?;
-        let adopted = proposal(wanted, Ok(answer));
-        Ok(match open.is_empty() {
+        let response = self
+            .http
+            .ask(Method::PATCH, &path, Content::JsonPatch(&replacement_patch(&live, &after)))
+            .await?;
+        let adopted = proposal(wanted, Ok(response));
+        Ok(match remaining.is_empty() {
             true => adopted,
-            false => Proposal::Conflict { conflicts: open, forced: Box::new(adopted) },
+            false => Proposal::Conflict { conflicts: remaining, forced: Box::new(adopted) },
         })
     }
 
     /// Returns the conflicts that would remain after we take the previous managers' fields.
-    async fn left_conflicts(
+    async fn remaining_conflicts(
         &self,
         wanted: &Object,
         live: &Value,
@@ -87,8 +90,10 @@ impl Reader {
             Err(Error::Conflict(conflicts)) => conflicts,
             Err(error) => return Err(error),
         };
-        let given = |one: &Conflict| predecessors.iter().any(|other| other.sets(&one.field, &one.manager));
-        Ok(conflicts.into_iter().filter(|one| !given(one)).collect())
+        let is_transferred = |conflict: &Conflict| {
+            predecessors.iter().any(|predecessor| predecessor.sets(&conflict.field, &conflict.manager))
+        };
+        Ok(conflicts.into_iter().filter(|conflict| !is_transferred(conflict)).collect())
     }
 }
 
@@ -111,38 +116,42 @@ impl Writer {
         if predecessors.is_empty() && annotations.is_empty() {
             return Ok(());
         }
-        let nobody = predecessors.iter().any(|one| one.manager == NOBODY);
-        let managed = if nobody { forced(&self.http, wanted, &live).await? } else { live.clone() };
-        let patch = patch(&live, &takeover::handed_over(&managed, &predecessors), &annotations);
+        let has_unmanaged_fields = predecessors.iter().any(|predecessor| predecessor.manager == NOBODY);
+        let managed = if has_unmanaged_fields {
+            dry_run_forced_apply(&self.http, wanted, &live).await?
+        } else {
+            live.clone()
+        };
+        let patch = ownership_patch(&live, &takeover::handed_over(&managed, &predecessors), &annotations);
         let path = format!("{}?fieldManager={FIELD_MANAGER}", path::object(key));
         self.http.send(Method::PATCH, &path, Content::JsonPatch(&patch)).await.map(drop)
     }
 }
 
 /// Returns the object that a forced apply would store.
-async fn forced(http: &Http, wanted: &Object, live: &Value) -> Result<Value, Error> {
+async fn dry_run_forced_apply(http: &Http, wanted: &Object, live: &Value) -> Result<Value, Error> {
     let path = format!("{}&force=true", path::dry_run(&wanted.key));
     Ok(http.ask(Method::PATCH, &path, Content::Apply(&secret::apply_body(wanted, live))).await?.body)
 }
 
 /// Builds a JSON patch that turns `live` into `after`. Unlike a PUT, it needs only the permissions of an apply.
-fn update(live: &Value, after: &Value) -> Value {
+fn replacement_patch(live: &Value, after: &Value) -> Value {
     let fields = |body: &Value| body.as_object().cloned().unwrap_or_default();
     let put =
         |(name, value): (String, Value)| json!({ "op": "add", "path": format!("/{name}"), "value": value });
-    let gone = fields(live).into_iter().filter(|(name, _)| after.get(name).is_none());
-    let remove = gone.map(|(name, _)| json!({ "op": "remove", "path": format!("/{name}") }));
+    let removed_fields = fields(live).into_iter().filter(|(name, _)| after.get(name).is_none());
+    let remove = removed_fields.map(|(name, _)| json!({ "op": "remove", "path": format!("/{name}") }));
     fields(after).into_iter().map(put).chain(remove).collect()
 }
 
 /// Builds a JSON patch that replaces `managedFields` and removes `annotations`. The patch repeats the object's UID
 /// and resource version, so that the server rejects it if either has changed.
-fn patch(live: &Value, managers: &Value, annotations: &[String]) -> Value {
+fn ownership_patch(live: &Value, managers: &Value, annotations: &[String]) -> Value {
     let put = |field: &str, value: &Value| json!({ "op": "add", "path": format!("/metadata/{field}"), "value": value });
-    let fixed = ["uid", "resourceVersion"].map(|field| put(field, &live["metadata"][field]));
-    let go = annotations.iter().map(|name| {
+    let preconditions = ["uid", "resourceVersion"].map(|field| put(field, &live["metadata"][field]));
+    let removals = annotations.iter().map(|name| {
         let name = token(name);
         json!({ "op": "remove", "path": format!("/metadata/annotations/{name}") })
     });
-    fixed.into_iter().chain([put("managedFields", managers)]).chain(go).collect()
+    preconditions.into_iter().chain([put("managedFields", managers)]).chain(removals).collect()
 }

@@ -19,15 +19,15 @@ pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
 impl Answers {
     async fn once<T: Clone + Send + Sync + 'static>(
         &self,
-        question: String,
-        ask: impl Future<Output = T>,
+        key: String,
+        request: impl Future<Output = T>,
     ) -> T {
         let cell = {
-            let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-            all.entry(question).or_insert_with(|| Arc::new(OnceCell::<T>::new())).clone()
+            let mut cache = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            cache.entry(key).or_insert_with(|| Arc::new(OnceCell::<T>::new())).clone()
         };
         let cell = cell.downcast::<OnceCell<T>>().expect("a question has one type of answer");
-        cell.get_or_init(|| ask).await.clone()
+        cell.get_or_init(|| request).await.clone()
     }
 }
 
@@ -35,15 +35,15 @@ impl Http {
     /// Returns the cached response for the key. Runs the request on a miss, or if the connection has no cache.
     pub(super) fn once<T: Clone + Send + Sync + 'static>(
         &self,
-        question: impl Into<String>,
-        ask: impl Future<Output = T>,
+        key: impl Into<String>,
+        request: impl Future<Output = T>,
     ) -> impl Future<Output = T> {
         // Box the request outside the async block, so that it does not add to the size of every caller's future.
-        let (question, ask) = (question.into(), Box::pin(ask));
+        let (key, request) = (key.into(), Box::pin(request));
         async move {
             match &self.answers {
-                Some(answers) => answers.once(question, ask).await,
-                None => ask.await,
+                Some(answers) => answers.once(key, request).await,
+                None => request.await,
             }
         }
     }
@@ -56,15 +56,15 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn callers_at_the_same_time_and_later_ones_share_one_request() {
-        let (answers, asked) = (Answers::default(), Cell::new(0));
-        let ask = |question: &str| {
-            answers.once(question.to_owned(), async {
+    async fn concurrent_and_later_callers_share_one_request() {
+        let (answers, request_count) = (Answers::default(), Cell::new(0));
+        let request = |key: &str| {
+            answers.once(key.to_owned(), async {
                 tokio::task::yield_now().await;
-                asked.replace(asked.get() + 1)
+                request_count.replace(request_count.get() + 1)
             })
         };
-        assert_eq!(tokio::join!(ask("nodes"), ask("nodes")), (0, 0));
-        assert_eq!((ask("classes").await, ask("nodes").await), (1, 0));
+        assert_eq!(tokio::join!(request("nodes"), request("nodes")), (0, 0));
+        assert_eq!((request("classes").await, request("nodes").await), (1, 0));
     }
 }

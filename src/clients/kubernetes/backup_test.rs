@@ -6,10 +6,10 @@ use serde_json::{Value, json};
 use super::{Error, Writer, path};
 use crate::{desired::Names, world::observed::FailedTest};
 
-const FAILED: &str = "etcdctl-stack/backup-test-failed";
+const FAILED_TEST_ANNOTATION: &str = "etcdctl-stack/backup-test-failed";
 
 pub(super) fn read(lease: &Value) -> Option<FailedTest> {
-    serde_json::from_str(lease["metadata"]["annotations"][FAILED].as_str()?).ok()
+    serde_json::from_str(lease["metadata"]["annotations"][FAILED_TEST_ANNOTATION].as_str()?).ok()
 }
 
 impl Writer {
@@ -22,8 +22,14 @@ impl Writer {
         let mut body = self.http.get(&path::object(&names.lease())).await?.body;
         let annotations = &mut body["metadata"]["annotations"];
         match failed {
-            Some(failed) => annotations[FAILED] = json!(json!(failed).to_string()),
-            None if annotations.as_object_mut().and_then(|all| all.remove(FAILED)).is_none() => return Ok(()),
+            Some(failed) => annotations[FAILED_TEST_ANNOTATION] = json!(json!(failed).to_string()),
+            None if annotations
+                .as_object_mut()
+                .and_then(|all| all.remove(FAILED_TEST_ANNOTATION))
+                .is_none() =>
+            {
+                return Ok(());
+            }
             None => {}
         }
         self.replace(&names.lease(), &body).await.map(drop)

@@ -35,7 +35,7 @@ impl Reader {
                 .await
             {
                 Err(error) if error.is_fatal() => return Err(error),
-                answer => bound.refusal = answer.err().map(|error| error.to_string()),
+                result => bound.refusal = result.err().map(|error| error.to_string()),
             }
         }
         Ok(bound)
@@ -83,9 +83,10 @@ impl Writer {
     async fn store_password(
         &self,
         binding: &Binding,
-        known: Option<Vec<u8>>,
+        existing_password: Option<Vec<u8>>,
     ) -> Result<Result<(), String>, Error> {
-        let Some((key, password)) = binding.password.as_ref().zip(known.or_else(pki::password)) else {
+        let Some((key, password)) = binding.password.as_ref().zip(existing_password.or_else(pki::password))
+        else {
             return Ok(Err("no password could be generated".to_owned()));
         };
         let mut metadata = json!({ "name": key.name, "annotations": protected(BTreeMap::new()) });
@@ -121,24 +122,30 @@ async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
 }
 
 fn compare(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
-    let (has, metadata, ours) = (secret::values(found), &found["metadata"], &binding.object.body["metadata"]);
-    let (field, mark) = if binding.is_copy() { ("annotations", COPY_OF) } else { ("labels", STACK_LABEL) };
-    let is_ours = metadata[field][mark] == ours[field][mark];
+    let (live_values, metadata, wanted_metadata) =
+        (secret::values(found), &found["metadata"], &binding.object.body["metadata"]);
+    let (field, owner_key) =
+        if binding.is_copy() { ("annotations", COPY_OF) } else { ("labels", STACK_LABEL) };
+    let is_ours = metadata[field][owner_key] == wanted_metadata[field][owner_key];
     let has_all = |field: &str| {
-        ours[field].as_object().into_iter().flatten().all(|(name, value)| metadata[field][name] == *value)
+        wanted_metadata[field]
+            .as_object()
+            .into_iter()
+            .flatten()
+            .all(|(name, value)| metadata[field][name] == *value)
     };
     // Earlier releases did not write `FULL_HOST` and `FULL_URI`. Adding them can wait for the next write.
     let is_as_wanted = |(name, value): (&String, &Vec<u8>)| {
-        has.get(name).map_or([FULL_HOST, FULL_URI].contains(&name.as_str()), |found| found == value)
+        live_values.get(name).map_or([FULL_HOST, FULL_URI].contains(&name.as_str()), |found| found == value)
     };
     Bound {
         exists: !found.is_null(),
         is_ours,
-        is_taken: !is_ours && !has.is_empty(),
+        is_taken: !is_ours && !live_values.is_empty(),
         is_current: has_all("labels") && has_all("annotations") && wanted.iter().all(is_as_wanted),
         has_password: is_ours
-            && has.contains_key("password")
-            && has.get("username") == wanted.get("username"),
+            && live_values.contains_key("password")
+            && live_values.get("username") == wanted.get("username"),
         signed_by: secret::facts(found).certificate.and_then(|facts| facts.ok()?.signed_by),
         refusal: None,
     }

@@ -11,11 +11,11 @@ use super::{Error, Reader, content::Content, path, read::pods_of};
 use crate::{desired::Names, value::object::ObjectKey};
 
 /// How long the server keeps a watch open. It is longer than any caller waits.
-const SECONDS: u32 = 3600;
+const WATCH_TIMEOUT_SECONDS: u32 = 3600;
 
 /// The minimum wait after starting a watch that closes without an event. This avoids flooding a server that closes
 /// every watch immediately.
-const REST: Duration = Duration::from_secs(30);
+const MIN_WATCH_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The watch URLs that report every change to a stack after a point in time.
 #[derive(Debug, Default)]
@@ -24,30 +24,30 @@ pub struct Since(Vec<String>);
 impl Reader {
     /// Captures the current resource versions as the starting point for [`Reader::changed`].
     pub(crate) async fn since_now(&self, names: &Names) -> Result<Since, Error> {
-        let named = |key: ObjectKey| {
-            let all = path::collection(key.kind, key.namespace.as_deref());
-            format!("{all}?fieldSelector=metadata.name%3D{}", key.name)
+        let list_url = |key: ObjectKey| {
+            let collection = path::collection(key.kind, key.namespace.as_deref());
+            format!("{collection}?fieldSelector=metadata.name%3D{}", key.name)
         };
         let watch = async |list: String| {
-            let answer = self.http.ask(Method::GET, &format!("{list}&limit=1"), Content::Metadata).await?;
-            let version = answer.body["metadata"]["resourceVersion"].as_str().unwrap_or_default();
-            Ok(format!("{list}&watch=true&resourceVersion={version}&timeoutSeconds={SECONDS}"))
+            let response = self.http.ask(Method::GET, &format!("{list}&limit=1"), Content::Metadata).await?;
+            let version = response.body["metadata"]["resourceVersion"].as_str().unwrap_or_default();
+            Ok(format!("{list}&watch=true&resourceVersion={version}&timeoutSeconds={WATCH_TIMEOUT_SECONDS}"))
         };
-        let lists = [pods_of(names), named(names.stateful_set()), named(names.journal())];
+        let lists = [pods_of(names), list_url(names.stateful_set()), list_url(names.journal())];
         try_join_all(lists.map(watch)).await.map(Since)
     }
 
     /// Waits until something may have changed. Never returns for `Since::default()`.
     pub(crate) async fn changed(&self, Since(watches): &Since) {
-        let one = async |url: &String| {
-            let rested = tokio::time::sleep(REST);
+        let wait_for_event = async |url: &String| {
+            let min_interval = tokio::time::sleep(MIN_WATCH_INTERVAL);
             if !self.http.sends_anything(url).await {
-                rested.await;
+                min_interval.await;
             }
         };
         match watches.is_empty() {
             true => pending().await,
-            false => select_all(watches.iter().map(|url| Box::pin(one(url)))).await.0,
+            false => select_all(watches.iter().map(|url| Box::pin(wait_for_event(url)))).await.0,
         }
     }
 }

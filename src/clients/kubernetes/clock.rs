@@ -37,10 +37,14 @@ impl Clock {
     /// Returns a message with both times if the local clock is too far from the API server's. The correction cannot
     /// help then, because this tool and `etcdctl` validate the members' certificates against the local clock.
     pub fn is_wrong(&self) -> Option<String> {
-        let (says, is) = ((self.machine)(), self.now());
-        let shown = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
-        (says.duration_since(is).abs() > BACKDATED).then(|| {
-            format!("this machine's clock says {}, but the API server's says {}", shown(says), shown(is))
+        let (local, server) = ((self.machine)(), self.now());
+        let format_time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
+        (local.duration_since(server).abs() > BACKDATED).then(|| {
+            format!(
+                "this machine's clock says {}, but the API server's says {}",
+                format_time(local),
+                format_time(server)
+            )
         })
     }
 
@@ -50,8 +54,8 @@ impl Clock {
     }
 
     /// Updates the correction from a response's date and round-trip time.
-    pub(super) fn follow(&self, date: Timestamp, took: Duration) {
-        let corrected = corrected(self.correction(), (self.machine)(), date, took);
+    pub(super) fn follow(&self, date: Timestamp, round_trip: Duration) {
+        let corrected = adjust_correction(self.correction(), (self.machine)(), date, round_trip);
         self.correction.store(i64::try_from(corrected.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
@@ -64,10 +68,15 @@ impl Clock {
 ///
 /// The server wrote `date` at some point during the round trip and truncated it to whole seconds. We accept any
 /// time in that range, so an accurate clock is left alone however slow the response was.
-fn corrected(before: SignedDuration, now: Timestamp, date: Timestamp, took: Duration) -> SignedDuration {
+fn adjust_correction(
+    before: SignedDuration,
+    now: Timestamp,
+    date: Timestamp,
+    round_trip: Duration,
+) -> SignedDuration {
     let least = date.duration_since(now);
-    let took = SignedDuration::try_from(took).unwrap_or_default();
-    before.clamp(least, least + took + SignedDuration::from_secs(1))
+    let round_trip = SignedDuration::try_from(round_trip).unwrap_or_default();
+    before.clamp(least, least + round_trip + SignedDuration::from_secs(1))
 }
 
 #[cfg(test)]
@@ -78,31 +87,39 @@ mod tests {
 
     /// Returns the correction after a three-second round trip, if the local clock is `ahead` of the response's
     /// date. All values are in milliseconds.
-    fn after(before: i64, ahead: i64) -> i64 {
+    fn correction_after_response(before: i64, ahead: i64) -> i64 {
         let now = DATE + SignedDuration::from_millis(ahead);
-        corrected(SignedDuration::from_millis(before), now, DATE, Duration::from_secs(3)).as_millis() as i64
+        adjust_correction(SignedDuration::from_millis(before), now, DATE, Duration::from_secs(3)).as_millis()
+            as i64
     }
 
     #[test]
-    fn a_clock_that_can_be_right_is_left_alone() {
-        assert_eq!([after(0, 0), after(0, 999), after(0, 4000)], [0; 3]);
-        assert_eq!(after(-7_200_000, 7_201_000), -7_200_000);
+    fn skew_within_the_round_trip_is_not_corrected() {
+        assert_eq!(
+            [
+                correction_after_response(0, 0),
+                correction_after_response(0, 999),
+                correction_after_response(0, 4000)
+            ],
+            [0; 3]
+        );
+        assert_eq!(correction_after_response(-7_200_000, 7_201_000), -7_200_000);
     }
 
     #[test]
     fn each_server_corrects_only_its_own_clock() {
-        let (one, other) = (Clock::new(|| DATE), Clock::new(|| DATE));
+        let (synced, other) = (Clock::new(|| DATE), Clock::new(|| DATE));
         let later = DATE + SignedDuration::from_hours(2);
-        one.clone().follow(later, Duration::ZERO);
-        assert_eq!([one.now(), other.now()], [later, DATE]);
-        assert!(one.is_wrong().is_some() && other.is_wrong().is_none());
+        synced.clone().follow(later, Duration::ZERO);
+        assert_eq!([synced.now(), other.now()], [later, DATE]);
+        assert!(synced.is_wrong().is_some() && other.is_wrong().is_none());
     }
 
     #[test]
     fn a_clock_that_is_wrong_follows_the_server() {
-        assert_eq!(after(0, 7_200_000), -7_196_000);
-        assert_eq!(after(0, -7_200_000), 7_200_000);
+        assert_eq!(correction_after_response(0, 7_200_000), -7_196_000);
+        assert_eq!(correction_after_response(0, -7_200_000), 7_200_000);
         // Someone corrects the clock in the middle of a run.
-        assert_eq!(after(-7_200_000, 0), 0);
+        assert_eq!(correction_after_response(-7_200_000, 0), 0);
     }
 }

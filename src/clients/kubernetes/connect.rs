@@ -77,20 +77,20 @@ impl Connect {
 pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     let mut login = Login::find(options).await?;
     let (server, context) = (login.config.cluster_url.to_string(), login.context.clone());
-    let plugin = plugin_of(&login.config);
+    let plugin = plugin_command(&login.config);
     // As PID 1 we are in a newly started pod, such as the guard or a Job of the chart. In a CI runner's pod, the
     // tool is not the first process and need not wait.
     if options.is_in_cluster() && std::process::id() == 1 {
-        await_admission(&login.config).await;
+        wait_for_network_access(&login.config).await;
     }
-    let first = open(&mut login, Need::Due).await?;
+    let first = open_clients(&mut login, Need::Due).await?;
     let login = Arc::new(Mutex::new(login));
     let session = Session::new(first, move |need| {
         let login = login.clone();
         let renewed = async move {
             let mut login = login.lock().await;
             login.read_again().await;
-            open(&mut login, need).await
+            open_clients(&mut login, need).await
         };
         renewed.boxed()
     });
@@ -99,9 +99,9 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
 }
 
 /// Waits until NetworkPolicies let this new pod reach the API server.
-async fn await_admission(config: &Config) {
+async fn wait_for_network_access(config: &Config) {
     let connect = async || {
-        let mut tcp = tcp(config);
+        let mut tcp = tcp_connector(config);
         tcp.set_connect_timeout(Some(KEEP_ALIVE));
         let connected = tcp.oneshot(config.cluster_url.clone()).await;
         connected.map_err(|error| error.source().map_or(error.to_string(), ToString::to_string))
@@ -110,11 +110,11 @@ async fn await_admission(config: &Config) {
 }
 
 /// Gets fresh credentials and builds clients that use them.
-async fn open(login: &mut Login, need: Need) -> Result<Clients, Error> {
-    let plugin = plugin_of(&login.config);
+async fn open_clients(login: &mut Login, need: Need) -> Result<Clients, Error> {
+    let plugin = plugin_command(&login.config);
     let (mut config, expiry) = login.credentials(need).await?;
     config.connect_timeout = Some(Duration::from_secs(10));
-    let opened = in_time(PLUGIN_DEADLINE, || clients(config)).await;
+    let opened = run_blocking_with_timeout(PLUGIN_DEADLINE, || build_clients(config)).await;
     let opened = opened.ok_or_else(|| plugin::silent(plugin.as_deref(), PLUGIN_DEADLINE))?;
     let (requests, upgrades, spares) = opened.map_err(|error| match error {
         kube::Error::Auth(error) => plugin::refused(plugin.as_deref(), &error),
@@ -123,28 +123,31 @@ async fn open(login: &mut Login, need: Need) -> Result<Clients, Error> {
     Ok(Clients::new(requests, upgrades, spares, expiry))
 }
 
-fn plugin_of(config: &Config) -> Option<String> {
+fn plugin_command(config: &Config) -> Option<String> {
     config.auth_info.exec.as_ref()?.command.clone()
 }
 
 /// Runs a blocking call, and returns `None` if it times out. The call gets its own thread because a thread can be
 /// abandoned, unlike a blocking task of the runtime.
-async fn in_time<T: Send + 'static>(limit: Duration, call: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-    let (tell, told) = tokio::sync::oneshot::channel();
+async fn run_blocking_with_timeout<T: Send + 'static>(
+    limit: Duration,
+    call: impl FnOnce() -> T + Send + 'static,
+) -> Option<T> {
+    let (sender, receiver) = tokio::sync::oneshot::channel();
     let runtime = tokio::runtime::Handle::current();
     std::thread::spawn(move || {
         let _entered = runtime.enter();
         // The receiver is gone after a timeout.
-        drop(tell.send(call()));
+        drop(sender.send(call()));
     });
-    tokio::time::timeout(limit, told).await.ok()?.ok()
+    tokio::time::timeout(limit, receiver).await.ok()?.ok()
 }
 
 /// Builds one client for requests and one for connection upgrades, which HTTP/2 does not support.
 ///
 /// Requests share one HTTP/2 connection if the server supports it, because sixty handshakes would take longer than
 /// the sixty requests. Through a proxy, a single HTTP/1 client does both jobs.
-fn clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
+fn build_clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
     // Each of these calls runs the `auth-provider` command, so make them once for both clients.
     let (tls, auth) = (tls::of(&config)?, config.auth_layer()?);
     let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
@@ -158,28 +161,32 @@ fn clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>
     };
     if let Some(url) = &config.proxy_url {
         let builder = HyperClient::builder(TokioExecutor::new());
-        let proxied = match proxy::connector(url, &config, tcp(&config), tls.clone())? {
+        let proxied = match proxy::connector(url, &config, tcp_connector(&config), tls.clone())? {
             proxy::Connector::Http(tunnel) => {
-                client(&config, auth.as_ref(), builder.build(https().wrap_connector(tunnel)))
+                build_client(&config, auth.as_ref(), builder.build(https().wrap_connector(tunnel)))
             }
             proxy::Connector::Socks(socks) => {
-                client(&config, auth.as_ref(), builder.build(https().wrap_connector(socks)))
+                build_client(&config, auth.as_ref(), builder.build(https().wrap_connector(socks)))
             }
         }?;
         return Ok((proxied.clone(), proxied, None));
     }
-    let spares = Spares::new(https().wrap_connector(tcp(&config)), config.cluster_url.clone());
+    let spares = Spares::new(https().wrap_connector(tcp_connector(&config)), config.cluster_url.clone());
     let upgrades = HyperClient::builder(TokioExecutor::new()).build(spares.clone());
     let requests = HyperClient::builder(TokioExecutor::new())
         .timer(TokioTimer::new())
         // Otherwise a connection that died silently would be used forever.
         .http2_keep_alive_interval(KEEP_ALIVE)
         .http2_keep_alive_timeout(KEEP_ALIVE)
-        .build(https().enable_http2().wrap_connector(tcp(&config)));
-    Ok((client(&config, auth.as_ref(), requests)?, client(&config, auth.as_ref(), upgrades)?, Some(spares)))
+        .build(https().enable_http2().wrap_connector(tcp_connector(&config)));
+    Ok((
+        build_client(&config, auth.as_ref(), requests)?,
+        build_client(&config, auth.as_ref(), upgrades)?,
+        Some(spares),
+    ))
 }
 
-fn tcp(config: &Config) -> HttpConnector {
+fn tcp_connector(config: &Config) -> HttpConnector {
     let mut tcp = HttpConnector::new();
     tcp.enforce_http(false);
     tcp.set_nodelay(true);
@@ -187,7 +194,7 @@ fn tcp(config: &Config) -> HttpConnector {
     tcp
 }
 
-fn client(
+fn build_client(
     config: &Config,
     auth: Option<&AuthLayer>,
     service: HyperClient<impl Connector + Clone + Send + Sync + 'static, Body>,
@@ -208,7 +215,10 @@ mod tests {
     #[tokio::test]
     async fn a_call_that_hangs_is_abandoned() {
         let minute = Duration::from_secs(60);
-        assert_eq!(in_time(minute, || 7).await, Some(7));
-        assert_eq!(in_time(Duration::from_millis(10), move || std::thread::sleep(minute)).await, None);
+        assert_eq!(run_blocking_with_timeout(minute, || 7).await, Some(7));
+        assert_eq!(
+            run_blocking_with_timeout(Duration::from_millis(10), move || std::thread::sleep(minute)).await,
+            None
+        );
     }
 }

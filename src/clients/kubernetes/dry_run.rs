@@ -15,52 +15,53 @@ use crate::{
 
 impl Reader {
     /// Dry-runs the creation or apply of each object concurrently.
-    pub async fn ask(&self, questions: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
-        let answers = questions.iter().map(async |object| (object.key.clone(), self.ask_one(object).await));
-        let mut answers = join_all(answers).await.into_iter().collect();
-        self.name_webhooks(&mut answers).await;
-        answers
+    pub async fn ask(&self, objects: &[Object]) -> BTreeMap<ObjectKey, Proposal> {
+        let results =
+            objects.iter().map(async |object| (object.key.clone(), self.dry_run_object(object).await));
+        let mut results = join_all(results).await.into_iter().collect();
+        self.name_webhooks(&mut results).await;
+        results
     }
 
-    async fn ask_one(&self, object: &Object) -> Proposal {
+    async fn dry_run_object(&self, object: &Object) -> Proposal {
         let key = &object.key;
-        let answer = match key.kind {
+        let response = match key.kind {
             // These are created by controllers, and never applied.
             Kind::Pod | Kind::PersistentVolumeClaim => {
-                let mut answer = self.ask_to_create(object).await;
-                if let Err(refusal) = &answer
+                let mut response = self.dry_run_create(object).await;
+                if let Err(refusal) = &response
                     && let Some(body) = self.http.fit_refused_pod(object, refusal).await
                 {
-                    answer = self.ask_to_create(&Object { key: key.clone(), body }).await;
+                    response = self.dry_run_create(&Object { key: key.clone(), body }).await;
                 }
                 // The server checks quotas before name conflicts, so an existing object would count twice.
                 let is_over_quota =
-                    answer.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
+                    response.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
                 if is_over_quota && self.get(key).await.is_ok_and(|found| found.is_some()) {
                     return Proposal::Exists;
                 }
-                answer
+                response
             }
-            _ => match self.ask_apply(object, "").await {
+            _ => match self.dry_run_apply(object, "").await {
                 Err(Error::Conflict(conflicts)) => {
-                    let forced = proposal(object, self.ask_apply(object, "&force=true").await);
+                    let forced = proposal(object, self.dry_run_apply(object, "&force=true").await);
                     return Proposal::Conflict { conflicts, forced: Box::new(forced) };
                 }
                 // Only an administrator can bind a Role that does not exist yet, even in a dry-run.
                 Err(Error::NotFound(_)) if key.kind == Kind::RoleBinding => {
                     return Proposal::NamespaceMissing;
                 }
-                answer => answer,
+                response => response,
             },
         };
-        proposal(object, answer)
+        proposal(object, response)
     }
 
     /// Dry-runs the creation of an object.
     ///
     /// A policy may admit a pod from an administrator but reject it from the StatefulSet controller, as on
     /// OpenShift. For a member's pod we therefore impersonate the controller, if the user has permission.
-    pub(super) async fn ask_to_create(&self, Object { key, body }: &Object) -> Result<Answer, Error> {
+    pub(super) async fn dry_run_create(&self, Object { key, body }: &Object) -> Result<Answer, Error> {
         const ACCOUNT: &str = "statefulset-controller";
         let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
         let is_member = key.kind == Kind::Pod && body["spec"]["restartPolicy"] != "Never";
@@ -77,32 +78,32 @@ impl Reader {
             let user = format!("system:serviceaccount:kube-system:{ACCOUNT}");
             // Fall back to our own identity if a proxy forbids impersonation or the controller uses another
             // account.
-            let is_no_verdict =
-                |why: String| why.contains("mpersonat") || why.contains("cannot create resource");
+            let is_impersonation_error =
+                |message: String| message.contains("mpersonat") || message.contains("cannot create resource");
             match self.http.ask(Method::POST, &path, Content::JsonAs(body, &user)).await {
-                Err(error) if is_no_verdict(error.to_string()) => {}
-                answer => return answer,
+                Err(error) if is_impersonation_error(error.to_string()) => {}
+                response => return response,
             }
         }
         self.http.ask(Method::POST, &path, Content::Json(body)).await
     }
 
     /// Dry-runs an apply. The body of a Secret repeats its live values, so we retry if it changed after we read it.
-    async fn ask_apply(&self, object: &Object, force: &str) -> Result<Answer, Error> {
+    async fn dry_run_apply(&self, object: &Object, force: &str) -> Result<Answer, Error> {
         let path = format!("{}{force}", path::dry_run(&object.key));
         let mut attempt = 0;
         loop {
-            let body = self.with_values(object).await?;
+            let body = self.body_with_secret_values(object).await?;
             match self.http.ask(Method::PATCH, &path, Content::Apply(&body)).await {
                 Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
-                answer => return answer,
+                response => return response,
             }
         }
     }
 
     /// Returns the body to apply. A Secret gets its live values and resource version, or placeholders if it does
     /// not exist.
-    async fn with_values(&self, object: &Object) -> Result<Value, Error> {
+    async fn body_with_secret_values(&self, object: &Object) -> Result<Value, Error> {
         let mut body = object.body.clone();
         if object.key.kind == Kind::Secret {
             match self.get(&object.key).await? {
@@ -115,8 +116,8 @@ impl Reader {
 }
 
 /// Converts the response to a dry run of `wanted` into a [`Proposal`].
-pub(super) fn proposal(wanted: &Object, answer: Result<Answer, Error>) -> Proposal {
-    match answer {
+pub(super) fn proposal(wanted: &Object, response: Result<Answer, Error>) -> Proposal {
+    match response {
         Ok(Answer { body, warnings, code: _ }) => {
             Proposal::Accepted { object: secret::object(&wanted.key, body, &wanted.body), warnings }
         }

@@ -51,7 +51,7 @@ pub enum Error {
     #[error("{0}")]
     NotFound(String),
     /// 409, because other field managers own some of the fields.
-    #[error("fields are owned by other managers: {}", .0.iter().map(|one| format!("{} by {}", inert(&one.field), inert(&one.manager))).collect::<Vec<_>>().join(", "))]
+    #[error("fields are owned by other managers: {}", .0.iter().map(|conflict| format!("{} by {}", inert(&conflict.field), inert(&conflict.manager))).collect::<Vec<_>>().join(", "))]
     Conflict(Vec<Conflict>),
     /// The object was modified, recreated or deleted after we read it. Usually a 409.
     #[error("the object has changed since it was read: {0}")]
@@ -185,18 +185,18 @@ impl Error {
 pub fn from_status(code: u16, body: &Value) -> Error {
     let message = message(body);
     let causes: &[Value] = body["details"]["causes"].as_array().map_or(&[], Vec::as_slice);
-    let has = |reason: &str| causes.iter().any(|cause| cause["reason"] == reason);
+    let has_cause = |reason: &str| causes.iter().any(|cause| cause["reason"] == reason);
     let fields = || causes.iter().filter_map(|cause| cause["field"].as_str().map(str::to_owned)).collect();
     match code {
         400 | 500 if webhook::is_silent(&message) => Error::Webhook(message),
         401 => Error::Unauthorized,
-        403 if has("NamespaceTerminating") => Error::NamespaceTerminating(message),
+        403 if has_cause("NamespaceTerminating") => Error::NamespaceTerminating(message),
         403 if body["kind"] == "Status" && !is_missing_permission(&message) => {
             Error::Invalid { message, fields: fields() }
         }
         403 => Error::Forbidden(message),
         404 => Error::NotFound(message),
-        409 if has("FieldManagerConflict") => Error::Conflict(causes.iter().map(conflict).collect()),
+        409 if has_cause("FieldManagerConflict") => Error::Conflict(causes.iter().map(conflict).collect()),
         409 if body["reason"] == "AlreadyExists" => Error::AlreadyExists(message),
         409 => Error::Stale(message),
         // The apply names the UID of an object that was recreated in the
@@ -268,16 +268,16 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_permission_is_not_an_objection_to_the_object() {
-        let right = "pods is forbidden: User \"nobody\" cannot list resource \"pods\"";
-        assert_eq!(status(403, right, json!([])), Error::Forbidden(right.to_owned()));
-        let objections = [
+    fn missing_permission_is_forbidden_and_admission_denial_is_invalid() {
+        let denied = "pods is forbidden: User \"nobody\" cannot list resource \"pods\"";
+        assert_eq!(status(403, denied, json!([])), Error::Forbidden(denied.to_owned()));
+        let rejections = [
             "pods \"a\" is forbidden: exceeded quota: small, requested: pods=1, used: pods=0, limited: pods=0",
             "pods \"a\" is forbidden: violates PodSecurity \"restricted:latest\": runAsNonRoot != true",
             "pods \"a\" is forbidden: ValidatingAdmissionPolicy 'p' denied request: User \"you\" may not",
             "admission webhook \"guard.example.test\" denied the request: no",
         ];
-        for text in objections {
+        for text in rejections {
             let expected = Error::Invalid { message: text.to_owned(), fields: Vec::new() };
             assert_eq!(status(403, text, json!([])), expected);
         }
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn what_answers_in_the_servers_place_is_quoted() {
+    fn proxy_error_body_becomes_the_message() {
         let proxy = json!("<h1>access denied by proxy</h1>\n");
         assert_eq!(from_status(403, &proxy), Error::Forbidden("<h1>access denied by proxy</h1>".to_owned()));
         assert_eq!(from_status(502, &json!("")), Error::Server("502: no reason given".to_owned()));

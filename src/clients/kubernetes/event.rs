@@ -8,7 +8,7 @@ use super::{Error, Writer, content::Content};
 use crate::{value::object::ObjectKey, world::observed::guard::GUARD_USER};
 
 /// The message limit, in bytes, of the API that most consumers of Events use.
-const LONGEST: usize = 1024;
+const MAX_MESSAGE_BYTES: usize = 1024;
 
 impl Writer {
     /// Creates an Event on behalf of the guard. `kubectl describe` only shows it if `uid` is set.
@@ -31,7 +31,7 @@ impl Writer {
             },
             "type": if is_warning { "Warning" } else { "Normal" },
             "reason": reason,
-            "message": message[..message.floor_char_boundary(LONGEST)],
+            "message": message[..message.floor_char_boundary(MAX_MESSAGE_BYTES)],
             "source": { "component": GUARD_USER },
             "firstTimestamp": time,
             "lastTimestamp": time,

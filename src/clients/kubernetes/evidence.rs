@@ -22,9 +22,9 @@ use crate::{
 };
 
 /// Selects the tail of an unavailable member's log, however old it is.
-const OWN_LOG: &str = "timestamps=true&tailLines=600";
+const MEMBER_LOG_QUERY: &str = "timestamps=true&tailLines=600";
 /// Selects enough of a peer's log for each recurring warning to appear.
-const PEER_LOG: &str = "timestamps=true&sinceSeconds=20&tailLines=1500";
+const PEER_LOG_QUERY: &str = "timestamps=true&sinceSeconds=20&tailLines=1500";
 
 /// Each member's log, as parsed lines and raw text, keyed by member name.
 type Logs = BTreeMap<String, Result<(Vec<Line>, String), Error>>;
@@ -46,18 +46,18 @@ impl Reader {
             .filter(|event| reports_trouble(event) && last_seen(event) >= since)
             .collect();
         // The server sorts by name, which only reflects when an Event first occurred.
-        events.sort_by(|one, other| last_seen(other).cmp(last_seen(one)));
+        events.sort_by(|event, other| last_seen(other).cmp(last_seen(event)));
         let event = |event: &Value| {
             let (reason, message) = (shown(event["reason"].as_str()?), cleaned(event["message"].as_str()?));
             Some(Event { claim: None, reason, message, at: last_seen(event).parse().ok() })
         };
-        let mut told: Vec<Event> = Vec::new();
+        let mut warnings: Vec<Event> = Vec::new();
         for event in events.into_iter().filter_map(event) {
-            if !told.iter().any(|newer| newer.reason == event.reason && newer.message == event.message) {
-                told.push(event);
+            if !warnings.iter().any(|newer| newer.reason == event.reason && newer.message == event.message) {
+                warnings.push(event);
             }
         }
-        Ok(told)
+        Ok(warnings)
     }
 
     /// Returns the Events that say why the StatefulSet failed to create `pod`, such as a quota, policy or webhook.
@@ -80,7 +80,7 @@ impl Reader {
         pod: Option<&Value>,
     ) -> Result<Vec<Event>, Error> {
         let key = names.pod(ordinal);
-        let mut told = match pod {
+        let mut warnings = match pod {
             // Warnings from before the container last started no longer apply.
             Some(pod) => self.events_since(&key, parse::metadata(pod, "uid"), last_start(pod)).await?,
             None => match self.object(&names.stateful_set()).await.found() {
@@ -90,14 +90,15 @@ impl Reader {
         };
         // Keep only the newest probe failure. Older ones may date from before the process was up.
         let mut probes = 0..;
-        told.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
+        warnings.retain(|event| event.reason != "Unhealthy" || probes.next() == Some(0));
         if let Lookup::Found(claim) = self.claim(names, ordinal).await
             && (claim.phase != "Bound" || claim.growing.is_some())
         {
             let events = self.events_since(&names.claim(ordinal), &claim.uid, "").await?;
-            told.extend(events.into_iter().map(|event| Event { claim: Some(claim.name.clone()), ..event }));
+            warnings
+                .extend(events.into_iter().map(|event| Event { claim: Some(claim.name.clone()), ..event }));
         }
-        Ok(told)
+        Ok(warnings)
     }
 
     /// Collects evidence about the members with the given ordinals and IDs. The result is keyed by member name.
@@ -105,21 +106,25 @@ impl Reader {
         &self,
         names: &Names,
         pods: &[Pod],
-        about: &[(usize, Option<Id>)],
+        members: &[(usize, Option<Id>)],
         now: Timestamp,
     ) -> BTreeMap<String, Evidence> {
         let started = pods.iter().filter(|pod| pod.phase != "Pending");
         let logs = started.filter_map(|pod| Some((names.ordinal_named(&pod.name)?, pod))).map(
             async |(ordinal, pod)| {
-                let query = if about.iter().any(|(one, _)| *one == ordinal) { OWN_LOG } else { PEER_LOG };
+                let query = if members.iter().any(|(member, _)| *member == ordinal) {
+                    MEMBER_LOG_QUERY
+                } else {
+                    PEER_LOG_QUERY
+                };
                 let log = self.log(&names.pod(ordinal), query).await;
                 (pod.name.clone(), log.map(|log| (member_log::lines(&log, shown), log)))
             },
         );
-        let states = about.iter().map(|(ordinal, _)| self.pod_evidence(names, *ordinal));
+        let states = members.iter().map(|(ordinal, _)| self.pod_evidence(names, *ordinal));
         let (logs, states) = join(join_all(logs), join_all(states)).await;
         let logs: Logs = logs.into_iter().collect();
-        let whole = |((ordinal, id), mut evidence): (&(usize, Option<Id>), Evidence)| {
+        let add_log_evidence = |((ordinal, id), mut evidence): (&(usize, Option<Id>), Evidence)| {
             let name = names.member(*ordinal);
             match logs.get(&name) {
                 Some(Ok((lines, log))) => {
@@ -135,25 +140,34 @@ impl Reader {
                     evidence.database_behind = member_log::database_behind(log);
                     evidence.log = Some(member_log::telling(lines));
                 }
-                Some(Err(error)) => {
-                    evidence.unread.push(unread("its log", error, names, &format!("logs {name}")))
-                }
+                Some(Err(error)) => evidence.unread.push(describe_read_failure(
+                    "its log",
+                    error,
+                    names,
+                    &format!("logs {name}"),
+                )),
                 None => {}
             }
             evidence.read_at = Some(now);
-            evidence.reports = reports(&name, *id, pods, &logs);
+            evidence.reports = peer_warnings(&name, *id, pods, &logs);
             (name, evidence)
         };
-        about.iter().zip(states).map(whole).collect()
+        members.iter().zip(states).map(add_log_evidence).collect()
     }
 
     /// Collects the evidence from a member's pod status and Events.
     async fn pod_evidence(&self, names: &Names, ordinal: usize) -> Evidence {
         let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Evidence::default() };
-        let mut evidence = Evidence { pod: pod.iter().flat_map(hindrances).collect(), ..Evidence::default() };
+        let mut evidence =
+            Evidence { pod: pod.iter().flat_map(readiness_problems).collect(), ..Evidence::default() };
         match self.current_events(names, ordinal, pod.as_ref()).await {
             Ok(events) => evidence.events = events,
-            Err(error) => evidence.unread.push(unread("its events", &error, names, "events --types=Warning")),
+            Err(error) => evidence.unread.push(describe_read_failure(
+                "its events",
+                &error,
+                names,
+                "events --types=Warning",
+            )),
         }
         evidence
     }
@@ -161,7 +175,7 @@ impl Reader {
 
 /// Returns the warnings that running peers have logged about a member. Empty if the member is not running, since
 /// warnings about it are then expected.
-fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String, Line)> {
+fn peer_warnings(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String, Line)> {
     let running = || pods.iter().filter(|pod| pod.runs());
     let Some(pod) = running().find(|pod| pod.name == name) else { return Vec::new() };
     let aliases: Vec<String> =
@@ -171,12 +185,12 @@ fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String
         let Some(Ok((lines, _))) = logs.get(&peer.name) else { continue };
         // etcd repeats a warning while the problem persists, so keep only the latest. Older lines may concern a
         // previous pod or this pod's startup.
-        let about_it =
+        let about_member =
             || lines.iter().filter(|line| line.is_about(name, &aliases) && Some(line.at) >= pod.created);
-        let last = about_it().map(|line| line.at).max().unwrap_or_default();
-        let about_it =
-            member_log::warnings(about_it().filter(|line| last.duration_since(line.at).as_secs() < 6));
-        for line in about_it.into_iter().filter(Line::is_specific) {
+        let last = about_member().map(|line| line.at).max().unwrap_or_default();
+        let about_member =
+            member_log::warnings(about_member().filter(|line| last.duration_since(line.at).as_secs() < 6));
+        for line in about_member.into_iter().filter(Line::is_specific) {
             if all.iter().all(|(_, other)| other.kind() != line.kind()) {
                 all.push((peer.name.clone(), line));
             }
@@ -185,7 +199,7 @@ fn reports(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String
     all
 }
 
-fn unread(what: &str, error: &Error, names: &Names, command: &str) -> String {
+fn describe_read_failure(what: &str, error: &Error, names: &Names, command: &str) -> String {
     let why = if matches!(error, Error::Forbidden(_)) {
         "no permission".to_owned()
     } else if let Error::Timeout { seconds } = error {
@@ -198,50 +212,62 @@ fn unread(what: &str, error: &Error, names: &Names, command: &str) -> String {
 }
 
 /// Lists what keeps a pod from being Ready, other than etcd itself. If etcd has restarted, adds how it last exited.
-fn hindrances(pod: &Value) -> Vec<String> {
+fn readiness_problems(pod: &Value) -> Vec<String> {
     let (status, text) = (&pod["status"], |value: &Value| value.as_str().unwrap_or_default().to_owned());
     let others = items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
-    let others = others.filter(|one| one["name"] != CONTAINER && one["ready"] == false);
-    let others = others.filter_map(|one| {
-        let (state, details) = one["state"].as_object()?.iter().next()?;
-        let ended = one.pointer("/lastState/terminated").unwrap_or(details);
+    let others = others.filter(|container| container["name"] != CONTAINER && container["ready"] == false);
+    let others = others.filter_map(|container| {
+        let (state, details) = container["state"].as_object()?.iter().next()?;
+        let termination = container.pointer("/lastState/terminated").unwrap_or(details);
         // Show only the exit code, because another container's termination message may contain secrets.
-        let code = ended["exitCode"].as_i64().map(|code| format!("(exit code {code})")).unwrap_or_default();
+        let code =
+            termination["exitCode"].as_i64().map(|code| format!("(exit code {code})")).unwrap_or_default();
         Some(format!(
             "container {} is {state} and not ready {} {code}",
-            text(&one["name"]),
+            text(&container["name"]),
             text(&details["reason"])
         ))
     });
     // Conditions with these reasons add nothing to the reported state of the pod and its containers.
-    let usual =
+    let redundant_reasons =
         ["ContainersNotReady", "ContainersNotInitialized", "Unschedulable", "PodFailed", "PodCompleted"];
-    let conditions = items(&status["conditions"]).filter(|one| {
-        let is_bad = (one["status"] == "True") == (one["type"] == "DisruptionTarget");
-        is_bad && one["message"].is_string() && !usual.iter().any(|reason| one["reason"] == *reason)
+    let conditions = items(&status["conditions"]).filter(|condition| {
+        let is_bad = (condition["status"] == "True") == (condition["type"] == "DisruptionTarget");
+        is_bad
+            && condition["message"].is_string()
+            && !redundant_reasons.iter().any(|reason| condition["reason"] == *reason)
     });
-    let conditions = conditions.map(|one| format!("{}: {}", text(&one["reason"]), text(&one["message"])));
-    let runs_again = etcd_container(pod, parse::STATES).filter(|one| one["state"]["running"].is_object());
-    let ended = runs_again.and_then(|one| one.pointer("/lastState/terminated")).map(|ended| {
-        let fault = crash_log::fault(&text(&ended["message"])).map(|fault| format!(": {fault}"));
-        let said = fault.unwrap_or_default();
-        let (at, reason) = (text(&ended["finishedAt"]), text(&ended["reason"]));
-        format!("etcd last ended at {at} ({reason}, exit code {}){said}", ended["exitCode"])
-    });
+    let conditions = conditions
+        .map(|condition| format!("{}: {}", text(&condition["reason"]), text(&condition["message"])));
+    let running_etcd =
+        etcd_container(pod, parse::STATES).filter(|container| container["state"]["running"].is_object());
+    let termination =
+        running_etcd.and_then(|container| container.pointer("/lastState/terminated")).map(|termination| {
+            let fault = crash_log::fault(&text(&termination["message"])).map(|fault| format!(": {fault}"));
+            let fault_suffix = fault.unwrap_or_default();
+            let (at, reason) = (text(&termination["finishedAt"]), text(&termination["reason"]));
+            format!("etcd last ended at {at} ({reason}, exit code {}){fault_suffix}", termination["exitCode"])
+        });
     // The scheduler's message does not include the labels that it failed to match.
     let selector = pod["spec"]["nodeSelector"].as_object().filter(|_| pod["spec"]["nodeName"].is_null());
     let selector = selector.map(|labels| {
         let labels = labels.iter().map(|(key, value)| format!("{key}={}", text(value)));
         format!("its nodeSelector is {}", labels.collect::<Vec<_>>().join(","))
     });
-    others.take(2).chain(conditions.take(2)).chain(selector).chain(ended).map(|text| shown(&text)).collect()
+    others
+        .take(2)
+        .chain(conditions.take(2))
+        .chain(selector)
+        .chain(termination)
+        .map(|text| shown(&text))
+        .collect()
 }
 
 /// Returns when a pod's etcd container last started, or an empty string if it never has.
 fn last_start(pod: &Value) -> &str {
-    let places = ["/state/running", "/state/terminated", "/lastState/terminated"];
+    let pointers = ["/state/running", "/state/terminated", "/lastState/terminated"];
     let state = etcd_container(pod, parse::STATES);
-    places.iter().find_map(|place| state?.pointer(place)?["startedAt"].as_str()).unwrap_or_default()
+    pointers.iter().find_map(|pointer| state?.pointer(pointer)?["startedAt"].as_str()).unwrap_or_default()
 }
 
 /// Matches warnings, and the Events that explain an unbound PVC, which have the type `Normal`.
@@ -259,7 +285,7 @@ pub(super) fn cleaned(text: &str) -> String {
         text.split_once("-----BEGIN").map_or(text.clone(), |(before, _)| format!("{before}{NOT_SHOWN}"));
     let word = |word: &str| match (word.split_once("://"), word.rsplit_once('@')) {
         (Some((scheme, rest)), Some((_, host)))
-            if rest.split('/').next().is_some_and(|it| it.contains('@')) =>
+            if rest.split('/').next().is_some_and(|authority| authority.contains('@')) =>
         {
             format!("{scheme}://{NOT_SHOWN}@{host}")
         }
@@ -280,7 +306,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_from_outside_is_short_and_has_no_secrets() {
+    fn untrusted_text_is_redacted_and_shortened() {
         let text = "dial https://ann:hunter2@proxy/a\n--password hunter2 {\"value\":\"hunter2\"} `apply FILE` -----BEGIN hunter2";
         let wanted =
             "dial https://(not shown)@proxy/a --password (not shown) {(not shown)} 'apply FILE' (not shown)";
@@ -293,13 +319,13 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_says_what_holds_it_up_besides_etcd() {
-        let ended = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": "TOKEN=a: no space left on device", "finishedAt": "then" } });
+    fn readiness_problems_include_sidecars_gates_and_the_last_exit() {
+        let termination = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": "TOKEN=a: no space left on device", "finishedAt": "then" } });
         let waiting = json!({ "waiting": { "reason": "CrashLoopBackOff" } });
         let pod = json!({ "status": {
-            "initContainerStatuses": [{ "name": "agent", "ready": false, "state": waiting, "lastState": ended }],
+            "initContainerStatuses": [{ "name": "agent", "ready": false, "state": waiting, "lastState": termination }],
             "containerStatuses": [
-                { "name": "etcd", "ready": false, "state": { "running": { "startedAt": "now" } }, "lastState": ended },
+                { "name": "etcd", "ready": false, "state": { "running": { "startedAt": "now" } }, "lastState": termination },
             ],
             "conditions": [
                 { "type": "Ready", "status": "False", "reason": "ReadinessGatesNotReady", "message": "no condition lb" },
@@ -311,6 +337,6 @@ mod tests {
             "ReadinessGatesNotReady: no condition lb",
             "etcd last ended at then (Error, exit code 1): the disk is full",
         ];
-        assert_eq!((hindrances(&pod), last_start(&pod)), (wanted.map(str::to_owned).into(), "now"));
+        assert_eq!((readiness_problems(&pod), last_start(&pod)), (wanted.map(str::to_owned).into(), "now"));
     }
 }

@@ -40,13 +40,14 @@ pub(super) async fn run(
 ) -> Result<String, Error> {
     let namespace = pod.namespace.as_deref().unwrap_or_default();
     let pods: Api<Pod> = Api::namespaced(http.upgrades(), namespace);
-    let how = AttachParams::default().container(container).stdout(true).stderr(true);
+    let params = AttachParams::default().container(container).stdout(true).stderr(true);
     let command = [&["/bin/sh", "-c", script, "sh"], arguments].concat();
     let run = async {
-        let started = pods.exec(&pod.name, command, &how).await;
+        let started = pods.exec(&pod.name, command, &params).await;
         let mut process = started.map_err(|error| Error::Server(innermost(&error)))?;
         let status = process.take_status();
-        let (output, errors) = tokio::try_join!(text(process.stdout()), text(process.stderr()))?;
+        let (output, errors) =
+            tokio::try_join!(read_output(process.stdout()), read_output(process.stderr()))?;
         match OptionFuture::from(status).await.flatten() {
             Some(status) if status.status.as_deref() == Some("Success") => Ok(output),
             Some(status) => {
@@ -59,7 +60,7 @@ pub(super) async fn run(
     tokio::time::timeout(DEADLINE, run).await.unwrap_or(Err(Error::Timeout { seconds: DEADLINE.as_secs() }))
 }
 
-async fn text(stream: Option<impl AsyncRead + Unpin>) -> Result<String, Error> {
+async fn read_output(stream: Option<impl AsyncRead + Unpin>) -> Result<String, Error> {
     let Some(stream) = stream else { return Ok(String::new()) };
     let bytes = input::output(stream, limit::COMMAND_OUTPUT).await;
     let bytes = bytes.map_err(|error| Error::Server(format!("cannot read its output: {error}")))?;

@@ -30,8 +30,8 @@ impl Reader {
 
     async fn read_former(&self, names: &Names, set: &Object) -> Result<Former, Error> {
         let owners = async {
-            let (git_ops, stored_in) = self.git_ops(set).await.unzip();
-            let (release, charts) = match self.helm_release(names, set, stored_in.flatten()).await? {
+            let (git_ops, storage_namespace) = self.git_ops(set).await.unzip();
+            let (release, charts) = match self.helm_release(names, set, storage_namespace.flatten()).await? {
                 Some((release, chart)) => (Some(release), [chart].into()),
                 None if git_ops.is_some() => (None, self.charts_from_labels(names, set).await?),
                 None => (None, BTreeSet::new()),
@@ -90,9 +90,10 @@ impl Reader {
     /// Lists the PodDisruptionBudgets that select the members' pods, except the stack's own.
     async fn budgets(&self, names: &Names) -> Result<BTreeSet<String>, Error> {
         let labels: BTreeMap<String, String> = names.selector();
-        let is_for_them = |budget: &&Value| selects(&budget["spec"]["selector"]["matchLabels"], &labels);
+        let selects_members = |budget: &&Value| selects(&budget["spec"]["selector"]["matchLabels"], &labels);
         let all = self.everything(Kind::PodDisruptionBudget, Some(&names.namespace)).await?;
-        let named = all.iter().filter(is_for_them).filter_map(|one| one["metadata"]["name"].as_str());
-        Ok(named.filter(|name| *name != names.budget().name).map(str::to_owned).collect())
+        let budget_names =
+            all.iter().filter(selects_members).filter_map(|budget| budget["metadata"]["name"].as_str());
+        Ok(budget_names.filter(|name| *name != names.budget().name).map(str::to_owned).collect())
     }
 }

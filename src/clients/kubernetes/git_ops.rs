@@ -22,25 +22,26 @@ impl Reader {
             Applier::HelmRelease => (&["v2", "v2beta2", "v2beta1"], "helmreleases"),
         };
         let scope = mark.namespace.as_ref().map(|namespace| format!("namespaces/{namespace}/"));
-        let holder = |one: Value| {
-            let text = |pointer: &str| one.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
+        let as_manager = |resource: Value| {
+            let text = |pointer: &str| resource.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
             let name = format!("{}/{}", text("/metadata/namespace")?, text("/metadata/name")?);
-            mark.is_held_by(&one, &set.key).then(|| (GitOps::Applies(name), text("/status/storageNamespace")))
+            mark.is_held_by(&resource, &set.key)
+                .then(|| (GitOps::Applies(name), text("/status/storageNamespace")))
         };
-        let mut answer =
+        let mut state =
             GitOps::Unknown(format!("this Kubernetes cluster has no {plural}.{}", mark.applier.group()));
         for version in versions {
             let group = mark.applier.group();
             let path = format!("/apis/{group}/{version}/{}{plural}", scope.as_deref().unwrap_or_default());
-            answer = match self.http.pages(&path, Content::None, &holder).await {
-                Ok(all) if all.is_empty() => GitOps::HasLetGo,
-                Ok(all) => return all.into_iter().next(),
+            state = match self.http.pages(&path, Content::None, &as_manager).await {
+                Ok(managers) if managers.is_empty() => GitOps::HasLetGo,
+                Ok(managers) => return managers.into_iter().next(),
                 Err(Error::NotFound(_)) => continue,
                 Err(Error::Forbidden(_)) => GitOps::Unknown(format!("you may not list {plural}.{group}")),
                 Err(error) => GitOps::Unknown(error.to_string()),
             };
             break;
         }
-        Some((answer, mark.namespace.clone()))
+        Some((state, mark.namespace.clone()))
     }
 }

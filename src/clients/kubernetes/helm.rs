@@ -29,33 +29,34 @@ impl Reader {
         &self,
         names: &Names,
         set: &Object,
-        elsewhere: Option<String>,
+        storage_namespace: Option<String>,
     ) -> Result<Option<(HelmRelease, String)>, Error> {
         let Some(name) = set.annotation("meta.helm.sh/release-name") else { return Ok(None) };
         let mut namespace = set.annotation("meta.helm.sh/release-namespace").unwrap_or(&names.namespace);
-        let mut all = revisions(&self.http, namespace, name, Content::None).await?;
-        if let Some(other) = elsewhere.as_deref().filter(|_| all.is_empty()) {
-            (all, namespace) = match revisions(&self.http, other, name, Content::None).await {
+        let mut history = revisions(&self.http, namespace, name, Content::None).await?;
+        if let Some(other) = storage_namespace.as_deref().filter(|_| history.is_empty()) {
+            (history, namespace) = match revisions(&self.http, other, name, Content::None).await {
                 Err(Error::Forbidden(_)) => return Ok(None),
                 listed => (listed?, other),
             };
         }
-        let releases = all.iter().map(stored::Revision::release).collect::<Result<Vec<_>, _>>()?;
-        let manifests: Vec<Manifest<'_>> = releases.iter().map(|one| Manifest::of(one, names)).collect();
+        let releases = history.iter().map(stored::Revision::release).collect::<Result<Vec<_>, _>>()?;
+        let manifests: Vec<Manifest<'_>> =
+            releases.iter().map(|release| Manifest::of(release, names)).collect();
         let Some(last) = manifests.last() else { return Ok(None) };
         let mut part = PartOfRelease { is_current: last.lists_etcd(), ..PartOfRelease::default() };
         for manifest in manifests.iter().filter(|manifest| manifest.lists_etcd()) {
-            part.objects.extend(manifest.of_etcd());
-            (part.shared, part.switch) = (manifest.shared(), manifest.switch());
+            part.objects.extend(manifest.etcd_objects());
+            (part.shared, part.switch) = (manifest.shared(), manifest.subchart_condition());
         }
         for (release, manifest) in releases.iter().zip(&manifests) {
             let Hooks { of_etcd, others } = Hooks::of(release, manifest.own_chart());
             part.hooks.extend(of_etcd);
             part.other_hooks.extend(others);
         }
-        let runs = last.other_programs();
-        let is_larger = !runs.is_empty() || !part.is_current || last.subchart().is_some();
-        let part = (is_larger && !last.may_hide_etcd()).then_some(part);
+        let runs = last.other_workloads();
+        let is_more_than_etcd = !runs.is_empty() || !part.is_current || last.subchart().is_some();
+        let part = (is_more_than_etcd && !last.may_hide_etcd()).then_some(part);
         let release = HelmRelease { name: name.to_owned(), namespace: namespace.to_owned(), runs, part };
         Ok(Some((release, last.chart_and_version())))
     }
@@ -84,14 +85,14 @@ impl Writer {
         release: &str,
         objects: &BTreeSet<String>,
     ) -> Result<(), Error> {
-        let all = revisions(&self.http, namespace, release, Content::None).await?;
+        let history = revisions(&self.http, namespace, release, Content::None).await?;
         // Helm would overwrite our edit of a pending revision with the version that it has in memory.
-        if all.last().is_some_and(stored::Revision::is_pending) {
+        if history.last().is_some_and(stored::Revision::is_pending) {
             return Err(Error::Server(format!(
                 "Helm is changing release `{release}`: wait for that, or end it with `helm rollback`"
             )));
         }
-        for revision in all {
+        for revision in history {
             let mut stored = revision.release()?;
             let manifest = Manifest::of(&stored, names);
             let Some(rest) = manifest.without(objects) else { continue };

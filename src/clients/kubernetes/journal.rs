@@ -43,22 +43,25 @@ impl Reader {
     /// Lists stacks as `(namespace, name)`. `None` searches all namespaces.
     pub(crate) async fn stacks(&self, namespace: Option<&str>) -> Result<Vec<(String, String)>, Error> {
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::ConfigMap, namespace));
-        let named = |item: Value| {
-            let text = |place: &str| item.pointer(place)?.as_str();
+        let stack_of_journal = |item: Value| {
+            let text = |pointer: &str| item.pointer(pointer)?.as_str();
             let (namespace, stack) =
                 (text("/metadata/namespace")?, item["metadata"]["labels"][STACK_LABEL].as_str()?);
             let is_journal = text("/metadata/name")? == Names::journal_of(namespace, stack).name;
             is_journal.then(|| (namespace.to_owned(), stack.to_owned()))
         };
-        self.http.pages(&path, Content::Metadata, named).await
+        self.http.pages(&path, Content::Metadata, stack_of_journal).await
     }
 
     /// Reads the journal in this ConfigMap.
     pub(crate) async fn journal_in(&self, key: &ObjectKey) -> Result<Lookup<(Journal, Version)>, Error> {
         Ok(match self.get(key).await {
             Ok(Some(body)) => {
-                has_known_format(key, &body)?;
-                parse(&body).map_or_else(|reason| Lookup::Failed(unreadable(key, &reason)), Lookup::Found)
+                require_known_format(key, &body)?;
+                parse(&body).map_or_else(
+                    |reason| Lookup::Failed(describe_invalid_journal(key, &reason)),
+                    Lookup::Found,
+                )
             }
             Ok(None) => Lookup::Absent,
             Err(error) if error.is_fatal() => return Err(error),
@@ -91,7 +94,7 @@ impl Reader {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!(
                     "`{key}` does not hold CAs, a certificate and its private key{}",
-                    self.other_keys(names, key).await.unwrap_or_default()
+                    self.describe_key_mismatch(names, key).await.unwrap_or_default()
                 )),
             },
             Ok(None) => Lookup::Absent,
@@ -104,38 +107,38 @@ impl Reader {
     }
 
     /// Builds an error suffix that lists the expected and actual keys of a `tls.existing` Secret.
-    async fn other_keys(&self, names: &Names, key: &ObjectKey) -> Option<String> {
+    async fn describe_key_mismatch(&self, names: &Names, key: &ObjectKey) -> Option<String> {
         let provided = names.provided().get(key).copied()?;
-        let has =
+        let actual_keys =
             Vec::from_iter(secret::values(&self.secret_of(names, &provided.secret).await.ok()??).into_keys());
         let table = if names.existing.client.as_ref() == Some(provided) { "keys" } else { "operator_keys" };
         Some(format!(
             " under {}: it has {}. Name the right ones in `tls.existing.{table}`",
             provided.keys[usize::from(provided.trust.is_some())..].join(", "),
-            has.join(", ")
+            actual_keys.join(", ")
         ))
     }
 
     /// Reads a certificate's Secret. A `tls.existing` Secret is converted to the layout of our own Secrets.
     pub(super) async fn certificate(&self, names: &Names, key: &ObjectKey) -> Result<Option<Value>, Error> {
         let Some(provided) = names.provided().get(key).copied() else { return self.get(key).await };
-        let Some(theirs) = &self.secret_of(names, &provided.secret).await? else { return Ok(None) };
+        let Some(provided_secret) = &self.secret_of(names, &provided.secret).await? else { return Ok(None) };
         let trust = match &provided.trust {
             Some(trust) => self.get(&ObjectKey::new(trust.kind, &names.namespace, &trust.name)).await?,
             None => None,
         };
         // If the configured trust bundle is missing, report no CAs instead of using those in the Secret.
         let trust = trust.or_else(|| provided.trust.as_ref().map(|_| Value::Null));
-        Ok(Some(secret::as_ours(theirs, &provided.keys, trust.as_ref())))
+        Ok(Some(secret::as_ours(provided_secret, &provided.keys, trust.as_ref())))
     }
 }
 
 impl Writer {
     /// Fails if a newer version of the tool has written the journal. Other problems with the journal are reported
     /// by the code that reads its contents.
-    pub(super) async fn knows_journal_format(&self, names: &Names) -> Result<(), Error> {
+    pub(super) async fn require_known_journal_format(&self, names: &Names) -> Result<(), Error> {
         match self.http.get(&path::object(&names.journal())).await {
-            Ok(answer) => has_known_format(&names.journal(), &answer.body),
+            Ok(response) => require_known_format(&names.journal(), &response.body),
             Err(error) if error.is_fatal() => Err(error),
             Err(_) => Ok(()),
         }
@@ -165,7 +168,7 @@ impl Writer {
             }, "annotations": protected(BTreeMap::new()) },
             "data": { "format_version": journal.format(), "journal": text },
         });
-        let answer = match read {
+        let response = match read {
             None => {
                 let path = path::collection(Kind::ConfigMap, key.namespace.as_deref());
                 self.http.send(Method::POST, &path, Content::Json(&body)).await?
@@ -178,11 +181,11 @@ impl Writer {
                     .map_err(Error::or_gone)?
             }
         };
-        Ok(version(&answer.body))
+        Ok(version(&response.body))
     }
 }
 
-fn has_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
+fn require_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
     match body.pointer("/data/format_version").and_then(Value::as_str) {
         Some(format) if !KNOWN_FORMATS.contains(&format) => {
             Err(Error::NewerJournal { journal: key.clone(), format: format.to_owned() })
@@ -193,7 +196,7 @@ fn has_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
 
 /// Describes a corrupt journal. The message suggests deleting it, because the next apply then records the
 /// responsive members, as for any cluster without a journal.
-fn unreadable(key: &ObjectKey, reason: &str) -> String {
+fn describe_invalid_journal(key: &ObjectKey, reason: &str) -> String {
     format!(
         "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \
          with `kubectl -n {} delete configmap {}`: the next apply records the members again, but the history of \

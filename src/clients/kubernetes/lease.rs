@@ -54,9 +54,9 @@ pub struct Held {
 
 /// Tracks the renewals of another run's lock across attempts to take it.
 #[derive(Clone, Default)]
-pub struct Watch(Arc<Mutex<Option<Seen>>>);
+pub struct Watch(Arc<Mutex<Option<SeenVersion>>>);
 
-struct Seen {
+struct SeenVersion {
     version: Value,
     since: Instant,
     /// Whether we have seen the version change, which suggests that the holder is alive.
@@ -65,11 +65,15 @@ struct Seen {
 
 impl Watch {
     /// Notes the Lease's resource version. Returns how long it has been unchanged, and whether it ever changed.
-    fn look(&self, version: &Value) -> (Duration, bool) {
+    fn observe(&self, version: &Value) -> (Duration, bool) {
         let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_new = seen.as_ref().is_none_or(|seen| seen.version != *version);
         if is_new {
-            *seen = Some(Seen { version: version.clone(), since: Instant::now(), renewed: seen.is_some() });
+            *seen = Some(SeenVersion {
+                version: version.clone(),
+                since: Instant::now(),
+                renewed: seen.is_some(),
+            });
         }
         seen.as_ref().map(|seen| (seen.since.elapsed(), seen.renewed)).unwrap_or_default()
     }
@@ -94,8 +98,8 @@ impl Reader {
 }
 
 /// Extracts the lock's holder from the result of reading the Lease.
-pub(super) fn holder_in(answer: &Result<Option<Value>, Error>) -> Lookup<LeaseHolder> {
-    match answer {
+pub(super) fn holder_in(response: &Result<Option<Value>, Error>) -> Lookup<LeaseHolder> {
+    match response {
         Ok(lease) => lease.as_ref().and_then(holder).map_or(Lookup::Absent, Lookup::Found),
         Err(error) => Lookup::Failed(error.to_string()),
     }
@@ -117,14 +121,16 @@ impl Writer {
         seconds: u32,
         is_dead: impl Fn(&str) -> bool,
     ) -> Result<Lock, Error> {
-        match self.take(names, identity, now, seconds, &is_dead).await {
+        match self.try_take_lock(names, identity, now, seconds, &is_dead).await {
             // Another run won the race. Try again, so that the error names that run.
-            Err(error) if error.is_stale() => self.take(names, identity, now, seconds, &is_dead).await,
+            Err(error) if error.is_stale() => {
+                self.try_take_lock(names, identity, now, seconds, &is_dead).await
+            }
             taken => taken,
         }
     }
 
-    async fn take(
+    async fn try_take_lock(
         &self,
         names: &Names,
         identity: &str,
@@ -134,28 +140,28 @@ impl Writer {
     ) -> Result<Lock, Error> {
         let key = names.lease();
         let (method, path, mut body) = match self.http.get(&path::object(&key)).await {
-            Ok(answer) => {
-                is_ours(names, &answer.body)?;
-                if let Some(held) = holder(&answer.body).filter(|held| !is_dead(&held.identity)) {
-                    self.is_given_up(&answer.body, held, now, seconds)?;
+            Ok(response) => {
+                is_ours(names, &response.body)?;
+                if let Some(held) = holder(&response.body).filter(|held| !is_dead(&held.identity)) {
+                    self.require_expired(&response.body, held, now, seconds)?;
                 }
-                (Method::PUT, path::object(&key), answer.body)
+                (Method::PUT, path::object(&key), response.body)
             }
             Err(Error::NotFound(_)) => {
-                (Method::POST, path::collection(Kind::Lease, key.namespace.as_deref()), fresh(names))
+                (Method::POST, path::collection(Kind::Lease, key.namespace.as_deref()), new_lease(names))
             }
             Err(error) => return Err(error),
         };
         // Check this after reading the Lease. A run that writes the journal later must first take the lock, which
         // makes our write fail as stale.
-        self.knows_journal_format(names).await?;
+        self.require_known_journal_format(names).await?;
         acquire(&mut body, identity, now, seconds);
-        let answer = self.http.send(method, &path, Content::Json(&body)).await?;
-        Ok(Lock { key, body: answer.body, seconds })
+        let response = self.http.send(method, &path, Content::Json(&body)).await?;
+        Ok(Lock { key, body: response.body, seconds })
     }
 
     /// Fails unless we have watched the lock go unrenewed for its full duration.
-    fn is_given_up(
+    fn require_expired(
         &self,
         body: &Value,
         held: LeaseHolder,
@@ -163,17 +169,20 @@ impl Writer {
         seconds: u32,
     ) -> Result<(), Error> {
         let LeaseHolder { identity: holder, until } = held;
-        let (quiet, renewed) = self.watch.look(&body["metadata"]["resourceVersion"]);
-        let promised = body["spec"]["leaseDurationSeconds"].as_u64().unwrap_or_default();
-        let seconds = u32::try_from(promised).unwrap_or_default().max(seconds);
-        let length = Duration::from_secs(u64::from(seconds));
-        let Some(left) = length.checked_sub(quiet).filter(|left| !left.is_zero()) else { return Ok(()) };
+        let (unchanged_for, renewed) = self.watch.observe(&body["metadata"]["resourceVersion"]);
+        let lease_seconds = body["spec"]["leaseDurationSeconds"].as_u64().unwrap_or_default();
+        let seconds = u32::try_from(lease_seconds).unwrap_or_default().max(seconds);
+        let duration = Duration::from_secs(u64::from(seconds));
+        let Some(remaining) = duration.checked_sub(unchanged_for).filter(|remaining| !remaining.is_zero())
+        else {
+            return Ok(());
+        };
         // Allow for some clock skew when deciding whether the expiry time is plausible.
-        let latest = now.saturating_add(2 * length).unwrap_or(Timestamp::MAX);
-        match (now < until && until <= latest, renewed) {
+        let latest_plausible_expiry = now.saturating_add(2 * duration).unwrap_or(Timestamp::MAX);
+        match (now < until && until <= latest_plausible_expiry, renewed) {
             (true, _) => Err(Error::Locked { holder, until }),
             (false, true) => {
-                Err(Error::Locked { holder, until: now.saturating_add(left).unwrap_or(Timestamp::MAX) })
+                Err(Error::Locked { holder, until: now.saturating_add(remaining).unwrap_or(Timestamp::MAX) })
             }
             (false, false) => Err(Error::Unrenewed { holder, seconds }),
         }
@@ -202,7 +211,7 @@ impl Writer {
             if !held(&body).is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken) {
                 return Err(Error::Stale(format!("`{key}` was released or taken by another run")));
             }
-            self.knows_journal_format(names).await?;
+            self.require_known_journal_format(names).await?;
             acquire(&mut body, identity, now, seconds);
             match self.replace(&key, &body).await {
                 Ok(body) => return Ok(Lock { key, body, seconds }),
@@ -220,7 +229,7 @@ impl Writer {
     /// [`Error::Stale`] if another run has taken it.
     pub async fn renew(&self, lock: &mut Lock, now: Timestamp) -> Result<(), Error> {
         let seconds = lock.seconds;
-        lock.body = self.change(lock, |body| hold(body, now, seconds)).await?;
+        lock.body = self.change(lock, |body| set_renewal(body, now, seconds)).await?;
         Ok(())
     }
 
@@ -232,11 +241,11 @@ impl Writer {
             change(&mut body);
             let error = match self.replace(&lock.key, &body).await {
                 Err(error) if error.is_stale() && attempt < 3 => error,
-                answer => return answer,
+                response => return response,
             };
             body = self.http.get(&path::object(&lock.key)).await.map_err(Error::or_gone)?.body;
-            let same = |field: &str| body.pointer(field) == lock.body.pointer(field);
-            if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(same) {
+            let is_unchanged = |field: &str| body.pointer(field) == lock.body.pointer(field);
+            if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(is_unchanged) {
                 return Err(error);
             }
             attempt += 1;
@@ -249,20 +258,20 @@ impl Writer {
     ///
     /// As [`Writer::renew`]; the lock then expires.
     pub async fn unlock(&self, lock: Lock) -> Result<(), Error> {
-        let free =
+        let clear_holder =
             |body: &mut Value| drop(body["spec"].as_object_mut().map(|spec| spec.remove("holderIdentity")));
-        self.change(&lock, free).await.map(drop)
+        self.change(&lock, clear_holder).await.map(drop)
     }
 
     pub(super) async fn replace(&self, key: &ObjectKey, body: &Value) -> Result<Value, Error> {
-        let answer = self.http.send(Method::PUT, &path::object(key), Content::Json(body)).await;
-        Ok(answer.map_err(Error::or_gone)?.body)
+        let response = self.http.send(Method::PUT, &path::object(key), Content::Json(body)).await;
+        Ok(response.map_err(Error::or_gone)?.body)
     }
 }
 
 /// Fails if the Lease lacks the stack's label. Such a Lease must never be modified.
 pub(super) fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
-    if body.pointer(&format!("/metadata/labels/{}", label())) == Some(&json!(names.stack)) {
+    if body.pointer(&format!("/metadata/labels/{}", escaped_stack_label())) == Some(&json!(names.stack)) {
         return Ok(());
     }
     Err(Error::AlreadyExists(format!(
@@ -273,11 +282,11 @@ pub(super) fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
 }
 
 /// Escapes the stack label for use in a JSON pointer.
-fn label() -> String {
+fn escaped_stack_label() -> String {
     STACK_LABEL.replace('/', "~1")
 }
 
-fn fresh(names: &Names) -> Value {
+fn new_lease(names: &Names) -> Value {
     let key = names.lease();
     json!({
         "apiVersion": "coordination.k8s.io/v1",
@@ -290,17 +299,17 @@ fn fresh(names: &Names) -> Value {
 
 fn acquire(body: &mut Value, identity: &str, now: Timestamp, seconds: u32) {
     body["spec"]["holderIdentity"] = json!(identity);
-    body["spec"]["acquireTime"] = json!(micro(now));
-    hold(body, now, seconds);
+    body["spec"]["acquireTime"] = json!(format_micro_time(now));
+    set_renewal(body, now, seconds);
 }
 
-fn hold(body: &mut Value, now: Timestamp, seconds: u32) {
-    body["spec"]["renewTime"] = json!(micro(now));
+fn set_renewal(body: &mut Value, now: Timestamp, seconds: u32) {
+    body["spec"]["renewTime"] = json!(format_micro_time(now));
     body["spec"]["leaseDurationSeconds"] = json!(seconds);
 }
 
 /// Formats a Kubernetes `MicroTime`, which always has six fractional digits.
-fn micro(time: Timestamp) -> String {
+fn format_micro_time(time: Timestamp) -> String {
     format!("{time:.6}")
 }
 
@@ -340,7 +349,7 @@ mod tests {
     struct Store(Arc<Mutex<Option<Value>>>);
 
     impl Store {
-        fn answer(&self, method: &Method, sent: &Value) -> (u16, Value) {
+        fn respond(&self, method: &Method, sent: &Value) -> (u16, Value) {
             let mut stored = self.0.lock().unwrap();
             let version = stored.as_ref().map(|lease| lease["metadata"]["resourceVersion"].clone());
             match (method, &version) {
@@ -367,7 +376,7 @@ mod tests {
                     let (parts, body) = request.into_parts();
                     let sent = body.collect().await.unwrap().to_bytes();
                     let (code, body) =
-                        store.answer(&parts.method, &serde_json::from_slice(&sent).unwrap_or_default());
+                        store.respond(&parts.method, &serde_json::from_slice(&sent).unwrap_or_default());
                     let response = Response::builder().status(code).body(Full::from(body.to_string()));
                     Ok::<_, Infallible>(response.unwrap())
                 }
@@ -386,7 +395,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_lock_of_a_dead_run_expires_once_no_renewal_was_seen_whatever_its_clock_said() {
+    async fn unrenewed_lock_expires_despite_clock_skew() {
         for clock in [hours(-1), hours(24 * 365 * 9)] {
             let store = Store::default();
             lock(&store.writer(), "dead", clock).await.unwrap();
@@ -403,7 +412,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_lock_that_is_renewed_never_expires_whatever_the_clocks_say() {
+    async fn renewed_lock_stays_held_despite_clock_skew() {
         for clock in [hours(-1), hours(24 * 365 * 9)] {
             let store = Store::default();
             let (theirs, mine) = (store.writer(), store.writer());

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// The number of items per page, as in kubectl.
-const PAGE: usize = 500;
+const PAGE_SIZE: usize = 500;
 
 impl Reader {
     /// Finds a running pod with these labels that is not being deleted.
@@ -26,9 +26,13 @@ impl Reader {
         labels: &BTreeMap<String, String>,
     ) -> Result<Option<ObjectKey>, Error> {
         let running = |pod: Value| {
-            let runs =
+            let is_running =
                 pod["status"]["phase"] == "Running" && pod.pointer("/metadata/deletionTimestamp").is_none();
-            Some(ObjectKey::new(Kind::Pod, namespace, pod["metadata"]["name"].as_str().filter(|_| runs)?))
+            Some(ObjectKey::new(
+                Kind::Pod,
+                namespace,
+                pod["metadata"]["name"].as_str().filter(|_| is_running)?,
+            ))
         };
         Ok(self.http.pages(&path::pods_with(namespace, labels), Content::None, running).await?.pop())
     }
@@ -43,17 +47,17 @@ impl Http {
         content: Content<'_>,
         keep: impl Fn(Value) -> Option<T>,
     ) -> Result<Vec<T>, Error> {
-        let first = format!("{path}{}limit={PAGE}", if path.contains('?') { '&' } else { '?' });
-        let (mut all, mut next) = (Vec::new(), first.clone());
+        let first_url = format!("{path}{}limit={PAGE_SIZE}", if path.contains('?') { '&' } else { '?' });
+        let (mut all, mut next_url) = (Vec::new(), first_url.clone());
         for _ in 0..limit::KUBERNETES_LIST.most {
-            let mut page = self.ask(Method::GET, &next, content).await?.body;
+            let mut page = self.ask(Method::GET, &next_url, content).await?.body;
             let items = page.get_mut("items").and_then(Value::as_array_mut).map(std::mem::take);
             all.extend(items.into_iter().flatten().filter_map(&keep));
             let Some(token) = page["metadata"]["continue"].as_str().filter(|token| !token.is_empty()) else {
                 return Ok(all);
             };
             let token: String = form_urlencoded::byte_serialize(token.as_bytes()).collect();
-            next = format!("{first}&continue={token}");
+            next_url = format!("{first_url}&continue={token}");
         }
         let exceeded = limit::Exceeded(limit::KUBERNETES_LIST);
         Err(Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")))
@@ -74,7 +78,9 @@ impl Http {
     ) -> Result<Lookup<Vec<T>>, Error> {
         match self.pages(path, Content::None, |item| keep(&item)).await {
             Err(Error::Forbidden(_)) => Ok(Lookup::Failed(format!("not allowed to list {what}"))),
-            Err(late @ Error::Timeout { .. }) => Ok(Lookup::Failed(format!("cannot list {what}: {late}"))),
+            Err(timeout @ Error::Timeout { .. }) => {
+                Ok(Lookup::Failed(format!("cannot list {what}: {timeout}")))
+            }
             listed => lookup(listed.map(Some), |all| all),
         }
     }

@@ -25,7 +25,7 @@ const LOG_BYTES: u32 = 1 << 20;
 /// newest.
 const LOG_LINES: usize = 1500;
 /// How long we wait for a log. The API server would wait much longer for an unreachable kubelet.
-const KUBELET: Duration = Duration::from_secs(4);
+const KUBELET_TIMEOUT: Duration = Duration::from_secs(4);
 
 impl Reader {
     /// Dry-runs the pod that the StatefulSet would now create for this member.
@@ -50,11 +50,11 @@ impl Reader {
         pod.body["metadata"]["ownerReferences"] = json!([{
             "apiVersion": "apps/v1", "kind": "StatefulSet", "name": set.key.name, "uid": set.uid(), "controller": true,
         }]);
-        let answer = self.ask_to_create(&pod).await;
-        let mut answers =
-            [(pod.key.clone(), answer.map_or_else(dry_run::refused, |_| Proposal::Exists))].into();
-        self.name_webhooks(&mut answers).await;
-        answers.into_values().next().unwrap_or(Proposal::Exists)
+        let response = self.dry_run_create(&pod).await;
+        let mut results =
+            [(pod.key.clone(), response.map_or_else(dry_run::refused, |_| Proposal::Exists))].into();
+        self.name_webhooks(&mut results).await;
+        results.into_values().next().unwrap_or(Proposal::Exists)
     }
 
     /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.
@@ -73,7 +73,7 @@ impl Reader {
                 && line.contains(&format!("peer-id\":\"{id}"))
         };
         peers.retain(|id| {
-            log.as_ref().is_ok_and(|log| !is_cut_short(log) && !log.lines().any(|line| is_lost(line, id)))
+            log.as_ref().is_ok_and(|log| !is_truncated(log) && !log.lines().any(|line| is_lost(line, id)))
         });
         peers
     }
@@ -82,14 +82,14 @@ impl Reader {
     pub(crate) async fn recent(&self, pod: &ObjectKey) -> Option<Recent> {
         let log =
             self.log(pod, &format!("sinceSeconds={WINDOW_SECONDS}&tailLines={LOG_LINES}")).await.ok()?;
-        Some(Recent { is_partial: is_cut_short(&log), ..Recent::of_log(&log) })
+        Some(Recent { is_partial: is_truncated(&log), ..Recent::of_log(&log) })
     }
 
     /// Reads the part of a member's log that `query` selects.
     pub(crate) async fn log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
         let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
-        let answer = tokio::time::timeout(KUBELET, self.http.get(&path)).await;
-        Ok(log_text(answer.map_err(|_| Error::Timeout { seconds: KUBELET.as_secs() })??.body))
+        let response = tokio::time::timeout(KUBELET_TIMEOUT, self.http.get(&path)).await;
+        Ok(log_text(response.map_err(|_| Error::Timeout { seconds: KUBELET_TIMEOUT.as_secs() })??.body))
     }
 
     /// Returns the free space on a member's volume, as last measured by the kubelet.
@@ -109,9 +109,10 @@ impl Reader {
             .get(&format!("/api/v1/nodes/{node}/proxy/stats/summary"))
             .await
             .map_err(|error| error.to_string())?;
-        let own = items(&summary.body["pods"]).filter(|pod| pod["podRef"]["uid"] == *uid);
-        let volume =
-            own.flat_map(|pod| items(&pod["volume"])).find(|volume| volume["name"] == names.inherited.claim);
+        let pod_stats = items(&summary.body["pods"]).filter(|pod| pod["podRef"]["uid"] == *uid);
+        let volume = pod_stats
+            .flat_map(|pod| items(&pod["volume"]))
+            .find(|volume| volume["name"] == names.inherited.claim);
         volume
             .and_then(|volume| volume["availableBytes"].as_u64())
             .ok_or_else(|| "the kubelet has not measured the volume".to_owned())
@@ -122,14 +123,14 @@ impl Reader {
     pub(crate) async fn last_eviction(&self, pod: &ObjectKey) -> Option<Eviction> {
         let (namespace, name) = (pod.namespace.as_deref()?, &pod.name);
         let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}");
-        let answer =
+        let response =
             self.http.get(&format!("/api/v1/namespaces/{namespace}/events?fieldSelector={selector}")).await;
         let eviction = |event: &Value| {
             ["Evicted", "Preempted"].contains(&event["reason"].as_str()?).then_some(())?;
             let message = quoted::without_values(event["message"].as_str()?.trim(), &Content::None);
             Some(Eviction { at: read::last_seen(event).parse().ok()?, message: inert(&message) })
         };
-        items(&answer.ok()?.body["items"]).filter_map(eviction).max_by_key(|one| one.at)
+        items(&response.ok()?.body["items"]).filter_map(eviction).max_by_key(|eviction| eviction.at)
     }
 
     /// Reads the current facts about a certificate's Secret.
@@ -138,7 +139,7 @@ impl Reader {
     }
 }
 
-fn is_cut_short(log: &str) -> bool {
+fn is_truncated(log: &str) -> bool {
     log.len() >= LOG_BYTES as usize || log.lines().count() >= LOG_LINES
 }
 

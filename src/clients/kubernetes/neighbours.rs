@@ -19,11 +19,12 @@ use crate::{
 
 /// Kinds that controllers derive from a stack's objects, with the stack's labels.
 /// On any other kind, the labels may have been copied, so only the name counts.
-const DERIVED: [&str; 4] = ["Endpoints", "Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io"];
+const DERIVED_KINDS: [&str; 4] =
+    ["Endpoints", "Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io"];
 
 /// The limit on concurrent requests. A cluster can have hundreds of kinds, and listing them all at once would be
 /// throttled with 429.
-const AT_ONCE: usize = 8;
+const MAX_CONCURRENT_REQUESTS: usize = 8;
 
 /// A kind of object that a namespace can contain.
 struct Resource {
@@ -34,7 +35,7 @@ struct Resource {
 }
 
 /// Kinds and names of the stack's own objects, without derived ones.
-struct Ours<'a> {
+struct StackObjects<'a> {
     stack: &'a str,
     objects: BTreeSet<(String, &'a str)>,
 }
@@ -48,13 +49,13 @@ impl Reader {
     /// If API discovery fails, or on a [fatal](Error::is_fatal) error.
     pub async fn neighbours(&self, names: &Names, ours: &[ObjectKey]) -> Result<Neighbours, Error> {
         let records = [names.journal(), names.lease()];
-        let ours = Ours::of(names, ours.iter().chain(&records));
+        let ours = StackObjects::of(names, ours.iter().chain(&records));
         let (resources, mut unread) = self.resources(&names.namespace).await?;
         let lists = resources.iter().map(|resource| self.http.pages(&resource.path, Content::Metadata, Some));
-        let lists = in_turns(lists.collect()).await?;
+        let lists = run_throttled(lists.collect()).await?;
         let mut all = Vec::new();
-        for (resource, answer) in resources.iter().zip(lists) {
-            match answer {
+        for (resource, result) in resources.iter().zip(lists) {
+            match result {
                 Ok(found) => all.extend(found.into_iter().map(|item| (resource.kind.as_str(), item))),
                 Err(Error::NotFound(_)) => {}
                 Err(_) => drop(unread.insert(resource.kind.clone())),
@@ -91,15 +92,16 @@ impl Reader {
         let groups = self.http.get("/apis").await?.body;
         let mut roots = vec!["/api/v1".to_owned()];
         roots.extend(items(&groups["groups"]).flat_map(versions).map(|version| format!("/apis/{version}")));
-        let lists = in_turns(roots.iter().map(|root| self.http.get(root)).collect()).await?;
+        let lists = run_throttled(roots.iter().map(|root| self.http.get(root)).collect()).await?;
         let (mut resources, mut unread) = (Vec::new(), BTreeSet::new());
         let mut seen = BTreeSet::new();
         for (root, list) in roots.iter().zip(lists) {
             match list {
                 // Every version of a kind lists the same objects.
                 Ok(list) => {
-                    let listed = listed(root, &list.body, namespace);
-                    resources.extend(listed.into_iter().filter(|one| seen.insert(one.name.clone())));
+                    let listed = listable_resources(root, &list.body, namespace);
+                    resources
+                        .extend(listed.into_iter().filter(|resource| seen.insert(resource.name.clone())));
                 }
                 // The group's last kind was deleted after we listed the groups.
                 Err(Error::NotFound(_)) => {}
@@ -114,19 +116,20 @@ impl Reader {
 ///
 /// A single kind may time out because of its own webhook or API server, so timeouts only become fatal when their
 /// number reaches the concurrency limit.
-async fn in_turns<T>(
+async fn run_throttled<T>(
     requests: Vec<impl Future<Output = Result<T, Error>>>,
 ) -> Result<Vec<Result<T, Error>>, Error> {
-    let (mut pending, mut answers, mut late) = (stream::iter(requests).buffered(AT_ONCE), Vec::new(), 0);
-    while let Some(answer) = pending.next().await {
-        match &answer {
-            Err(Error::Timeout { .. }) if late + 1 < AT_ONCE => late += 1,
+    let (mut pending, mut results, mut timeouts) =
+        (stream::iter(requests).buffered(MAX_CONCURRENT_REQUESTS), Vec::new(), 0);
+    while let Some(result) = pending.next().await {
+        match &result {
+            Err(Error::Timeout { .. }) if timeouts + 1 < MAX_CONCURRENT_REQUESTS => timeouts += 1,
             Err(error) if error.is_fatal() => return Err(error.clone()),
             _ => {}
         }
-        answers.push(answer);
+        results.push(result);
     }
-    Ok(answers)
+    Ok(results)
 }
 
 /// The versions of a group, the preferred one first. A kind may exist in only one
@@ -138,48 +141,53 @@ fn versions(group: &Value) -> Vec<&str> {
 }
 
 /// The kinds of one group that can be listed in a namespace.
-fn listed(root: &str, list: &Value, namespace: &str) -> Vec<Resource> {
+fn listable_resources(root: &str, list: &Value, namespace: &str) -> Vec<Resource> {
     // These are not stored objects.
-    const FLEETING: [&str; 2] = ["/apis/metrics.k8s.io", "/apis/events.k8s.io"];
-    if FLEETING.iter().any(|fleeting| root.starts_with(fleeting)) {
+    const SKIPPED_GROUPS: [&str; 2] = ["/apis/metrics.k8s.io", "/apis/events.k8s.io"];
+    if SKIPPED_GROUPS.iter().any(|prefix| root.starts_with(prefix)) {
         return Vec::new();
     }
     let group = root.strip_prefix("/apis/").and_then(|rest| rest.split('/').next());
-    let lists = |one: &&Value| {
-        one["namespaced"] == true && items(&one["verbs"]).any(|verb| verb == "list") && one["kind"] != "Event"
+    let lists = |resource: &&Value| {
+        resource["namespaced"] == true
+            && items(&resource["verbs"]).any(|verb| verb == "list")
+            && resource["kind"] != "Event"
     };
-    let resource = |one: &Value| {
-        let (kind, name) = (one["kind"].as_str()?, one["name"].as_str()?);
-        let grouped = |one: &str| group.map_or_else(|| one.to_owned(), |group| format!("{one}.{group}"));
+    let resource = |resource: &Value| {
+        let (kind, name) = (resource["kind"].as_str()?, resource["name"].as_str()?);
+        let with_group = |base: &str| {
+            group
+                .map_or_else(|| base.to_owned(), |group| format!("{resource,resource,resource,base}.{group}"))
+        };
         let path = format!("{root}/namespaces/{namespace}/{name}");
-        Some(Resource { kind: grouped(kind), name: grouped(name), path })
+        Some(Resource { kind: with_group(kind), name: with_group(name), path })
     };
     items(&list["resources"]).filter(lists).filter_map(resource).collect()
 }
 
-impl<'a> Ours<'a> {
+impl<'a> StackObjects<'a> {
     fn of(names: &'a Names, objects: impl Iterator<Item = &'a ObjectKey>) -> Self {
         let named = |key: &'a ObjectKey| match key.kind.group_version() {
             ("", _) => (key.kind.to_string(), key.name.as_str()),
             (group, _) => (format!("{}.{group}", key.kind.api_kind()), key.name.as_str()),
         };
-        Ours { stack: &names.stack, objects: objects.map(named).collect() }
+        StackObjects { stack: &names.stack, objects: objects.map(named).collect() }
     }
 
     fn has(&self, kind: &str, item: &Value) -> bool {
         let labelled = item["metadata"]["labels"][STACK_LABEL] == *self.stack;
-        (labelled && DERIVED.contains(&kind))
+        (labelled && DERIVED_KINDS.contains(&kind))
             || self.objects.contains(&(kind.to_owned(), metadata(item, "name")))
     }
 }
 
 /// The objects in the namespace that do not belong to the stack.
-fn neighbours_among(all: &[(&str, Value)], ours: &Ours<'_>) -> Neighbours {
+fn neighbours_among(all: &[(&str, Value)], ours: &StackObjects<'_>) -> Neighbours {
     let mut neighbours = Neighbours::default();
-    let here: BTreeSet<&str> = all.iter().map(|(_, item)| metadata(item, "uid")).collect();
+    let namespace_uids: BTreeSet<&str> = all.iter().map(|(_, item)| metadata(item, "uid")).collect();
     let of_stack = all.iter().filter(|(kind, item)| ours.has(kind, item));
     let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| metadata(item, "uid")).collect();
-    for (kind, item) in all.iter().filter(|(kind, item)| is_foreign(kind, item, ours, &here)) {
+    for (kind, item) in all.iter().filter(|(kind, item)| is_foreign(kind, item, ours, &namespace_uids)) {
         let name = metadata(item, "name").to_owned();
         if owners(item).any(|owner| owner["uid"].as_str().is_some_and(|uid| of_stack.contains(uid))) {
             neighbours.owned.insert(format!("{kind}/{name}"));
@@ -191,12 +199,13 @@ fn neighbours_among(all: &[(&str, Value)], ours: &Ours<'_>) -> Neighbours {
 
 /// Whether to report an object as a neighbour. An object whose controller is in the namespace is omitted, because
 /// the controller stands for it. If the controller is elsewhere, the object is the only sign of it.
-fn is_foreign(kind: &str, item: &Value, ours: &Ours<'_>, here: &BTreeSet<&str>) -> bool {
+fn is_foreign(kind: &str, item: &Value, ours: &StackObjects<'_>, namespace_uids: &BTreeSet<&str>) -> bool {
     // Kubernetes creates these in every namespace, and recreates them.
-    let everywhere = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];
-    let is_here = |owner: &Value| owner["uid"].as_str().is_some_and(|uid| here.contains(uid));
-    let derived = owners(item).any(|owner| owner["controller"] == true && is_here(owner));
-    !(ours.has(kind, item) || everywhere.contains(&(kind, metadata(item, "name"))) || derived)
+    let namespace_defaults = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];
+    let is_in_namespace =
+        |owner: &Value| owner["uid"].as_str().is_some_and(|uid| namespace_uids.contains(uid));
+    let derived = owners(item).any(|owner| owner["controller"] == true && is_in_namespace(owner));
+    !(ours.has(kind, item) || namespace_defaults.contains(&(kind, metadata(item, "name"))) || derived)
 }
 
 #[cfg(test)]
@@ -209,7 +218,7 @@ mod tests {
     fn a_copied_label_does_not_make_an_object_part_of_the_stack() {
         let names = Names::of_a_test();
         let mine = [names.server_secret(), names.stateful_set(), names.claim(0), names.journal()];
-        let ours = Ours::of(&names, mine.iter());
+        let ours = StackObjects::of(&names, mine.iter());
         let others = |kind: &str, name: &str| {
             let metadata = json!({ "name": name, "labels": { STACK_LABEL: "orders" } });
             is_foreign(kind, &json!({ "metadata": metadata }), &ours, &BTreeSet::new())
@@ -254,13 +263,13 @@ mod tests {
             item("Pod", "postgres-0", Some(("elsewhere", true))),
             item("PersistentVolumeClaim", "backups", Some(("orders", false))),
         ];
-        let found = neighbours_among(&all, &Ours::of(&names, mine.iter()));
-        let told: Vec<String> = found
+        let found = neighbours_among(&all, &StackObjects::of(&names, mine.iter()));
+        let reported: Vec<String> = found
             .objects
             .iter()
             .flat_map(|(kind, names)| names.iter().map(move |name| format!("{kind}/{name}")))
             .collect();
-        assert_eq!(told, ["Deployment.apps/web", "PersistentVolumeClaim/backups", "Pod/postgres-0"]);
+        assert_eq!(reported, ["Deployment.apps/web", "PersistentVolumeClaim/backups", "Pod/postgres-0"]);
         assert_eq!(found.owned, ["PersistentVolumeClaim/backups".to_owned()].into());
     }
 

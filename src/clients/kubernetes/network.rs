@@ -17,10 +17,10 @@ use crate::{
 };
 
 /// Five minutes of a member's log. A client that is rejected tries again at least every two minutes.
-const RECENT_LOG: &str = "timestamps=true&sinceSeconds=300&tailLines=500";
+const RECENT_LOG_QUERY: &str = "timestamps=true&sinceSeconds=300&tailLines=500";
 
 /// The most client addresses to resolve to pods. Each lookup makes the API server scan all pods.
-const LOOKUPS: usize = 5;
+const MAX_POD_LOOKUPS: usize = 5;
 
 impl Reader {
     /// Lists the EndpointSlices of the client and peer Services, regardless of who created them.
@@ -44,11 +44,11 @@ impl Reader {
 
     /// Returns the labels of each namespace, skipping namespaces that cannot be read.
     pub(crate) async fn namespace_labels(&self, namespaces: BTreeSet<&str>) -> BTreeMap<String, Value> {
-        let asked = namespaces.into_iter().map(async |name| {
+        let requests = namespaces.into_iter().map(async |name| {
             let mut body = self.get(&ObjectKey::cluster_wide(Kind::Namespace, name)).await.ok()??;
             Some((name.to_owned(), body["metadata"]["labels"].take()))
         });
-        join_all(asked).await.into_iter().flatten().collect()
+        join_all(requests).await.into_iter().flatten().collect()
     }
 
     /// Returns the clients that running members recently rejected, newest first. `Lookup::Failed` if every log
@@ -57,7 +57,7 @@ impl Reader {
         let names = &desired.names;
         let ordinals = pods.iter().filter(|pod| pod.runs()).filter_map(|pod| names.ordinal_named(&pod.name));
         let logs = join_all(ordinals.map(async |ordinal| {
-            let log = self.log(&names.pod(ordinal), RECENT_LOG).await?;
+            let log = self.log(&names.pod(ordinal), RECENT_LOG_QUERY).await?;
             Ok::<_, Error>(Rejection::in_log(&names.member(ordinal), &log, shown))
         }));
         let logs = logs.await;
@@ -71,13 +71,13 @@ impl Reader {
         rejections.sort_by_key(|rejection| std::cmp::Reverse(rejection.at));
         let mut latest: BTreeMap<IpAddr, Timestamp> = BTreeMap::new();
         for rejection in &rejections {
-            if latest.len() < LOOKUPS {
+            if latest.len() < MAX_POD_LOOKUPS {
                 latest.entry(rejection.address).or_insert(rejection.at);
             }
         }
-        let found = latest
-            .into_iter()
-            .map(async |(address, at)| Some((address, self.pod_at(desired, address, at).await?)));
+        let found = latest.into_iter().map(async |(address, at)| {
+            Some((address, self.find_pod_by_address(desired, address, at).await?))
+        });
         let found: BTreeMap<IpAddr, String> = join_all(found).await.into_iter().flatten().collect();
         for rejection in &mut rejections {
             rejection.pod = found.get(&rejection.address).cloned();
@@ -88,8 +88,8 @@ impl Reader {
     /// Finds the running pod that has `address` and already existed at time `at`, as `NAMESPACE/NAME`. Pods on the
     /// host network share their address and are ignored. If listing all pods fails, searches only the namespaces of
     /// the stack and its applications.
-    async fn pod_at(&self, desired: &Desired, address: IpAddr, at: Timestamp) -> Option<String> {
-        let named = |pod: Value| {
+    async fn find_pod_by_address(&self, desired: &Desired, address: IpAddr, at: Timestamp) -> Option<String> {
+        let qualified_name = |pod: Value| {
             let existed = parse::metadata(&pod, "creationTimestamp")
                 .parse()
                 .is_ok_and(|created: Timestamp| created <= at);
@@ -103,7 +103,7 @@ impl Reader {
                 "{}?resourceVersion=0&fieldSelector=status.phase%3DRunning%2Cstatus.podIP%3D{address}",
                 path::collection(Kind::Pod, namespace)
             );
-            match self.http.pages(&path, Content::None, named).await {
+            match self.http.pages(&path, Content::None, qualified_name).await {
                 Ok(mut pods) if namespace.is_none() || !pods.is_empty() => return pods.pop(),
                 Ok(_) | Err(_) => {}
             }

@@ -9,26 +9,27 @@ use crate::{clients::input, value::limit};
 /// Checks the size of a context's credential files, and returns whether any of them is a pipe. Checking a pipe
 /// consumes it, so its content is inlined into `kubeconfig`.
 pub fn screen(kubeconfig: &mut Kubeconfig, context: &str) -> Result<bool, Error> {
-    let context = kubeconfig.contexts.iter().find(|one| one.name == context);
-    let Some(context) = context.and_then(|one| one.context.as_ref()) else { return Ok(false) };
+    let context = kubeconfig.contexts.iter().find(|entry| entry.name == context);
+    let Some(context) = context.and_then(|entry| entry.context.as_ref()) else { return Ok(false) };
     let base64 = |bytes: &[u8]| STANDARD.encode(bytes);
     let mut has_pipe = false;
-    let cluster = kubeconfig.clusters.iter_mut().find(|one| one.name == context.cluster);
-    if let Some(cluster) = cluster.and_then(|one| one.cluster.as_mut()) {
-        has_pipe |= inline(&cluster.certificate_authority, &mut cluster.certificate_authority_data, base64)?;
+    let cluster = kubeconfig.clusters.iter_mut().find(|entry| entry.name == context.cluster);
+    if let Some(cluster) = cluster.and_then(|entry| entry.cluster.as_mut()) {
+        has_pipe |=
+            check_or_inline(&cluster.certificate_authority, &mut cluster.certificate_authority_data, base64)?;
     }
-    let user = kubeconfig.auth_infos.iter_mut().find(|one| Some(&one.name) == context.user.as_ref());
-    if let Some(user) = user.and_then(|one| one.auth_info.as_mut()) {
+    let user = kubeconfig.auth_infos.iter_mut().find(|entry| Some(&entry.name) == context.user.as_ref());
+    if let Some(user) = user.and_then(|entry| entry.auth_info.as_mut()) {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
-        has_pipe |= inline(&user.client_certificate, &mut user.client_certificate_data, base64)?;
-        has_pipe |= inline(&user.client_key, &mut user.client_key_data, base64)?;
-        has_pipe |= inline(&user.token_file, &mut user.token, text)?;
+        has_pipe |= check_or_inline(&user.client_certificate, &mut user.client_certificate_data, base64)?;
+        has_pipe |= check_or_inline(&user.client_key, &mut user.client_key_data, base64)?;
+        has_pipe |= check_or_inline(&user.token_file, &mut user.token, text)?;
     }
     Ok(has_pipe)
 }
 
 /// Checks one file, unless `content` is already set. If the file is a pipe, fills `content` and returns `true`.
-fn inline<T: From<String>>(
+fn check_or_inline<T: From<String>>(
     path: &Option<String>,
     content: &mut Option<T>,
     encode: fn(&[u8]) -> String,

@@ -31,8 +31,8 @@ fn origin(options: &Connect) -> Option<Origin> {
 /// Reads the kubeconfig. Returns `None` in a pod that has no kubeconfig.
 pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
     match origin(options) {
-        Some(Origin::File(path)) => file(&path).map(Some).map_err(|error| broken(&path, &error)),
-        Some(Origin::List(list)) => merged(&list).map(Some),
+        Some(Origin::File(path)) => read_file(&path).map(Some).map_err(|error| read_error(&path, &error)),
+        Some(Origin::List(list)) => merge_files(&list).map(Some),
         None if is_in_cluster(options) => Ok(None),
         None => Err(nothing_found()),
     }
@@ -56,16 +56,16 @@ pub fn files(options: &Connect) -> Vec<PathBuf> {
 /// Reloads and merges `files`. Returns `None` if the list is empty or a file cannot be loaded.
 pub fn read_again(files: &[PathBuf]) -> Option<Kubeconfig> {
     let (first, rest) = files.split_first()?;
-    rest.iter().try_fold(file(first).ok()?, |merged, path| merged.merge(file(path).ok()?).ok())
+    rest.iter().try_fold(read_file(first).ok()?, |merged, path| merged.merge(read_file(path).ok()?).ok())
 }
 
 /// Caches kubeconfigs read from pipes. Each context loads the kubeconfig, but a pipe can be read only once.
-static PIPED: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
+static PIPE_CACHE: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
 
 /// Reads one file, or a pipe.
-fn file(path: &Path) -> Result<Kubeconfig, KubeconfigError> {
+fn read_file(path: &Path) -> Result<Kubeconfig, KubeconfigError> {
     let unreadable = |error| KubeconfigError::ReadConfig(error, path.to_owned());
-    let mut piped = PIPED.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut piped = PIPE_CACHE.lock().unwrap_or_else(PoisonError::into_inner);
     if !piped.contains_key(path) {
         let bytes = input::screen(path, limit::KUBECONFIG).map_err(unreadable)?;
         piped.extend(bytes.map(|bytes| (path.to_owned(), bytes)));
@@ -86,14 +86,14 @@ pub fn nothing_found() -> Error {
 
 /// Merges the files listed in KUBECONFIG, skipping missing ones. The first file to set a value wins.
 /// <https://kubernetes.io/docs/concepts/configuration/organize-cluster-access-kubeconfig/>
-fn merged(list: &OsStr) -> Result<Kubeconfig, Error> {
+fn merge_files(list: &OsStr) -> Result<Kubeconfig, Error> {
     let (mut merged, mut found) = (Kubeconfig::default(), false);
     for path in std::env::split_paths(list).filter(|path| !path.as_os_str().is_empty()) {
-        let next = match file(&path) {
+        let next = match read_file(&path) {
             Err(KubeconfigError::ReadConfig(error, _)) if error.kind() == ErrorKind::NotFound => continue,
-            read => read.map_err(|error| broken(&path, &error))?,
+            read => read.map_err(|error| read_error(&path, &error))?,
         };
-        merged = merged.merge(next).map_err(|error| broken(&path, &error))?;
+        merged = merged.merge(next).map_err(|error| read_error(&path, &error))?;
         found = true;
     }
     if found {
@@ -113,10 +113,10 @@ pub fn choose(kubeconfig: &Kubeconfig, wanted: Option<&str>) -> Result<String, E
         if kubeconfig.contexts.is_empty() {
             return failed("the kubeconfig has no contexts".to_owned());
         }
-        return failed(format!("the kubeconfig has no current context; it has {}", listed(names)));
+        return failed(format!("the kubeconfig has no current context; it has {}", format_names(names)));
     };
     let Some(context) = kubeconfig.contexts.iter().find(|context| context.name == name) else {
-        return failed(format!("the kubeconfig has no context `{name}`; it has {}", listed(names)));
+        return failed(format!("the kubeconfig has no context `{name}`; it has {}", format_names(names)));
     };
     let (cluster, user) = match &context.context {
         Some(Context { cluster, user, .. }) => (cluster.as_str(), user.as_deref().unwrap_or_default()),
@@ -127,25 +127,25 @@ pub fn choose(kubeconfig: &Kubeconfig, wanted: Option<&str>) -> Result<String, E
     }
     let clusters = kubeconfig.clusters.iter().map(|cluster| &cluster.name);
     if clusters.clone().all(|known| known != cluster) {
-        let known = listed(clusters);
+        let known = format_names(clusters);
         return failed(format!(
             "context `{name}` uses cluster `{cluster}`, but the kubeconfig only has {known}"
         ));
     }
     let users = kubeconfig.auth_infos.iter().map(|user| &user.name);
     if !user.is_empty() && users.clone().all(|known| known != user) {
-        let known = listed(users);
+        let known = format_names(users);
         return failed(format!("context `{name}` uses user `{user}`, but the kubeconfig only has {known}"));
     }
     Ok(name.to_owned())
 }
 
-fn listed<'n>(names: impl Iterator<Item = &'n String>) -> String {
+fn format_names<'n>(names: impl Iterator<Item = &'n String>) -> String {
     let names: Vec<String> = names.map(|name| format!("`{name}`")).collect();
     if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }
 
-fn broken(path: &Path, error: &KubeconfigError) -> Error {
+fn read_error(path: &Path, error: &KubeconfigError) -> Error {
     Error::Kubeconfig(format!("the kubeconfig `{}` cannot be read: {}", path.display(), reason(error)))
 }
 
@@ -154,10 +154,12 @@ pub fn reason(error: &KubeconfigError) -> String {
     match error {
         KubeconfigError::ReadConfig(error, _) => error.to_string(),
         KubeconfigError::Parse(error) => {
-            let words = unquoted(&error.without_snippet().to_string()).to_owned();
+            let message = truncate_before_quote(&error.without_snippet().to_string()).to_owned();
             match error.location() {
-                Some(place) => format!("line {}, column {}: {words}", place.line(), place.column()),
-                None => words,
+                Some(location) => {
+                    format!("line {}, column {}: {message}", location.line(), location.column())
+                }
+                None => message,
             }
         }
         other => other.to_string(),
@@ -165,9 +167,9 @@ pub fn reason(error: &KubeconfigError) -> String {
 }
 
 /// Truncates a parser error at the first point where it could start quoting the file.
-fn unquoted(words: &str) -> &str {
-    let end = words.find([':', '"', '\'', '`', '[']).or_else(|| words.find(" at line "));
-    words[..end.unwrap_or(words.len())].trim()
+fn truncate_before_quote(message: &str) -> &str {
+    let end = message.find([':', '"', '\'', '`', '[']).or_else(|| message.find(" at line "));
+    message[..end.unwrap_or(message.len())].trim()
 }
 
 #[cfg(test)]
@@ -214,22 +216,22 @@ users: [{name: me, user: {}}]
     #[test]
     fn files_of_a_list_that_do_not_exist_are_skipped() {
         let folder = tempfile::tempdir().unwrap();
-        let there = folder.path().join("config");
-        std::fs::write(&there, CONFIG).unwrap();
+        let existing = folder.path().join("config");
+        std::fs::write(&existing, CONFIG).unwrap();
         let missing = folder.path().join("missing");
-        let list = |paths: &[&Path]| merged(&std::env::join_paths(paths).unwrap());
-        assert_eq!(list(&[&missing, &there]).unwrap().contexts.len(), 5);
+        let list = |paths: &[&Path]| merge_files(&std::env::join_paths(paths).unwrap());
+        assert_eq!(list(&[&missing, &existing]).unwrap().contexts.len(), 5);
         let error = list(&[&missing]).unwrap_err();
         assert_eq!(
             error.to_string(),
             format!("none of the files in KUBECONFIG exists: `{}`", missing.display())
         );
-        let error = list(&[&there, folder.path()]).unwrap_err().to_string();
+        let error = list(&[&existing, folder.path()]).unwrap_err().to_string();
         assert!(error.contains("directory"), "{error}");
     }
 
     #[test]
-    fn nothing_of_a_broken_file_is_quoted() {
+    fn parse_errors_never_quote_the_file() {
         let files = [
             ("users: TOPSECRET\n", "line 1, column 8: expected sequence start"),
             ("users:\n- name: me\n  user: {token: TOPSECRET", "line 3, column 9: unclosed bracket"),

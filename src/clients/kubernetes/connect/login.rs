@@ -17,7 +17,7 @@ use crate::clients::kubernetes::{
 };
 
 /// The longest we wait for rejected credentials to expire from a plugin's cache.
-const SKEW: Duration = Duration::from_secs(10);
+const MAX_CLOCK_SKEW: Duration = Duration::from_secs(10);
 
 /// Where the credentials of a context come from.
 pub struct Login {
@@ -47,8 +47,8 @@ impl Login {
         files: Vec<PathBuf>,
     ) -> Result<Self, Error> {
         let context = kubeconfig::choose(&kubeconfig, wanted)?;
-        let names_a_pipe = files::screen(&mut kubeconfig, &context)?;
-        let files = if names_a_pipe { Vec::new() } else { files };
+        let uses_pipe = files::screen(&mut kubeconfig, &context)?;
+        let files = if uses_pipe { Vec::new() } else { files };
         let oidc = Oidc::of(&kubeconfig, &context, &files);
         let choice = KubeConfigOptions { context: Some(context.clone()), ..KubeConfigOptions::default() };
         let configured = proxy::configured(&kubeconfig, &context);
@@ -81,13 +81,13 @@ impl Login {
             return Ok((config, expiry));
         }
         let Some(plugin) = Plugin::take_from(user) else { return Ok((config, None)) };
-        let issued = issue(&plugin, need).await?;
+        let issued = run_plugin(&plugin, need).await?;
         if let Some((certificate, key)) = issued.certificate() {
             user.client_certificate_data = Some(STANDARD.encode(certificate));
             user.client_key_data = Some(STANDARD.encode(key).into());
         } else if let Some(token) = issued.token {
-            let bad = || plugin.failed("printed a token that cannot be sent in a header");
-            set_token(user, token).ok_or_else(bad)?;
+            let invalid_token = || plugin.failed("printed a token that cannot be sent in a header");
+            set_token(user, token).ok_or_else(invalid_token)?;
         }
         Ok((config, issued.expiration_timestamp))
     }
@@ -104,15 +104,16 @@ fn set_token(user: &mut AuthInfo, token: String) -> Option<()> {
 ///
 /// Plugins cache credentials until they expire by the local clock, but a server whose clock is ahead rejects them
 /// earlier. After a rejection, we wait for an imminent expiry and run the plugin again.
-async fn issue(plugin: &Plugin, need: Need) -> Result<Issued, Error> {
+async fn run_plugin(plugin: &Plugin, need: Need) -> Result<Issued, Error> {
     let run = async || {
         let issued = tokio::time::timeout(PLUGIN_DEADLINE, plugin.run()).await;
         issued.map_err(|_| plugin::silent(Some(plugin.name()), PLUGIN_DEADLINE))?
     };
     let issued = run().await?;
-    let left = issued.expiration_timestamp.and_then(|end| Duration::try_from(end.duration_since(now())).ok());
-    match left.filter(|left| need == Need::Rejected && *left <= SKEW) {
-        Some(left) => tokio::time::sleep(left).await,
+    let remaining =
+        issued.expiration_timestamp.and_then(|end| Duration::try_from(end.duration_since(now())).ok());
+    match remaining.filter(|remaining| need == Need::Rejected && *remaining <= MAX_CLOCK_SKEW) {
+        Some(remaining) => tokio::time::sleep(remaining).await,
         None => return Ok(issued),
     }
     run().await

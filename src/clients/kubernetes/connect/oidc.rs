@@ -24,7 +24,7 @@ use crate::clients::kubernetes::{error::NOT_REFRESHED, session::now};
 use saved::Saved;
 
 /// A token that expires within this time is refreshed before use.
-const SOON: Duration = Duration::from_secs(10);
+const EXPIRY_MARGIN: Duration = Duration::from_secs(10);
 
 /// The `auth-provider.config` map of a kubeconfig user.
 type Settings = HashMap<String, String>;
@@ -33,11 +33,11 @@ const ID_TOKEN: &str = "id-token";
 const REFRESH_TOKEN: &str = "refresh-token";
 
 /// The users whose kubeconfig still has a refresh token that the provider has replaced.
-static UNSAVED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
+static USERS_WITH_UNSAVED_TOKENS: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 /// Returns the users whose new refresh token could not be saved, across all connections.
 pub fn unsaved() -> BTreeSet<String> {
-    UNSAVED.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    USERS_WITH_UNSAVED_TOKENS.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
 /// One user's tokens during a run.
@@ -47,7 +47,7 @@ pub struct Oidc {
     /// The files of the kubeconfig.
     files: Vec<PathBuf>,
     /// The ID token that we last returned. A caller only asks again when it needs a different token.
-    used: Option<String>,
+    last_id_token: Option<String>,
     /// The settings after the last refresh: first as stored in the kubeconfig, then with the newest tokens. They
     /// differ if the kubeconfig could not be written.
     refreshed: Option<(Settings, Settings)>,
@@ -56,8 +56,8 @@ pub struct Oidc {
 impl Oidc {
     /// Creates the token state for the user of `context`.
     pub fn of(kubeconfig: &Kubeconfig, context: &str, files: &[PathBuf]) -> Self {
-        let context = kubeconfig.contexts.iter().find(|one| one.name == context);
-        let user = context.and_then(|one| one.context.as_ref()?.user.clone()).unwrap_or_default();
+        let context = kubeconfig.contexts.iter().find(|entry| entry.name == context);
+        let user = context.and_then(|entry| entry.context.as_ref()?.user.clone()).unwrap_or_default();
         Oidc { user, files: files.to_vec(), ..Oidc::default() }
     }
 
@@ -67,24 +67,25 @@ impl Oidc {
             true => tokio::time::timeout(PLUGIN_DEADLINE, self.refresh(settings))
                 .await
                 .unwrap_or_else(|_| Err(format!("no answer within {} s", PLUGIN_DEADLINE.as_secs())))
-                .map_err(|why| self.failed(&why))?,
+                .map_err(|reason| self.failed(&reason))?,
             false => settings,
         };
-        let none = || self.failed(&format!("there is neither `{ID_TOKEN}` nor `{REFRESH_TOKEN}`"));
-        let token = setting(&settings, ID_TOKEN).ok_or_else(none)?.to_owned();
-        self.used = Some(token.clone());
+        let missing_token = || self.failed(&format!("there is neither `{ID_TOKEN}` nor `{REFRESH_TOKEN}`"));
+        let token = setting(&settings, ID_TOKEN).ok_or_else(missing_token)?.to_owned();
+        self.last_id_token = Some(token.clone());
         let expiry = expiry(&token).filter(|_| setting(&settings, REFRESH_TOKEN).is_some());
         Ok((token, expiry))
     }
 
     fn needs_refresh(&self, settings: &Settings) -> bool {
         let is_stale =
-            self.refreshed.as_ref().is_some_and(|(left, newest)| left == settings && left != newest);
-        let is_good = |token: &str| {
-            self.used.as_deref() != Some(token) && expiry(token).is_none_or(|end| now() + SOON < end)
+            self.refreshed.as_ref().is_some_and(|(on_disk, newest)| on_disk == settings && on_disk != newest);
+        let is_usable = |token: &str| {
+            self.last_id_token.as_deref() != Some(token)
+                && expiry(token).is_none_or(|end| now() + EXPIRY_MARGIN < end)
         };
         setting(settings, REFRESH_TOKEN).is_some()
-            && (is_stale || !setting(settings, ID_TOKEN).is_some_and(is_good))
+            && (is_stale || !setting(settings, ID_TOKEN).is_some_and(is_usable))
     }
 
     async fn refresh(&mut self, settings: Settings) -> Result<Settings, String> {
@@ -94,27 +95,27 @@ impl Oidc {
         if !self.needs_refresh(&stored) {
             return Ok(stored);
         }
-        let newest = self.refreshed.as_ref().filter(|(left, _)| *left == stored);
+        let newest = self.refreshed.as_ref().filter(|(on_disk, _)| *on_disk == stored);
         let mut newest = newest.map_or(&stored, |(_, newest)| newest).clone();
         let tokens = provider::refresh(&newest).await?;
         newest.extend(tokens.refresh_token.map(|token| (REFRESH_TOKEN.to_owned(), token)));
         newest.extend(tokens.id_token.clone().map(|token| (ID_TOKEN.to_owned(), token)));
-        let left = match &saved {
+        let on_disk = match &saved {
             Some(saved) => saved.replace(&stored, &newest).await.unwrap_or(stored),
             None => stored,
         };
-        let mut unsaved = UNSAVED.lock().unwrap_or_else(PoisonError::into_inner);
-        match setting(&left, REFRESH_TOKEN) == setting(&newest, REFRESH_TOKEN) {
+        let mut unsaved = USERS_WITH_UNSAVED_TOKENS.lock().unwrap_or_else(PoisonError::into_inner);
+        match setting(&on_disk, REFRESH_TOKEN) == setting(&newest, REFRESH_TOKEN) {
             true => unsaved.remove(&self.user),
             false => unsaved.insert(self.user.clone()),
         };
-        self.refreshed = Some((left, newest.clone()));
+        self.refreshed = Some((on_disk, newest.clone()));
         tokens.id_token.map(|_| newest).ok_or_else(|| "the provider returned no `id_token`".to_owned())
     }
 
     /// Builds the error for a failed refresh.
-    pub fn failed(&self, why: &str) -> Error {
-        Error::Plugin(format!("{NOT_REFRESHED} of user `{}`: {why}", self.user))
+    pub fn failed(&self, reason: &str) -> Error {
+        Error::Plugin(format!("{NOT_REFRESHED} of user `{}`: {reason}", self.user))
     }
 }
 

@@ -52,23 +52,27 @@ pub fn connector(
 
 /// Returns the `proxy-url` of a context's cluster, which takes precedence over the environment.
 pub fn configured(kubeconfig: &Kubeconfig, context: &str) -> Option<Uri> {
-    let context = kubeconfig.contexts.iter().find(|one| one.name == context)?.context.as_ref()?;
-    let cluster = kubeconfig.clusters.iter().find(|one| one.name == context.cluster)?.cluster.as_ref()?;
+    let context = kubeconfig.contexts.iter().find(|entry| entry.name == context)?.context.as_ref()?;
+    let cluster = kubeconfig.clusters.iter().find(|entry| entry.name == context.cluster)?.cluster.as_ref()?;
     cluster.proxy_url.as_ref()?.parse().ok()
 }
 
 /// Returns `HTTPS_PROXY`, unless `server` is on loopback or matches `NO_PROXY`.
 pub fn proxy_from_environment(server: &Uri) -> Option<Uri> {
-    let set = |names: [&str; 2]| names.into_iter().flat_map(std::env::var).find(|value| !value.is_empty());
-    let exempt = set(["NO_PROXY", "no_proxy"]).unwrap_or_default();
-    set(["HTTPS_PROXY", "https_proxy"]).filter(|_| !is_direct(server, &exempt))?.parse().ok()
+    let first_nonempty_var =
+        |names: [&str; 2]| names.into_iter().flat_map(std::env::var).find(|value| !value.is_empty());
+    let no_proxy = first_nonempty_var(["NO_PROXY", "no_proxy"]).unwrap_or_default();
+    first_nonempty_var(["HTTPS_PROXY", "https_proxy"])
+        .filter(|_| !bypasses_proxy(server, &no_proxy))?
+        .parse()
+        .ok()
 }
 
-fn is_direct(server: &Uri, exempt: &str) -> bool {
+fn bypasses_proxy(server: &Uri, no_proxy: &str) -> bool {
     let host = server.host().unwrap_or_default().trim_matches(['[', ']']);
     let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-    let matcher = Matcher::builder().all("http://proxy").no(exempt.replace("*.", ".")).build();
-    is_local || exempt.split(',').any(|one| one.trim() == "*") || matcher.intercept(server).is_none()
+    let matcher = Matcher::builder().all("http://proxy").no(no_proxy.replace("*.", ".")).build();
+    is_local || no_proxy.split(',').any(|entry| entry.trim() == "*") || matcher.intercept(server).is_none()
 }
 
 #[cfg(test)]
@@ -78,10 +82,10 @@ mod tests {
     #[test]
     fn loopback_and_exempt_servers_are_reached_directly() {
         let direct = |host: &str| {
-            is_direct(&format!("https://{host}:6443").parse().unwrap(), "*.corp.test,10.0.0.0/8")
+            bypasses_proxy(&format!("https://{host}:6443").parse().unwrap(), "*.corp.test,10.0.0.0/8")
         };
         assert!(["127.0.0.1", "[::1]", "localhost", "api.corp.test", "10.1.2.3"].into_iter().all(direct));
         assert!(!["api.example.test", "192.0.2.1"].into_iter().any(direct));
-        assert!(is_direct(&"https://192.0.2.1".parse().unwrap(), "*,"));
+        assert!(bypasses_proxy(&"https://192.0.2.1".parse().unwrap(), "*,"));
     }
 }

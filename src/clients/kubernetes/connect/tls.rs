@@ -25,15 +25,17 @@ pub fn of(config: &Config) -> Result<ClientConfig, kube::Error> {
     // kube wraps the key in a secret type, but exposes it when serialising.
     let key_data = serde_json::json!(user)["client-key-data"].as_str().map(str::to_owned);
     user.client_key_data = None;
-    let certificate = content(user.client_certificate_data.take(), user.client_certificate.take());
-    let (certificate, key) = certificate.zip(content(key_data, user.client_key.take())).ok_or(refusal)?;
-    let own = pki::identity(&certificate, &key).map_err(|why| kube::Error::Service(why.into()))?;
+    let certificate =
+        read_inline_or_file(user.client_certificate_data.take(), user.client_certificate.take());
+    let (certificate, key) =
+        certificate.zip(read_inline_or_file(key_data, user.client_key.take())).ok_or(refusal)?;
+    let identity = pki::identity(&certificate, &key).map_err(|why| kube::Error::Service(why.into()))?;
     let mut tls = anonymous.rustls_client_config()?;
-    tls.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(own));
+    tls.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(identity));
     Ok(tls)
 }
 
-fn content(base64: Option<String>, path: Option<String>) -> Option<Vec<u8>> {
+fn read_inline_or_file(base64: Option<String>, path: Option<String>) -> Option<Vec<u8>> {
     match base64 {
         Some(text) => STANDARD.decode(text).ok(),
         None => input::file(path?, limit::CREDENTIAL).ok(),

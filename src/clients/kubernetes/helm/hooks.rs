@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::value::object::items;
 
 /// The events for which Helm runs stored hooks. An upgrade renders new hooks instead.
-const STORED: [&str; 4] = ["pre-delete", "post-delete", "pre-rollback", "post-rollback"];
+const STORED_HOOK_EVENTS: [&str; 4] = ["pre-delete", "post-delete", "pre-rollback", "post-rollback"];
 
 /// The hooks of a revision, as `Kind/name`.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -26,9 +26,11 @@ impl Hooks {
         let mut hooks = Hooks::default();
         for hook in items(&release["hooks"]) {
             let name = format!("{}/{}", text(&hook["kind"]), text(&hook["name"]));
-            if chart.is_some_and(|chart| is_in(chart, hook)) {
+            if chart.is_some_and(|chart| is_in_chart(chart, hook)) {
                 hooks.of_etcd.insert(name);
-            } else if items(&hook["events"]).any(|event| STORED.iter().any(|one| event == one)) {
+            } else if items(&hook["events"])
+                .any(|event| STORED_HOOK_EVENTS.iter().any(|stored| event == stored))
+            {
                 hooks.others.insert(name);
             }
         }
@@ -39,12 +41,15 @@ impl Hooks {
 /// Removes the hooks of this chart.
 pub fn remove(release: &mut Value, chart: &str) {
     if let Some(hooks) = release.get_mut("hooks").and_then(Value::as_array_mut) {
-        hooks.retain(|hook| !is_in(chart, hook));
+        hooks.retain(|hook| !is_in_chart(chart, hook));
     }
 }
 
-fn is_in(chart: &str, hook: &Value) -> bool {
-    hook["path"].as_str().and_then(|path| path.split_once("/templates/")).is_some_and(|(its, _)| its == chart)
+fn is_in_chart(chart: &str, hook: &Value) -> bool {
+    hook["path"]
+        .as_str()
+        .and_then(|path| path.split_once("/templates/"))
+        .is_some_and(|(hook_chart, _)| hook_chart == chart)
 }
 
 #[cfg(test)]
@@ -54,17 +59,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_hooks_of_etcd_go_and_others_that_helm_runs_later_are_named() {
+    fn etcd_hooks_are_removed_and_other_stored_hooks_are_reported() {
         let hook = |chart: &str, name: &str, event: &str| json!({ "kind": "Job", "name": name, "path": format!("{chart}/templates/job.yaml"), "events": [event] });
-        let stay =
+        let kept =
             [hook("shop", "migrate", "pre-upgrade"), hook("shop/charts/store-ui", "tidy", "post-rollback")];
         let mut release =
-            json!({ "hooks": [hook("shop/charts/store", "wipe", "pre-delete"), stay[0], stay[1]] });
+            json!({ "hooks": [hook("shop/charts/store", "wipe", "pre-delete"), kept[0], kept[1]] });
         let names = |all: &[&str]| BTreeSet::from_iter(all.iter().map(|name| format!("Job/{name}")));
         let expected = Hooks { of_etcd: names(&["wipe"]), others: names(&["tidy"]) };
         assert_eq!(Hooks::of(&release, Some("shop/charts/store")), expected);
         assert_eq!(Hooks::of(&release, None).others, names(&["tidy", "wipe"]));
         remove(&mut release, "shop/charts/store");
-        assert_eq!(release, json!({ "hooks": stay }));
+        assert_eq!(release, json!({ "hooks": kept }));
     }
 }

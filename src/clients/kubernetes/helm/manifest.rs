@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Kinds that are not workloads, and so need no upgrades of their own.
-const PASSIVE: [&str; 18] = [
+const NON_WORKLOAD_KINDS: [&str; 18] = [
     "Certificate",
     "ClusterRole",
     "ClusterRoleBinding",
@@ -33,7 +33,7 @@ const PASSIVE: [&str; 18] = [
 ];
 
 /// Kinds that support pods although the pod spec does not refer to them.
-const AROUND_PODS: [&str; 7] = [
+const SUPPORTING_KINDS: [&str; 7] = [
     "Certificate",
     "Issuer",
     "NetworkPolicy",
@@ -72,14 +72,14 @@ impl Document<'_> {
         Some(source.split_once("/templates/")?.0)
     }
 
-    fn runs(&self) -> bool {
-        self.body != Some(Value::Null) && !PASSIVE.contains(&self.field("/kind"))
+    fn is_workload(&self) -> bool {
+        self.body != Some(Value::Null) && !NON_WORKLOAD_KINDS.contains(&self.field("/kind"))
     }
 
     /// Returns the objects that the pod template refers to.
-    fn needs(&self) -> BTreeSet<String> {
-        let places = ["/spec/template/spec", "/spec/jobTemplate/spec/template/spec"];
-        let spec = places.iter().find_map(|place| self.body.as_ref()?.pointer(place));
+    fn pod_references(&self) -> BTreeSet<String> {
+        let pointers = ["/spec/template/spec", "/spec/jobTemplate/spec/template/spec"];
+        let spec = pointers.iter().find_map(|pointer| self.body.as_ref()?.pointer(pointer));
         spec.map(references::of_pod).unwrap_or_default()
     }
 }
@@ -88,9 +88,9 @@ impl<'a> Manifest<'a> {
     pub fn of(release: &'a Value, names: &'a Names) -> Self {
         let whole = release["manifest"].as_str().unwrap_or_default();
         let starts = whole.match_indices("\n---").map(|(at, _)| at + 1);
-        let cuts: Vec<usize> = [0].into_iter().chain(starts).chain([whole.len()]).collect();
-        let document = |cut: &[usize]| {
-            let text = &whole[cut[0]..cut[1]];
+        let boundaries: Vec<usize> = [0].into_iter().chain(starts).chain([whole.len()]).collect();
+        let document = |bounds: &[usize]| {
+            let text = &whole[bounds[0]..bounds[1]];
             // Helm accepts duplicate keys, and some charts render them.
             let options = serde_saphyr::options! { duplicate_keys: DuplicateKeyPolicy::LastWins };
             let is_empty =
@@ -102,17 +102,17 @@ impl<'a> Manifest<'a> {
             };
             Document { text, body }
         };
-        Manifest { release, names, documents: cuts.windows(2).map(document).collect() }
+        Manifest { release, names, documents: boundaries.windows(2).map(document).collect() }
     }
 
-    fn is_here(&self, document: &Document<'_>) -> bool {
-        let of_release = self.release["namespace"].as_str().unwrap_or_default();
+    fn is_in_stack_namespace(&self, document: &Document<'_>) -> bool {
+        let release_namespace = self.release["namespace"].as_str().unwrap_or_default();
         let own = Some(document.field("/metadata/namespace")).filter(|own| !own.is_empty());
-        own.unwrap_or(of_release) == self.names.namespace
+        own.unwrap_or(release_namespace) == self.names.namespace
     }
 
     fn is_etcd(&self, document: &Document<'_>) -> bool {
-        self.is_here(document) && document.name() == format!("StatefulSet/{}", self.names.stack)
+        self.is_in_stack_namespace(document) && document.name() == format!("StatefulSet/{}", self.names.stack)
     }
 
     fn etcd(&self) -> Option<&Document<'a>> {
@@ -133,80 +133,91 @@ impl<'a> Manifest<'a> {
 
     /// Whether the StatefulSet may be inside a `List` or an unparsable document, where we cannot remove it.
     pub fn may_hide_etcd(&self) -> bool {
-        let is_opaque = |one: &&Document<'_>| one.body.is_none() || one.field("/kind").ends_with("List");
+        let is_opaque =
+            |document: &&Document<'_>| document.body.is_none() || document.field("/kind").ends_with("List");
         !self.lists_etcd()
-            && self.documents.iter().filter(is_opaque).any(|one| one.text.contains("StatefulSet"))
+            && self.documents.iter().filter(is_opaque).any(|document| document.text.contains("StatefulSet"))
     }
 
     /// Returns the path of etcd's chart, if it is a subchart whose only other workloads are Jobs and CronJobs.
     pub fn subchart(&self) -> Option<&str> {
         let chart = self.etcd()?.chart().filter(|chart| chart.contains("/charts/"))?;
-        let mut beside = self.others().filter(|one| one.chart() == Some(chart));
-        beside.all(|one| one.field("/kind").ends_with("Job")).then_some(chart)
+        let mut siblings = self.other_workload_documents().filter(|document| document.chart() == Some(chart));
+        siblings.all(|document| document.field("/kind").ends_with("Job")).then_some(chart)
     }
 
     /// Returns the path of the chart dedicated to etcd. This is [`Self::subchart`], or etcd's chart if all other
     /// workloads in the release are Jobs and CronJobs.
     pub fn own_chart(&self) -> Option<&str> {
-        let is_alone = self.others().all(|one| one.field("/kind").ends_with("Job"));
+        let is_alone =
+            self.other_workload_documents().all(|document| document.field("/kind").ends_with("Job"));
         self.subchart().or_else(|| self.etcd()?.chart().filter(|_| is_alone))
     }
 
-    fn others(&self) -> impl Iterator<Item = &Document<'a>> {
-        self.documents.iter().filter(|one| one.runs() && !self.is_etcd(one))
+    fn other_workload_documents(&self) -> impl Iterator<Item = &Document<'a>> {
+        self.documents.iter().filter(|document| document.is_workload() && !self.is_etcd(document))
     }
 
     /// Returns the workloads other than etcd, as `Kind/name`.
-    pub fn other_programs(&self) -> BTreeSet<String> {
-        self.others().map(Document::name).collect()
+    pub fn other_workloads(&self) -> BTreeSet<String> {
+        self.other_workload_documents().map(Document::name).collect()
     }
 
     /// Returns the objects that etcd's pods need but that the release may still render without etcd. If we removed
     /// such an object, the next upgrade would add it again, and rolling that upgrade back would delete it.
     pub fn shared(&self) -> BTreeSet<String> {
-        let (needed, taken) = (self.etcd().map(Document::needs).unwrap_or_default(), self.of_etcd());
-        let listed = self.documents.iter().filter(|one| self.is_here(one)).map(Document::name);
+        let (needed, taken) =
+            (self.etcd().map(Document::pod_references).unwrap_or_default(), self.etcd_objects());
+        let listed =
+            self.documents.iter().filter(|document| self.is_in_stack_namespace(document)).map(Document::name);
         listed.filter(|name| needed.contains(name) && !taken.contains(name)).collect()
     }
 
     /// Returns the StatefulSet and its supporting objects. The chart's Jobs are left in the release, so that the
     /// next upgrade deletes them.
-    pub fn of_etcd(&self) -> BTreeSet<String> {
+    pub fn etcd_objects(&self) -> BTreeSet<String> {
         let (names, subchart) = (self.names, self.subchart());
-        let needed = self.etcd().map(Document::needs).unwrap_or_default();
+        let needed = self.etcd().map(Document::pod_references).unwrap_or_default();
         let services =
             [names.peer_service(), names.client_service()].map(|key| format!("Service/{}", key.name));
         // The name alone is not enough: an application may own, say, a ConfigMap with etcd's address.
-        let is_named_after_it = |one: &Document<'_>| {
-            let name = one.field("/metadata/name");
+        let is_named_after_etcd = |document: &Document<'_>| {
+            let name = document.field("/metadata/name");
             (name == names.stack || name.starts_with(&format!("{}-", names.stack)))
-                && (needed.contains(&one.name()) || AROUND_PODS.contains(&one.field("/kind")))
+                && (needed.contains(&document.name()) || SUPPORTING_KINDS.contains(&document.field("/kind")))
         };
-        let belongs = |one: &Document<'_>| match subchart {
-            Some(_) => one.chart() == subchart,
-            None => is_named_after_it(one),
+        let belongs = |document: &Document<'_>| match subchart {
+            Some(_) => document.chart() == subchart,
+            None => is_named_after_etcd(document),
         };
-        let goes = |one: &&Document<'_>| {
-            self.is_etcd(one)
-                || self.is_here(one) && !one.runs() && (belongs(one) || services.contains(&one.name()))
+        let should_remove = |document: &&Document<'_>| {
+            self.is_etcd(document)
+                || self.is_in_stack_namespace(document)
+                    && !document.is_workload()
+                    && (belongs(document) || services.contains(&document.name()))
         };
-        let all = self.documents.iter().filter(|one| one.body != Some(Value::Null));
-        all.filter(goes).map(Document::name).collect()
+        let all = self.documents.iter().filter(|document| document.body != Some(Value::Null));
+        all.filter(should_remove).map(Document::name).collect()
     }
 
     /// Returns the name of the Helm value that disables the subchart. Helm stores a dependency under its alias.
-    pub fn switch(&self) -> Option<String> {
+    pub fn subchart_condition(&self) -> Option<String> {
         let name = self.subchart()?.split_once("/charts/")?.1;
         let mut all = items(&self.release["chart"]["metadata"]["dependencies"]);
-        let condition = all.find(|one| one["alias"] == name || one["name"] == name)?["condition"].as_str()?;
+        let condition =
+            all.find(|dependency| dependency["alias"] == name || dependency["name"] == name)?["condition"]
+                .as_str()?;
         condition.split(',').next().map(|first| first.trim().to_owned())
     }
 
     /// Returns the manifest without `objects`. `None` if the revision does not contain etcd, since any of those
     /// objects are then there for another purpose.
     pub fn without(&self, objects: &BTreeSet<String>) -> Option<String> {
-        let stays = |one: &&Document<'_>| !self.is_here(one) || !objects.contains(&one.name());
-        self.lists_etcd().then(|| self.documents.iter().filter(stays).map(|one| one.text).collect())
+        let should_keep = |document: &&Document<'_>| {
+            !self.is_in_stack_namespace(document) || !objects.contains(&document.name())
+        };
+        self.lists_etcd()
+            .then(|| self.documents.iter().filter(should_keep).map(|document| document.text).collect())
     }
 }
 
@@ -230,20 +241,20 @@ mod tests {
     }
 
     #[test]
-    fn a_subchart_is_taken_out_without_its_jobs_and_the_rest_stays_as_it_is() {
+    fn removing_a_subchart_keeps_its_jobs_and_the_parent_chart() {
         let names = Names::of_a_test();
-        let of_etcd = |kind: &str, name: &str| document("shop/charts/store", kind, name, "");
-        let stay = [document("shop", "Deployment", "web", ""), of_etcd("CronJob", "defragment")];
-        let go = [of_etcd("StatefulSet", &names.stack), of_etcd("Secret", "root")];
-        let release = release(&names, &[go[0].clone(), stay.concat(), go[1].clone()]);
+        let in_subchart = |kind: &str, name: &str| document("shop/charts/store", kind, name, "");
+        let kept = [document("shop", "Deployment", "web", ""), in_subchart("CronJob", "defragment")];
+        let removed = [in_subchart("StatefulSet", &names.stack), in_subchart("Secret", "root")];
+        let release = release(&names, &[removed[0].clone(), kept.concat(), removed[1].clone()]);
         let manifest = Manifest::of(&release, &names);
-        assert_eq!(manifest.without(&manifest.of_etcd()), Some(stay.concat()));
-        assert_eq!(Vec::from_iter(manifest.other_programs()), ["CronJob/defragment", "Deployment/web"]);
-        assert_eq!(manifest.switch().as_deref(), Some("store.enabled"));
+        assert_eq!(manifest.without(&manifest.etcd_objects()), Some(kept.concat()));
+        assert_eq!(Vec::from_iter(manifest.other_workloads()), ["CronJob/defragment", "Deployment/web"]);
+        assert_eq!(manifest.subchart_condition().as_deref(), Some("store.enabled"));
     }
 
     #[test]
-    fn in_a_single_chart_what_other_programs_need_stays() {
+    fn single_chart_keeps_objects_shared_with_other_workloads() {
         let names = Names::of_a_test();
         let all = [
             document("shop", "StatefulSet", &names.stack, "shop"),
@@ -253,13 +264,13 @@ mod tests {
         ];
         let release = release(&names, &all);
         let manifest = Manifest::of(&release, &names);
-        assert_eq!(manifest.without(&manifest.of_etcd()), Some(all[2..].concat()));
+        assert_eq!(manifest.without(&manifest.etcd_objects()), Some(all[2..].concat()));
         assert_eq!(Vec::from_iter(manifest.shared()), ["ServiceAccount/shop"]);
         assert_eq!(manifest.own_chart(), None);
     }
 
     #[test]
-    fn what_the_parent_renders_stays_even_if_only_etcd_needs_it() {
+    fn parent_chart_object_is_kept_even_if_only_etcd_uses_it() {
         let names = Names::of_a_test();
         let all = [
             document("shop/charts/store", "StatefulSet", &names.stack, "own"),
@@ -268,13 +279,13 @@ mod tests {
         let release = release(&names, &all);
         let manifest = Manifest::of(&release, &names);
         assert_eq!(
-            (manifest.of_etcd().len(), Vec::from_iter(manifest.shared())),
+            (manifest.etcd_objects().len(), Vec::from_iter(manifest.shared())),
             (1, vec!["ServiceAccount/own".into()])
         );
     }
 
     #[test]
-    fn a_dependency_with_other_programs_is_not_switched_off_or_taken_out() {
+    fn subchart_with_other_workloads_is_not_disabled_or_removed() {
         let names = Names::of_a_test();
         let address = format!("{}-endpoints", names.stack);
         let all = [
@@ -285,11 +296,11 @@ mod tests {
         ];
         let release = release(&names, &all.map(|(kind, name)| document("shop/charts/store", kind, name, "")));
         let manifest = Manifest::of(&release, &names);
-        assert_eq!((manifest.of_etcd().len(), manifest.switch()), (1, None));
+        assert_eq!((manifest.etcd_objects().len(), manifest.subchart_condition()), (1, None));
     }
 
     #[test]
-    fn a_stateful_set_in_a_list_is_not_taken_for_absent() {
+    fn stateful_set_inside_a_list_may_be_etcd() {
         let names = Names::of_a_test();
         let release = release(&names, &["---\nkind: List\nitems: [{ kind: StatefulSet }]\n".to_owned()]);
         assert!(Manifest::of(&release, &names).may_hide_etcd());

@@ -50,7 +50,7 @@ pub async fn revisions(
             listed => listed?,
         };
     }
-    all.sort_by_key(|one| one.label("version").parse::<u64>().ok());
+    all.sort_by_key(|revision| revision.label("version").parse::<u64>().ok());
     Ok(all)
 }
 
@@ -65,14 +65,14 @@ impl Revision {
     }
 
     /// Counts the layers of base64. Kubernetes adds a second layer to the values of a Secret.
-    fn layers(&self) -> usize {
+    fn base64_layers(&self) -> usize {
         if self.key.kind == Kind::Secret { 2 } else { 1 }
     }
 
     /// Decodes the release. Errors never quote its contents.
     pub fn release(&self) -> Result<Value, Error> {
         let text = self.body["data"]["release"].as_str().unwrap_or_default().as_bytes().to_vec();
-        let packed = (0..self.layers()).try_fold(text, |text, _| STANDARD.decode(text).ok());
+        let packed = (0..self.base64_layers()).try_fold(text, |text, _| STANDARD.decode(text).ok());
         let plain = packed.and_then(|packed| match packed.starts_with(&[0x1f, 0x8b]) {
             true => input::all(GzDecoder::new(packed.as_slice()), limit::HELM_RELEASE).ok(),
             false => Some(packed),
@@ -92,7 +92,7 @@ impl Revision {
         };
         let packed =
             pack().map_err(|error| Error::Server(format!("cannot write `{}`: {error}", self.key)))?;
-        let text = (1..self.layers()).fold(STANDARD.encode(packed), |text, _| STANDARD.encode(text));
+        let text = (1..self.base64_layers()).fold(STANDARD.encode(packed), |text, _| STANDARD.encode(text));
         let version = &self.body["metadata"]["resourceVersion"];
         Ok(json!({ "metadata": { "resourceVersion": version }, "data": { "release": text } }))
     }
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_release_is_read_as_it_was_written_and_damage_is_not_quoted() {
+    fn release_round_trips_and_errors_do_not_quote_it() {
         let release = json!({ "manifest": "kind: Secret", "config": { "size": 1.5, "id": u64::MAX } });
         for kind in [Kind::Secret, Kind::ConfigMap] {
             let mut revision = Revision { key: ObjectKey::new(kind, "ns", "v1"), body: json!({}) };

@@ -31,10 +31,10 @@ pub async fn refresh(settings: &Settings) -> Result<Tokens, String> {
     let text = |key| setting(settings, key).unwrap_or_default();
     let client = client(settings)?;
     let endpoint = token_endpoint(&client, text("idp-issuer-url")).await?;
-    let post = |more: &[(&str, &str)]| {
+    let post = |extra_fields: &[(&str, &str)]| {
         let mut form = form_urlencoded::Serializer::new(String::new());
         form.extend_pairs([("grant_type", "refresh_token"), ("refresh_token", text(REFRESH_TOKEN))]);
-        let request = client.post(endpoint.clone()).body(form.extend_pairs(more).finish());
+        let request = client.post(endpoint.clone()).body(form.extend_pairs(extra_fields).finish());
         request.header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
     };
     let (id, secret) = (text("client-id"), text("client-secret"));
@@ -47,7 +47,7 @@ pub async fn refresh(settings: &Settings) -> Result<Tokens, String> {
             (status, body) if status.is_client_error() && body["error"] != "invalid_grant" => {
                 send(post(&[("client_id", id), ("client_secret", secret)])).await?
             }
-            answer => answer,
+            response => response,
         }
     };
     let field = |name: &str| body[name].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
@@ -69,13 +69,15 @@ async fn token_endpoint(client: &Client, issuer: &str) -> Result<Url, String> {
 }
 
 async fn send(request: RequestBuilder) -> Result<(StatusCode, Value), String> {
-    let broken = |error: reqwest::Error| format!("cannot reach the provider: {}", innermost(&error));
-    let response = request.header(header::ACCEPT, "application/json").send().await.map_err(broken)?;
+    let connection_error =
+        |error: reqwest::Error| format!("cannot reach the provider: {}", innermost(&error));
+    let response =
+        request.header(header::ACCEPT, "application/json").send().await.map_err(connection_error)?;
     let status = response.status();
     let bytes = input::body(reqwest::Body::from(response), limit::OIDC_REPLY).await;
     let bytes = bytes.map_err(|cut| match cut {
         Cut::Exceeded(exceeded) => format!("cannot read the provider's reply: {exceeded}"),
-        Cut::Broken(error) => broken(error),
+        Cut::Broken(error) => connection_error(error),
     })?;
     Ok((status, serde_json::from_slice(&bytes).unwrap_or_default()))
 }
@@ -85,20 +87,20 @@ fn client(settings: &Settings) -> Result<Client, String> {
     let _already = rustls::crypto::ring::default_provider().install_default();
     // A redirect must not take the token to another host.
     let builder = Client::builder().redirect(Policy::none());
-    let builder = match authorities(settings)? {
-        Some(authorities) => builder.tls_certs_only(authorities),
+    let builder = match custom_cas(settings)? {
+        Some(cas) => builder.tls_certs_only(cas),
         None => builder,
     };
     builder.build().map_err(|error| innermost(&error))
 }
 
 /// Returns the CAs to trust instead of the system's, or `None` if the kubeconfig sets none.
-fn authorities(settings: &Settings) -> Result<Option<Vec<Certificate>>, String> {
+fn custom_cas(settings: &Settings) -> Result<Option<Vec<Certificate>>, String> {
     let (key, pem) = match (setting(settings, AUTHORITY_DATA), setting(settings, AUTHORITY)) {
         (Some(data), _) => (AUTHORITY_DATA, STANDARD.decode(data).unwrap_or_default()),
         (None, Some(path)) => {
-            let unread = |error| format!("cannot read `{path}`, which `{AUTHORITY}` names: {error}");
-            (AUTHORITY, input::file(path, limit::CREDENTIAL).map_err(unread)?)
+            let read_error = |error| format!("cannot read `{path}`, which `{AUTHORITY}` names: {error}");
+            (AUTHORITY, input::file(path, limit::CREDENTIAL).map_err(read_error)?)
         }
         (None, None) => return Ok(None),
     };

@@ -14,10 +14,10 @@ use super::{ID_TOKEN, REFRESH_TOKEN, Settings, setting};
 use crate::{clients::input, value::limit};
 
 /// The JSON pointer to the OIDC settings within a `users` entry.
-const SETTINGS: &str = "/user/auth-provider/config";
+const SETTINGS_POINTER: &str = "/user/auth-provider/config";
 
 /// How long we wait for kubectl to release its lock.
-const KUBECTL_EDITS: Duration = Duration::from_secs(2);
+const KUBECTL_LOCK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The kubeconfig file that defines a user, locked so that no other run refreshes a token in it.
 pub struct Saved {
@@ -37,24 +37,24 @@ impl Saved {
             Some(Saved { path: fs::canonicalize(path).ok()?, kubectl_lock, user: user.into(), _lock: None })
         };
         let saved = files.iter().filter_map(candidate).find(|saved| saved.settings().is_some())?;
-        let folder = File::open(saved.path.parent()?).ok();
+        let directory = File::open(saved.path.parent()?).ok();
         // If the file system does not support locks, continue without one.
-        while let Some(Err(TryLockError::WouldBlock)) = folder.as_ref().map(File::try_lock) {
+        while let Some(Err(TryLockError::WouldBlock)) = directory.as_ref().map(File::try_lock) {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        Some(Saved { _lock: folder, ..saved })
+        Some(Saved { _lock: directory, ..saved })
     }
 
     /// Reads the user's current settings from the file.
     pub fn settings(&self) -> Option<Settings> {
-        let whole = parsed(&self.text()?)?;
-        let user = whole["users"].as_array()?.iter().find(|one| one["name"] == *self.user)?;
-        serde_json::from_value(user.pointer(SETTINGS)?.clone()).ok()
+        let kubeconfig = parse_yaml(&self.text()?)?;
+        let user = kubeconfig["users"].as_array()?.iter().find(|entry| entry["name"] == *self.user)?;
+        serde_json::from_value(user.pointer(SETTINGS_POINTER)?.clone()).ok()
     }
 
     /// Replaces the tokens and reads the settings back. Returns `None` if the file cannot be written.
     pub async fn replace(&self, old: &Settings, new: &Settings) -> Option<Settings> {
-        let is_locked = self.keep_kubectl_out().await;
+        let is_locked = self.acquire_kubectl_lock().await;
         let written = self.write_tokens(old, new);
         if is_locked {
             drop(fs::remove_file(&self.kubectl_lock));
@@ -64,11 +64,13 @@ impl Saved {
 
     /// Tries to create kubectl's lock file, and returns whether it succeeded. The wait is limited, because a stale
     /// lock must not stop us from saving the token.
-    async fn keep_kubectl_out(&self) -> bool {
+    async fn acquire_kubectl_lock(&self) -> bool {
         let began = tokio::time::Instant::now();
         loop {
             match File::create_new(&self.kubectl_lock) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists && began.elapsed() < KUBECTL_EDITS => {
+                Err(error)
+                    if error.kind() == ErrorKind::AlreadyExists && began.elapsed() < KUBECTL_LOCK_TIMEOUT =>
+                {
                     tokio::time::sleep(Duration::from_millis(50)).await;
                 }
                 created => return created.is_ok(),
@@ -80,16 +82,16 @@ impl Saved {
         let mut text = self.text()?;
         for key in [REFRESH_TOKEN, ID_TOKEN] {
             let tokens = setting(old, key).zip(setting(new, key));
-            text = tokens.and_then(|(old, new)| replaced(&text, key, old, new)).unwrap_or(text);
+            text = tokens.and_then(|(old, new)| replace_token(&text, key, old, new)).unwrap_or(text);
         }
         let before = fs::metadata(&self.path).ok().filter(|file| !file.permissions().readonly())?;
         // Prefer a rename, so that readers never see a partial file. That does not work for a file with other hard
         // links, which would keep the used token, or for a file that is itself a mount point.
-        let is_renamed = before.nlink() == 1 && self.write_anew(&text, &before).is_ok();
+        let is_renamed = before.nlink() == 1 && self.write_atomically(&text, &before).is_ok();
         (is_renamed || self.write_in_place(&text).is_ok()).then_some(())
     }
 
-    fn write_anew(&self, text: &str, before: &Metadata) -> io::Result<()> {
+    fn write_atomically(&self, text: &str, before: &Metadata) -> io::Result<()> {
         let mut file = tempfile::NamedTempFile::new_in(self.path.parent().ok_or(ErrorKind::NotFound)?)?;
         file.write_all(text.as_bytes())?;
         // Under sudo, the file would otherwise belong to root.
@@ -112,18 +114,18 @@ impl Saved {
     }
 }
 
-fn parsed(text: &str) -> Option<Value> {
+fn parse_yaml(text: &str) -> Option<Value> {
     serde_saphyr::from_str(text).ok()
 }
 
 /// Replaces the old token in every user that has it. Returns `None` if that would change anything else in the file,
 /// as it might for a placeholder token like `x`.
-fn replaced(text: &str, key: &str, old: &str, new: &str) -> Option<String> {
-    let mut expected = parsed(text)?;
+fn replace_token(text: &str, key: &str, old: &str, new: &str) -> Option<String> {
+    let mut expected = parse_yaml(text)?;
     let users = expected.get_mut("users")?.as_array_mut()?.iter_mut();
-    let tokens = users.filter_map(|user| user.pointer_mut(SETTINGS)?.get_mut(key));
+    let tokens = users.filter_map(|user| user.pointer_mut(SETTINGS_POINTER)?.get_mut(key));
     tokens.filter(|token| *token == old).for_each(|token| *token = new.into());
-    Some(text.replace(old, new)).filter(|text| parsed(text) == Some(expected))
+    Some(text.replace(old, new)).filter(|text| parse_yaml(text) == Some(expected))
 }
 
 #[cfg(test)]
@@ -137,8 +139,8 @@ mod tests {
                 "users: # mine\n- name: me\n  user: {{ auth-provider: {{ config: {{ id-token: {token} }} }} }}"
             )
         };
-        assert_eq!(replaced(&text("a.b.c"), ID_TOKEN, "a.b.c", "d.e.f"), Some(text("d.e.f")));
-        assert_eq!(replaced(&text("me"), ID_TOKEN, "me", "d.e.f"), None);
-        assert_eq!(replaced(&text("a.b.c"), ID_TOKEN, "a.b.c", "d, more: e"), None);
+        assert_eq!(replace_token(&text("a.b.c"), ID_TOKEN, "a.b.c", "d.e.f"), Some(text("d.e.f")));
+        assert_eq!(replace_token(&text("me"), ID_TOKEN, "me", "d.e.f"), None);
+        assert_eq!(replace_token(&text("a.b.c"), ID_TOKEN, "a.b.c", "d, more: e"), None);
     }
 }
