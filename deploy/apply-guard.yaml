@@ -7,9 +7,9 @@ rules:
   - { apiGroups: [apps], resources: [deployments], verbs: [get, create, patch, delete] }
   - { apiGroups: [""], resources: [serviceaccounts], verbs: [get, create, patch, delete] }
   - { apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: [get, create, patch, delete] }
-  # To ask whether the guard may list nodes, which `lost-volume` and `lost-node` need.
+  # Checks whether the guard may list nodes, which the `lost-volume` and `lost-node` repairs need.
   - { apiGroups: [authorization.k8s.io], resources: [localsubjectaccessreviews], verbs: [create] }
-  # Only the guard uses these. Kubernetes lets nobody grant a permission without having it.
+  # Only the guard uses these permissions, but Kubernetes requires you to hold a permission to grant it.
   - { apiGroups: [""], resources: [events], verbs: [create] }
   - { apiGroups: [""], resources: [pods], verbs: [watch] }
   - { apiGroups: [""], resources: [configmaps], verbs: [list, watch] }

@@ -6,8 +6,8 @@
 # To let it create and delete namespaces as well, bind both roles with a ClusterRoleBinding and
 # add that permission.
 #
-# The identity has a namespace of its own. So no pod next to the members can run as it, and
-# `destroy` can delete the namespace of a stack.
+# The ServiceAccount is in a separate namespace, so that pods in the stack's namespace cannot run as it, and so
+# that `destroy` can delete the stack's namespace.
 apiVersion: v1
 kind: Namespace
 metadata: { name: etcdctl-stack }
@@ -28,14 +28,14 @@ rules:
   - { apiGroups: [batch], resources: [cronjobs], verbs: [get, create, patch] }
   # patch: applies the bootstrap list. update: replaces the journal, if it has not changed since it was read.
   - { apiGroups: [""], resources: [configmaps], verbs: [get, create, patch, update] }
-  # create: a dry-run of the next claim, or the claim for a restore. patch: grows it, or records its
-  # cluster ID. delete: deletes a member's data.
+  # create: dry-runs the next PVC, or creates one for a restore. patch: expands a PVC, or records its cluster ID.
+  # delete: deletes a member's data.
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create, patch, delete] }
   # create: a dry-run of the next pod, or the pod for a restore or drill. delete: restarts a member.
   - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
   # Connects to members. Together with the Secrets, this is root on every etcd cluster in the namespace.
   - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
-  # The lock that keeps two runs apart.
+  # The lock that prevents concurrent runs.
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update] }
   # Only needed if a plan deletes something: `destroy`, `release`, or an object that is recreated or no longer
   # in the stack file.
@@ -51,12 +51,12 @@ rules:
   - { apiGroups: [""], resources: [events], verbs: [list] }
   # Optional: shows why a member does not serve or is slow, who cannot reach it, and which clients it rejects.
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
-  # Optional: shows whether the Services lead to the members, and which policies keep applications out.
+  # Optional: shows whether the Services route to the members, and which NetworkPolicies block applications.
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list] }
   # Optional: tells you in advance if the members would exceed a quota.
   - { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
-  # Optional: raises the requests of the tool's small pods to the namespace's minimum.
+  # Optional: raises the resource requests of helper pods to the namespace's minimum.
   - { apiGroups: [""], resources: [limitranges], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

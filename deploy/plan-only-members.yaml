@@ -1,10 +1,9 @@
 # An addition to deploy/plan-only.yaml: lets `planner` read the Secrets in the namespace
 # `etcd-orders` and connect to the members. A complete plan, with a digest, needs both files.
 #
-# Whoever holds a token with these permissions can write nothing to Kubernetes, but is root on
-# every etcd cluster in the namespace, because the Secrets contain the authorities' keys and the
-# operator's certificate. Give it only to people who may have that access. Pull requests from
-# forks do not need it: they are planned with `--against`.
+# A token with these permissions cannot write to Kubernetes, but it gives root access to every etcd cluster in the
+# namespace, because the Secrets contain the CA keys and the operator's certificate. Only share it with people who
+# should have that access. Pull requests from forks do not need it, because they are planned with `--against`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: etcdctl-stack-plan-members, namespace: etcd-orders }

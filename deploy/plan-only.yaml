@@ -21,7 +21,7 @@ metadata: { name: etcdctl-stack-plan-only }
 spec:
   failurePolicy: Fail
   matchConditions:
-    # Affects nobody else. If your identity is not this ServiceAccount, put its user name here.
+    # Limits the policy to `planner`. If you plan with another identity, put its user name here.
     - name: planner
       expression: request.userInfo.username == "system:serviceaccount:etcdctl-stack:planner"
   matchConstraints:
@@ -62,14 +62,14 @@ rules:
   - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch] }
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch] }
   - { apiGroups: [batch], resources: [cronjobs], verbs: [get, create, patch] }
-  # get: also reads the journal. update: only checked, because `apply` writes the journal with it.
+  # get: also reads the journal. update: `plan` only checks for it, because `apply` needs it to write the journal.
   - { apiGroups: [""], resources: [configmaps], verbs: [get, create, patch, update] }
-  # create: dry-runs of the next claim and the next pod. patch, delete: only checked, because `apply` needs them.
+  # create: dry-runs the next PVC and pod. patch, delete: `plan` only checks for them, because `apply` needs them.
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, create, patch, delete] }
   - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
-  # get: shows who holds the lock. create, update: only checked, because `apply` needs them.
+  # get: shows who holds the lock. create, update: `plan` only checks for them, because `apply` needs them.
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update] }
-  # Only checked, and only if the plan deletes something, as with `plan --destroy`.
+  # `plan` checks for these permissions if the plan deletes something, as with `plan --destroy`.
   - { apiGroups: [""], resources: [services, configmaps], verbs: [delete] }
   - { apiGroups: [apps], resources: [statefulsets], verbs: [delete] }
   - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [delete] }
@@ -78,12 +78,12 @@ rules:
   - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [delete] }
   # Optional: shows which members need no restart when a change is reverted.
   - { apiGroups: [apps], resources: [controllerrevisions], verbs: [list] }
-  # Optional: shows whether the Services lead to the members, and which policies keep applications out.
+  # Optional: shows whether the Services route to the members, and which NetworkPolicies block applications.
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }
   - { apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list] }
   # Optional: tells you in advance if the members would exceed a quota.
   - { apiGroups: [""], resources: [resourcequotas], verbs: [list] }
-  # Optional: raises the requests of the tool's small pods to the namespace's minimum.
+  # Optional: raises the resource requests of helper pods to the namespace's minimum.
   - { apiGroups: [""], resources: [limitranges], verbs: [list] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -23,7 +23,7 @@ items:
               ? dyn(oldObject).?status.?selector.orValue("").split(",").exists(term, term.startsWith("etcdctl-stack/stack="))
               : oldObject.metadata.?labels[?"etcdctl-stack/stack"].hasValue()
       variables: &numbers
-        # A Scale leaves out a zero.
+        # A Scale omits `replicas` when it is zero.
         - { name: before, expression: "oldObject.?spec.?replicas.orValue(0)" }
         - { name: after, expression: "object.?spec.?replicas.orValue(0)" }
         - { name: quorum, expression: "variables.before / 2 + 1" }
@@ -43,8 +43,8 @@ items:
     metadata: { name: etcdctl-stack-protect }
     spec: { policyName: etcdctl-stack-protect, validationActions: [Deny] }
 
-  # An adopted cluster keeps its selector, so the policy above cannot recognise its Scale. This is the
-  # same rule for whatever a binding names. Never bind it without `resourceNames`.
+  # An adopted cluster keeps its original selector, so the policy above cannot recognise its Scale. This policy
+  # applies the same rule to the StatefulSets that a binding lists. Never bind it without `resourceNames`.
   - apiVersion: admissionregistration.k8s.io/v1
     kind: ValidatingAdmissionPolicy
     metadata: { name: etcdctl-stack-protect-named }
@@ -55,7 +55,7 @@ items:
       validations: *keeps-quorum
 
   # Replace `etcd-orders` and `my-adopted-etcd` with the namespace and the name of the StatefulSet.
-  # For another namespace, add a copy with a name of its own.
+  # For another namespace, copy this binding and give it a different name.
   - apiVersion: admissionregistration.k8s.io/v1
     kind: ValidatingAdmissionPolicyBinding
     metadata: { name: etcdctl-stack-protect-etcd-orders }

@@ -1,9 +1,8 @@
-//! What a stack means on Kubernetes.
+//! Builds the Kubernetes objects that a stack file describes.
 //!
-//! [`desired`] cannot fail, and knows nothing about live objects. Each object is
-//! the complete body of an apply. Its fields are the ones that the tool owns, and
-//! they are always the same for a kind, so that removing a key from the stack
-//! file never gives up a field by accident.
+//! [`desired`] cannot fail and does not look at live objects. Each object is the complete body of a server-side
+//! apply, so its fields are the ones that the tool owns. We send defaults explicitly, so that removing a key from
+//! the stack file does not give up ownership of a field by accident.
 
 use serde_json::Value;
 
@@ -76,37 +75,36 @@ pub use stateful_set::{accepted_clients, is_without_clients, with_replicas, with
 
 pub use crate::value::object::{MANAGED_BY, STACK_LABEL};
 
-/// The field manager, on every operating system and in every version. It
-/// identifies what we own: a different name would conflict with our own fields.
+/// Our field manager for server-side apply. It must be the same on every platform and in every release, because an
+/// apply under another name would conflict with our own fields.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#managers>
 pub const FIELD_MANAGER: &str = crate::value::field::OURS;
 
-/// The annotation with the ID of the etcd cluster that an object's data belongs
-/// to.
+/// The annotation that records which etcd cluster an object's data belongs to.
 pub const CLUSTER_ID: &str = "etcdctl-stack/cluster-id";
 
-/// The annotation with the folder of a claim that has its member's data, after a restore.
+/// The PVC annotation that names the member's data directory after a restore.
 pub const FOLDER: &str = "etcdctl-stack/data-folder";
 
-/// The annotation of a claim with `cluster.data_folder`, which outlives a `destroy`.
+/// The PVC annotation that records `cluster.data_folder`, so that the setting survives a `destroy`.
 pub(crate) const OWN_FOLDER: &str = "etcdctl-stack/own-folder";
 
-/// The annotation on the members' claims that says which of the folders on the volumes has served.
+/// The PVC annotation that records which data directory the members have served clients from.
 pub(crate) const VOLUME_RECORD: &str = "etcdctl-stack/folders";
 
 /// The annotation on the peer Service that names the snapshot whose keys a new cluster has yet to receive.
 pub(crate) const MISSING_KEYS: &str = "etcdctl-stack/missing-keys";
 
-/// A stack in Kubernetes' terms.
+/// The Kubernetes objects and certificates that a stack needs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Desired {
-    /// The stack that it is derived from.
+    /// The stack that the objects are built from.
     pub stack: Stack,
     /// The names of all objects and members.
     pub names: Names,
     /// The namespace.
     pub namespace: Object,
-    /// Secrets to fill with certificates, authorities first.
+    /// The Secrets to fill with certificates, CAs first.
     pub secrets: Vec<SecretRequest>,
     /// The headless Service by which members find each other.
     pub peer_service: Object,
@@ -116,54 +114,53 @@ pub struct Desired {
     pub budget: Option<Object>,
     /// The NetworkPolicy; `None` if the stack has none.
     pub network_policy: Option<Object>,
-    /// The CronJobs: what is done on a schedule.
+    /// The CronJobs for defragmentation and backups.
     pub schedules: Vec<Object>,
     /// The Deployment that copies every change to the bucket, if the stack has one.
     pub streamer: Option<Object>,
-    /// Objects of the Prometheus operator.
+    /// The PodMonitors and the PrometheusRule, if enabled.
     pub monitoring: Vec<Object>,
     /// The objects of the guard, if the stack has one.
     pub guard: Vec<Object>,
-    /// The sealed bootstrap ConfigMap, without token.
+    /// The sealed bootstrap ConfigMap. It only has a cluster token if the stack file sets one.
     pub bootstrap: Object,
     /// The StatefulSet at its desired size.
     pub stateful_set: Object,
-    /// The pod of ordinal 0 as the StatefulSet would create it. It is for a
-    /// dry-run, because the dry-run of a StatefulSet does not check its pods.
+    /// The pod of ordinal 0 as the StatefulSet would create it. We dry-run this pod separately, because a dry run
+    /// of a StatefulSet does not check its pods.
     pub pod: Object,
-    /// The claim of ordinal 0, for the same reason; `None` if members keep their data in
-    /// their pods.
+    /// The PVC of ordinal 0, for a dry run. `None` if members keep their data in their pods.
     pub claim: Option<Object>,
-    /// Defaults of this release that are left out, because members would have to restart for them.
+    /// New defaults that are deferred, because applying them would restart the members.
     pub waiting: Vec<NewDefault>,
-    /// The versions that follow that of `stack` in one upgrade; the last is the stack file's.
+    /// In a multi-version upgrade, the versions that come after `stack.version`. The last is the version in the
+    /// stack file.
     pub onward: Vec<crate::value::version::Version>,
 }
 
-/// The keys that a certificate takes up in its Secret. The last two are the authority that
-/// is about to replace the one in `tls.crt`.
+/// The data keys of a certificate's Secret. During a CA rotation, `next.crt` and `next.key` hold the CA that will
+/// replace the one in `tls.crt`.
 pub const CERTIFICATE_KEYS: [&str; 5] = ["ca.crt", "tls.crt", "tls.key", "next.crt", "next.key"];
 
-/// A Secret with one certificate under `tls.crt`, its key under
-/// `tls.key` and the authority's certificate under `ca.crt`.
+/// A Secret to fill with a certificate (`tls.crt`), its private key (`tls.key`) and its CA (`ca.crt`).
 #[derive(Clone, Debug, PartialEq)]
 pub struct SecretRequest {
     /// The Secret without `data`.
     pub object: Object,
-    /// The certificate.
+    /// The certificate to issue.
     pub request: Request,
-    /// The Secret of the authority that signs it; `None` for an authority.
+    /// The Secret of the signing CA. `None` if this certificate is itself a CA.
     pub authority: Option<ObjectKey>,
-    /// The Secret that an authority is copied from; `None` if it is generated.
+    /// The Secret to import a CA from. `None` if we generate the certificate.
     pub copy_of: Option<ObjectKey>,
 }
 
-/// Whether the text of a stack file, such as the one that a run applied, enables auth.
+/// Returns true if `text` is a valid stack file that enables auth.
 pub fn enables_auth(text: &str) -> bool {
     applied_stack(text).and_then(|stack| stack.auth).is_some_and(|auth| auth.enabled)
 }
 
-/// The stack that a run applied, from the text in the journal.
+/// Parses a stack file stored in the journal. Returns `None` if it is invalid.
 pub(crate) fn applied_stack(text: &str) -> Option<Stack> {
     Some(parse_stored("applied", text).ok()?.stack)
 }
@@ -209,7 +206,7 @@ impl Desired {
         stateful_set::pod(&self.stateful_set, &self.names, ordinal)
     }
 
-    /// The claim of an ordinal as the StatefulSet would create it.
+    /// The PVC of an ordinal as the StatefulSet would create it. `None` if members have no PVCs.
     pub fn claim_of(&self, ordinal: usize) -> Option<Object> {
         stateful_set::claim(&self.stateful_set, &self.names, ordinal)
     }
@@ -224,12 +221,12 @@ impl Desired {
         self.stack.tls.clients == ClientTls::Mutual
     }
 
-    /// Whether members, with the template that they will have, compare a peer's address with its certificate.
+    /// Returns true if the desired pod template makes members check a peer's address against its certificate.
     pub(crate) fn checks_peer_addresses(&self) -> bool {
         self.stack.tls.peers == PeerTls::Mutual && !self.arguments().any(stateful_set::skips_addresses)
     }
 
-    /// Whether they accept every certificate of a peer authority that is not the stack's own.
+    /// Returns true if the peer CA is external and members accept any certificate that it has signed.
     pub(crate) fn accepts_other_peers(&self) -> bool {
         let Stack { tls, etcd, .. } = &self.stack;
         let is_limited =
@@ -241,18 +238,17 @@ impl Desired {
         self.stateful_set.etcd().into_iter().flat_map(|etcd| items(&etcd["args"]))
     }
 
-    /// Whether the claims of removed members are deleted.
+    /// Whether the PVCs of removed members are deleted.
     pub fn deletes_claims(&self) -> bool {
         self.stack.storage.on_scale_down == OnScaleDown::Delete
     }
 
-    /// Whether all claims are deleted when the stack is destroyed.
+    /// Whether all PVCs are deleted when the stack is destroyed.
     pub fn destroys_claims(&self) -> bool {
         self.stack.storage.on_destroy == OnScaleDown::Delete
     }
 
-    /// All objects that are applied, in the order of the first apply, including
-    /// Secrets without values.
+    /// Returns all objects in the order in which they are first applied. The Secrets have no data.
     pub fn objects(&self) -> Vec<&Object> {
         let secrets = self.secrets.iter().map(|secret| &secret.object);
         let services = [&self.peer_service].into_iter().chain(&self.budget).chain(&self.network_policy);
@@ -280,7 +276,7 @@ impl Desired {
         self.objects().iter().any(|object| object.key == *key)
     }
 
-    /// The same objects, mutable.
+    /// The mutable version of [`Self::objects`].
     pub fn objects_mut(&mut self) -> Vec<&mut Object> {
         let secrets = self.secrets.iter_mut().map(|secret| &mut secret.object);
         let services =

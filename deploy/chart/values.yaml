@@ -1,4 +1,4 @@
-# Every table of a stack file is a value, with the same keys and defaults: see docs/stack-file.md.
+# You can set any table of a stack file here, with the same keys and defaults. See docs/stack-file.md.
 #
 #   cluster:
 #     members: 5
@@ -9,7 +9,7 @@
 #
 # The stack is called RELEASE-etcd, unless you set `stack.name`.
 
-# The Jobs that apply those values.
+# Settings for the Jobs that run etcdctl-stack.
 tool:
   # An image with etcdctl-stack in it. Also the default of `guard.image` and `backup.image`.
   image: ""
@@ -17,10 +17,12 @@ tool:
   expect: ""
   # A plan that deletes data or makes the cluster unavailable fails the upgrade, unless it is allowed here.
   allow:
-    # The word from the refusal or from `plan -`. It allows that one change, and may stay in the values.
+    # The token printed by a refused upgrade or by `plan -`. It approves only that change, so it is safe to leave
+    # here.
     once: ""
-    # These three stand until they are withdrawn: the PVCs whose data may be deleted, the objects that may be
-    # deleted as KIND/NAME, and downtime.
+    # The next three settings also approve later upgrades, until you remove them. `data_loss` lists the PVCs whose
+    # data may be deleted, `delete` lists the objects that may be deleted (as KIND/NAME), and `downtime` lets the
+    # cluster become unavailable.
     data_loss: []
     delete: []
     downtime: false
@@ -32,10 +34,11 @@ tool:
     size: ""
     # Defaults to `storage.class`.
     class: ""
-  # The Jobs use `placement.node_selector` until that PVC is bound. Argo CD cannot see that; this replaces it.
+  # Overrides the Jobs' node selector. By default, they use `placement.node_selector` until the snapshot PVC is
+  # bound. Under Argo CD the chart cannot look up the PVC, so they keep using it unless you set this.
   # node_selector: {}
   resources:
     requests: { cpu: 50m, memory: 64Mi }
     limits: { memory: 512Mi }
-  # The group that can write to that PVC. Not used with `pod.platform_ids`.
+  # The group that can write to the snapshot PVC. Not used with `pod.platform_ids`.
   fs_group: 65532

@@ -1,5 +1,7 @@
-//! The Secrets that applications mount. A copy is not among the stack's objects: it is in a namespace of others, and
-//! nothing that goes wrong there may hold up a repair.
+//! The Secrets that applications mount to connect to etcd.
+//!
+//! A copy of a user's Secret is not one of the stack's objects. It lives in an application's namespace, and a
+//! failure there must never block a repair.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +17,7 @@ use crate::{
 };
 
 impl Desired {
-    /// Where clients in the Kubernetes cluster find etcd.
+    /// The URL of the client Service inside the Kubernetes cluster.
     pub(crate) fn address(&self) -> String {
         self.url_of(&host(&self.names))
     }
@@ -40,7 +42,7 @@ impl Desired {
         self.network_policy.as_ref().is_some_and(|own| policy["metadata"]["name"] == own.key.name)
     }
 
-    /// The Secret of each user that names a namespace.
+    /// Returns the application Secret of each user that sets `namespace`.
     pub(crate) fn bindings(&self) -> Vec<(&User, Binding)> {
         self.stack.tls.users.iter().filter_map(|user| Some((user, self.binding(user)?))).collect()
     }
@@ -74,7 +76,8 @@ impl Desired {
     }
 }
 
-/// The copy that a live Secret names, as far as is needed to empty it.
+/// Returns the copy in another namespace that a live Secret's annotation points to. The result has no values, and
+/// is only meant for emptying that copy.
 pub(crate) fn named_by(names: &Names, original: &Object) -> Option<Binding> {
     let key = copy_of(original).filter(|key| key.namespace != original.key.namespace)?;
     Some(Binding {
@@ -85,7 +88,8 @@ pub(crate) fn named_by(names: &Names, original: &Object) -> Option<Binding> {
     })
 }
 
-/// Adds what a user's entry says to the Secret with its certificate.
+/// Annotates a user's certificate Secret with the name of the Secret that the application mounts. If there is no
+/// separate copy, also adds the user's own labels and annotations.
 pub(super) fn mark_original(original: &mut Object, user: &User) {
     if let Some(ObjectKey { namespace: Some(namespace), name, .. }) = &user.mounted {
         original.body["metadata"]["annotations"][COPY] = json!(format!("{namespace}/{name}"));
@@ -112,7 +116,7 @@ fn host(names: &Names) -> String {
     format!("{}.{}.svc{}", names.client_service().name, names.namespace, names.client_domain())
 }
 
-/// The name that resolves without a search list.
+/// The client Service's fully qualified name, which resolves without a DNS search list.
 fn full_host(names: &Names) -> String {
     format!("{}.{}.svc.{}", names.client_service().name, names.namespace, names.domain)
 }

@@ -1,18 +1,17 @@
-//! The bootstrap ConfigMap: the member list for an etcd process without data, and the
-//! folder on each volume in which that process looks for data. etcd creates the folder with
-//! mode 0700, without `lost+found` and the group of the volume. Members read its name when
-//! they start, so that all of them can move to another one without a new template.
+//! The bootstrap ConfigMap, which holds etcd's initial member list and the name of the data directory.
 //!
-//! Normally it is **sealed**: no pod finds its own name in the list. A pod with
-//! data never reads it. A pod that lost its volume exits immediately with
-//! "couldn't find local name", instead of forming an empty cluster or returning
-//! under its old ID without remembering its vote.
+//! The data directory is a subdirectory of the volume. etcd creates it with mode 0700, and it has neither the
+//! volume's `lost+found` nor its group permissions. Members read its name at startup, so we can switch them to
+//! another directory without changing the pod template.
 //!
-//! The only other state is an open **window**: a single member, the first one or
-//! one that joins, finds its own name in the list. All others are listed as
-//! `sealed.<ordinal>`. etcd accepts that, because it matches members by URL, and
-//! no pod of a StatefulSet has such a name. So a voter that loses its volume
-//! while the window is open cannot start either.
+//! The member list is normally **sealed**, meaning that it names no pod. A member with data ignores the list. A
+//! member that has lost its data exits immediately with "couldn't find local name", instead of forming an empty
+//! cluster or returning under its old ID without remembering its vote.
+//!
+//! To bootstrap the cluster or add a member, we open a **window**, in which the list names that member only. The
+//! others are listed as `sealed.<ordinal>`, which is never the name of a StatefulSet's pod. etcd accepts this
+//! because it matches members by URL. A voter that loses its data while the window is open therefore still cannot
+//! start.
 
 use serde_json::{Value, json};
 
@@ -22,20 +21,20 @@ use crate::{
     value::object::{DATA_MOUNT, Object},
 };
 
-/// The key with the path of the write-ahead log, if the stack has `inherited.wal_dir`.
+/// The ConfigMap key for the WAL path. Only present if the stack sets `inherited.wal_dir`.
 pub(crate) const LOG_FOLDER: &str = "wal-dir";
 
-/// The list of a sealed cluster.
+/// The member list of a sealed cluster.
 const SEALED: &str = "sealed=https://sealed.invalid:2380";
 
 /// Which members can start without data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Window {
-    /// None.
+    /// No member can start without data.
     Sealed,
     /// Ordinal 0, as the first and only member.
     Founding,
-    /// One ordinal, as a learner of a cluster whose members are these.
+    /// One member, which joins the cluster as a learner.
     Joining {
         /// The member that joins.
         ordinal: usize,
@@ -44,7 +43,7 @@ pub enum Window {
     },
 }
 
-/// The ConfigMap for a window, without a generated token.
+/// Builds the bootstrap ConfigMap for a window. It only has a cluster token if the stack file sets one.
 pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
     let (list, state) = match window {
         Window::Sealed => (SEALED.to_owned(), "existing"),
@@ -57,8 +56,8 @@ pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
     labels::object(stack, names, names.bootstrap(), json!({ "data": data }))
 }
 
-/// Makes the `data` of the ConfigMap name this folder. Only the folder that a cluster came with has its
-/// log elsewhere: a restore writes the log to the usual place.
+/// Sets the data directory in the ConfigMap's `data`, along with the WAL path if the stack sets
+/// `inherited.wal_dir`.
 pub(crate) fn set_folder(data: &mut Value, names: &Names, folder: &str) {
     data["data-folder"] = json!(folder);
     if names.inherited.wal_dir.is_some() {
@@ -66,7 +65,8 @@ pub(crate) fn set_folder(data: &mut Value, names: &Names, folder: &str) {
     }
 }
 
-/// Where members have the log for the data in this folder.
+/// Returns the WAL path for a data directory. Only an adopted cluster's original directory can have a custom path,
+/// because a restore writes the WAL to the default location.
 pub(crate) fn log_path(names: &Names, folder: &str) -> String {
     match &names.inherited.wal_dir {
         Some(log) if folder == names.data_folder() => format!("{DATA_MOUNT}/{log}"),
@@ -74,7 +74,7 @@ pub(crate) fn log_path(names: &Names, folder: &str) -> String {
     }
 }
 
-/// The same as a live ConfigMap has it.
+/// Returns the WAL path that a live bootstrap ConfigMap sets or implies.
 pub(crate) fn log_path_in(object: &Object) -> Option<String> {
     object.body["data"][LOG_FOLDER].as_str().map(str::to_owned).or(data_folder(object).map(usual_log_path))
 }
@@ -83,14 +83,14 @@ fn usual_log_path(folder: &str) -> String {
     format!("{DATA_MOUNT}/{folder}/member/wal")
 }
 
-/// The sealed ConfigMap.
+/// Builds the sealed bootstrap ConfigMap.
 pub fn sealed(stack: &Stack, names: &Names) -> Object {
     window(stack, names, &Window::Sealed)
 }
 
 impl Window {
-    /// Returns which window a live ConfigMap has open; `None` for a list that no
-    /// version of the tool writes.
+    /// Parses the window in a live ConfigMap. Returns `None` if no release of the tool would write its member
+    /// list.
     pub fn read(names: &Names, object: &Object) -> Option<Window> {
         let data = object.body.get("data")?;
         let list = data.get("initial-cluster")?.as_str()?;
@@ -112,12 +112,12 @@ impl Window {
     }
 }
 
-/// The folder with data that a bootstrap ConfigMap names.
+/// Returns the data directory named in a bootstrap ConfigMap.
 pub fn data_folder(object: &Object) -> Option<&str> {
     object.body.pointer("/data/data-folder")?.as_str()
 }
 
-/// The token that a bootstrap ConfigMap has.
+/// Returns the `initial-cluster-token` of a bootstrap ConfigMap.
 pub fn token(object: &Object) -> Option<&str> {
     object.body.pointer("/data/initial-cluster-token")?.as_str()
 }

@@ -1,8 +1,7 @@
 //! Which certificates a stack needs, and in which Secrets they are stored.
 //!
-//! There are two authorities: certificates of the peer authority are for members,
-//! those of the client authority for clients. Neither works in place of the
-//! other, and no pod mounts the key of an authority.
+//! There are two CAs, one for peer connections and one for client connections. A certificate from one CA is not
+//! accepted in place of the other's, and no pod mounts a CA's private key.
 
 use std::{
     collections::BTreeSet,
@@ -20,7 +19,7 @@ use crate::{
     },
 };
 
-/// Every Secret with a certificate that the tool issues, authorities first.
+/// Returns a Secret for every certificate that the tool issues, CAs first.
 pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
     let client = Some(names.client_authority());
     let peer = Some(names.peer_authority());
@@ -51,8 +50,7 @@ pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
     all
 }
 
-/// The type is `Opaque`, because the API server does not allow a
-/// `kubernetes.io/tls` Secret with labels only.
+/// Builds an `Opaque` Secret, because the API server rejects a `kubernetes.io/tls` Secret that has no data.
 fn secret(
     stack: &Stack,
     names: &Names,
@@ -78,7 +76,7 @@ fn server(stack: &Stack, names: &Names) -> Request {
     let mut dns_names: BTreeSet<String> = forms(names, &names.client_service().name).into();
     dns_names.insert("localhost".to_owned());
     dns_names.extend(wildcards(names));
-    // Clients of other tools' clusters connect to members by the headless Service, too.
+    // Clients of an adopted cluster may also connect through the headless Service.
     if !names.inherited.is_nothing() {
         let service = names.peer_service().name;
         dns_names.extend(forms(names, &service));
@@ -94,9 +92,9 @@ fn server(stack: &Stack, names: &Names) -> Request {
     leaf(stack, "etcd-server", Usage::ServerAndClient, dns_names, addresses, &stack.tls.server)
 }
 
-/// Names each ordinal: to check a peer, etcd resolves exact names directly, but
-/// wildcards only through reverse DNS, which is ambiguous if another Service
-/// selects the same pods (`client/pkg/transport/listener_tls.go`).
+/// Requests a peer certificate that lists every ordinal by name. When etcd checks a peer, it resolves exact names
+/// directly. Wildcards need reverse DNS, which is ambiguous if another Service selects the same pods
+/// (`client/pkg/transport/listener_tls.go`).
 fn peers(stack: &Stack, names: &Names) -> Request {
     let hosts = (0..ORDINALS).map(|ordinal| names.host(ordinal));
     let mut dns_names: BTreeSet<String> =
@@ -109,7 +107,6 @@ fn user(stack: &Stack, name: &str) -> Request {
     leaf(stack, name, Usage::Client, BTreeSet::new(), BTreeSet::new(), &stack.tls.client)
 }
 
-/// The ways in which a pod can name a Service.
 fn forms(names: &Names, service: &str) -> [String; 4] {
     let Names { namespace, domain, .. } = names;
     [

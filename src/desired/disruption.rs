@@ -1,4 +1,4 @@
-//! How many members can be evicted at once.
+//! The PodDisruptionBudget, which limits how many members can be evicted at once.
 
 use serde_json::json;
 
@@ -8,9 +8,10 @@ use crate::{
     value::{member::quorum, object::Object},
 };
 
-/// A budget that keeps a quorum. It is an integer, never a percentage, and never
-/// `maxUnavailable`, whose base changes while the cluster shrinks. With one or
-/// two members, none can be evicted.
+/// Builds a PodDisruptionBudget that preserves quorum. With one or two members, it allows no evictions.
+///
+/// We use an integer `minAvailable`, because percentages and `maxUnavailable` depend on the replica count, which
+/// changes while the cluster shrinks.
 pub fn budget(stack: &Stack, names: &Names) -> Object {
     let spec = json!({
         "minAvailable": must_stay_up(names, stack.members.into()),
@@ -19,8 +20,8 @@ pub fn budget(stack: &Stack, names: &Names) -> Object {
     labels::object(stack, names, names.budget(), json!({ "spec": spec }))
 }
 
-/// How many of this many voters a drain must leave running. A member without a volume loses its
-/// copy of the data when it is evicted, so those go one at a time.
+/// Returns how many of `voters` a drain must leave running. Members without volumes lose their data on eviction,
+/// so at most one of them may be evicted at a time.
 pub fn must_stay_up(names: &Names, voters: usize) -> usize {
     match names.data_in_pods {
         true => quorum(voters).max(voters.saturating_sub(1)),

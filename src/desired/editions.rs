@@ -1,12 +1,12 @@
-//! The pod template as earlier releases made it.
+//! Reproduces the pod templates of earlier releases.
 //!
-//! A newer release never restarts a member by itself. So every change to the template that an
-//! unchanged stack file would get is listed here, with the way to undo it. A running stack keeps
-//! its template until all members restart for another reason.
+//! Upgrading the tool must never restart members. This module therefore lists every change that a release has made
+//! to the default pod template, and how to undo it. A running stack keeps its old template until all members
+//! restart for another reason.
 //!
-//! To change a default, raise [`EDITION`](super::stateful_set::EDITION) and add a [`NewDefault`] that earlier editions lack. Undoing
-//! it must put the earlier number back too, because that is part of the template. A change that shows
-//! in the template itself, such as a new argument, needs no new number.
+//! To change a default, add a [`NewDefault`]. If the change cannot be detected from the template itself, as a new
+//! argument can, also increment [`EDITION`](super::stateful_set::EDITION). Undoing the change must then restore
+//! the earlier number, because the edition is part of the template.
 
 use serde_json::{Value, json};
 
@@ -30,23 +30,24 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum NewDefault {
-    /// The memory limit follows the quota, and Go is told about it.
+    /// The memory limit is derived from the quota, and `GOMEMLIMIT` is set.
     Memory,
     /// Pods have the annotations that protect them from Argo CD.
     Protection,
     /// The startup probe runs every second instead of every 5 seconds.
     StartupProbe,
-    /// Members read the name of their data folder when they start, which a restore relies on.
+    /// Members read the name of their data directory at startup, which a restore relies on.
     DataFolder,
-    /// Members accept each other without looking up addresses, so that a new one joins at its first start.
+    /// Members skip the DNS check of peer addresses, so that a new member can join on its first start.
     PeerAddresses,
-    /// Data on the node's disk has a request instead of a limit, at which all members were evicted.
+    /// Data on the node's disk has a storage request instead of a `sizeLimit`. Reaching that limit evicted all
+    /// members.
     NodeDisk,
-    /// The number of entries between two snapshots follows the quota, so that the log fits beside the database.
+    /// `--snapshot-count` is derived from the quota, so that the WAL and the database both fit on the volume.
     LogSize,
-    /// The memory limit also holds a database that is full of tiny values.
+    /// The memory limit is high enough for a database that is full of tiny values.
     TinyValues,
-    /// Members refuse other certificates of a peer authority that is not the stack's own.
+    /// With an external peer CA, members reject certificates that were not issued for this stack.
     PeerNames,
 }
 
@@ -63,7 +64,7 @@ impl NewDefault {
         NewDefault::PeerNames,
     ];
 
-    /// What it is about, for a list.
+    /// A short name for the change, for use in messages.
     pub fn subject(self) -> &'static str {
         match self {
             NewDefault::Memory => "memory",
@@ -106,7 +107,7 @@ impl NewDefault {
         }
     }
 
-    /// Undoes it in the values that the stack file left open.
+    /// Restores the earlier default for settings that the stack file omits.
     fn undo_in_stack(self, stack: &mut Stack) {
         match self {
             NewDefault::Memory => {
@@ -132,7 +133,7 @@ impl NewDefault {
         }
     }
 
-    /// Undoes the rest of it.
+    /// Undoes the parts of the change that `undo_in_stack` cannot express as settings.
     fn undo_in_template(self, stack: &Stack, template: &mut Value) {
         let etcd = &mut template["spec"]["containers"][0];
         match self {
@@ -164,7 +165,7 @@ impl NewDefault {
     }
 }
 
-/// The same desired state with the defaults of the release that made this pod template.
+/// Rebuilds `wanted` with the defaults of the release that created `template`.
 pub fn with_defaults_of(wanted: Desired, template: &Value) -> Desired {
     let waiting: Vec<NewDefault> =
         NewDefault::ALL.into_iter().filter(|one| one.is_missing_from(&wanted.stack, template)).collect();
@@ -180,7 +181,7 @@ pub fn with_defaults_of(wanted: Desired, template: &Value) -> Desired {
     Desired { pod: kept.pod_of(0), waiting, ..kept }
 }
 
-/// Removes the variable that the tool derives from the memory limit, unless the stack file sets it.
+/// Removes `GOMEMLIMIT` from the etcd container, unless the stack file sets it explicitly.
 pub fn without_go_memory_limit(stack: &Stack, etcd: &mut Value) {
     if !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT) {
         without_variable(etcd, GO_MEMORY_LIMIT);
@@ -201,7 +202,7 @@ fn number(etcd: &Value, name: &str) -> Option<u64> {
     option(etcd, name)?.parse().ok()
 }
 
-/// Whether a container has etcd's own defaults for the log, and the stack would get others.
+/// Returns true if the container has etcd's own WAL defaults, and our current defaults differ from them.
 fn has_usual_log(stack: &Stack, etcd: &Value) -> bool {
     let wanted = &stack.etcd;
     let lacks_files = wanted.log_files.is_some() && number(etcd, "max-wals").is_none();
@@ -210,8 +211,8 @@ fn has_usual_log(stack: &Stack, etcd: &Value) -> bool {
         && (wanted.snapshot_count != USUAL_SNAPSHOT_COUNT || lacks_files)
 }
 
-/// Whether a container has the limit that its quota got before tiny values were allowed for, and the stack
-/// would get a higher one.
+/// Returns true if the container has the default memory limit from before [`NewDefault::TinyValues`], and the
+/// current default is higher.
 fn has_lower_memory_limit(stack: &Stack, etcd: &Value) -> bool {
     let limit = etcd["resources"]["limits"]["memory"].as_str().and_then(|text| text.parse::<Quantity>().ok());
     let former = |quota| stack.limit_without_tiny_values(quota);

@@ -1,7 +1,7 @@
-//! The objects of a stack's guard: its mandate, its identity, and its pod.
+//! The objects that run a stack's guard: a mandate ConfigMap, a ServiceAccount with its Role, and a Deployment.
 //!
-//! Each stack has its own guard. A shared one would hold the key of every authority, and one bad
-//! upgrade would hit every stack.
+//! Each stack has its own guard. A shared guard would hold every CA key, and one bad upgrade would affect every
+//! stack.
 
 use serde_json::json;
 
@@ -19,7 +19,7 @@ pub use mandate::approved;
 pub(crate) use role::{Rule, rules_to_repair};
 pub(crate) use view::{VIEW, how_to_grant, repairs_with_a_view};
 
-/// In the order in which they are created.
+/// Returns the guard's objects in creation order, or nothing if the stack has no guard.
 pub(super) fn objects(desired: &Desired) -> Vec<Object> {
     let Desired { stack, names, .. } = desired;
     let Some(guard) = &stack.guard else { return Vec::new() };

@@ -1,4 +1,4 @@
-//! The pods that work beside the members: backups, drills, restores, probes and defragmentation.
+//! Helper pods for backups, drills, restores, probes and defragmentation.
 
 pub mod backup;
 pub mod disk;
@@ -17,7 +17,7 @@ use serde_json::Value;
 use super::Names;
 use crate::{stack::Stack, value::object::Object};
 
-/// The folder that the containers of a job share.
+/// The directory that a job's containers share.
 pub const SHARED: &str = "/incoming";
 
 /// Every CronJob of a stack.
@@ -27,12 +27,12 @@ pub fn cron_jobs(stack: &Stack, names: &Names) -> Vec<Object> {
     defragment.into_iter().chain(backup).collect()
 }
 
-/// Whether any such pod connects to the members.
+/// Returns true if the stack has defragmentation or backup pods, which connect to the members.
 pub fn asks_members(stack: &Stack) -> bool {
     stack.maintenance.is_some() || stack.bucket_for_pods().is_some()
 }
 
-/// Appends to a list, which need not exist yet.
+/// Appends to a JSON array, creating it if necessary.
 pub(super) fn append(list: &mut Value, more: impl IntoIterator<Item = Value>) {
     *list = list.as_array().into_iter().flatten().cloned().chain(more).collect();
 }

@@ -2,7 +2,7 @@
 
 use crate::value::{field::is_in, object::Kind};
 
-/// A field with everything below it, and the keys that can determine it.
+/// An object kind, a field (including its children), and the stack file keys that can affect the field.
 type Row = (Kind, &'static str, &'static [&'static str]);
 
 const ETCD: &str = "spec.template.spec.containers[etcd]";
@@ -36,7 +36,7 @@ const OF_A_KIND: &[Row] = &[
     (Kind::Service, "spec.loadBalancerSourceRanges", &["service.source_ranges"]),
 ];
 
-/// Fields of the etcd container, relative to it.
+/// Fields of the etcd container, with paths relative to the container.
 const OF_ETCD: &[(&str, &[&str])] = &[
     (".image", &["cluster.version", "image.repository", "image.tag", "image.digest"]),
     (".resources.requests.ephemeral-storage", &["resources.requests", "storage.size"]),
@@ -55,7 +55,7 @@ const OF_ETCD: &[(&str, &[&str])] = &[
     (".args[--log-level]", &["etcd.log_level"]),
 ];
 
-/// Fields of the claim template, relative to it.
+/// Fields of the volume claim template, with paths relative to the template.
 const OF_CLAIMS: &[(&str, &[&str])] = &[
     ("spec.resources", &["storage.size"]),
     ("spec.storageClassName", &["storage.class"]),
@@ -66,11 +66,11 @@ const OF_CLAIMS: &[(&str, &[&str])] = &[
 /// Fields of every kind.
 const OF_ALL: &[(&str, &[&str])] = &[("metadata.labels", &["stack.labels"])];
 
-/// The keys that can determine a field; none if they are not known.
+/// Returns the stack file keys that can affect a field, or an empty slice if they are unknown.
 pub fn keys(kind: Kind, field: &str) -> &'static [&'static str] {
     let of_etcd = if kind == Kind::StatefulSet { field.strip_prefix(ETCD) } else { None };
     let in_etcd = of_etcd.and_then(|rest| OF_ETCD.iter().find(|row| is_in(rest, row.0)));
-    // In a cluster that another tool made, the template can have any name.
+    // In an adopted cluster, the volume claim template can have any name.
     let claim = field.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
     let in_claims = || OF_CLAIMS.iter().find(|row| claim.is_some_and(|(_, rest)| is_in(rest, row.0)));
     let of_kind = || OF_A_KIND.iter().find(|row| row.0 == kind && is_in(field, row.1)).map(|row| row.2);

@@ -1,4 +1,4 @@
-//! The frame of an object: its names, the labels that identify it as the stack's, and its optional fields.
+//! Helpers that build an object's metadata and set its optional fields.
 
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ use crate::{
 pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
     let mut labels = stack.labels.clone();
     labels.extend(names.our_labels());
-    // Monitors may look for Services by the labels that they came with.
+    // Existing monitors may select an adopted cluster's Services by their original labels.
     labels.extend(names.inherited.labels.clone());
     labels.insert(super::MANAGED_BY.to_owned(), super::FIELD_MANAGER.to_owned());
     let mut metadata = json!({ "name": key.name });
@@ -27,7 +27,7 @@ pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
     metadata
 }
 
-/// An object with that metadata and these further fields.
+/// Builds an object from the standard [`metadata`] and the top-level fields in `rest`.
 pub fn object(stack: &Stack, names: &Names, key: ObjectKey, rest: Value) -> Object {
     let mut body = json!({
         "apiVersion": key.kind.api_version(),
@@ -40,14 +40,14 @@ pub fn object(stack: &Stack, names: &Names, key: ObjectKey, rest: Value) -> Obje
     Object { key, body }
 }
 
-/// A pod or a claim, whose metadata gets the name and the namespace of its key.
+/// Builds a pod or PVC, taking its name and namespace from `key`.
 pub fn named(kind: Kind, key: ObjectKey, mut metadata: Value, spec: &Value) -> Object {
     (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
     let body = json!({ "apiVersion": "v1", "kind": kind.api_kind(), "metadata": metadata, "spec": spec });
     Object { key, body }
 }
 
-/// Sets a field, unless the value is `None` or has no items: the API server would drop that.
+/// Sets a field unless the value is `None` or an empty collection, which the API server would drop.
 pub fn set_if_any(object: &mut Value, field: &str, value: impl Serialize) {
     match json!(value) {
         Value::Null => {}

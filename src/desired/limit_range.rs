@@ -1,14 +1,14 @@
-//! Raises the resources of our small containers to what the LimitRanges of a namespace demand.
+//! Raises the resources of helper containers to satisfy a namespace's LimitRanges.
 //!
-//! For example, `etcdctl` requests 10m CPU. A minimum of 100m admits the members, but would refuse their
-//! defragmentation, so that pod requests 100m there. Members are never adjusted: `[resources]` decides for them.
+//! For example, `etcdctl` requests 10m CPU. A minimum of 100m would admit the members but reject the
+//! defragmentation pod, so we raise its request to 100m. Members always get exactly what `[resources]` says.
 //! <https://kubernetes.io/docs/concepts/policy/limit-range/>
 
 use serde_json::{Value, json};
 
 use crate::value::{object::DISK, quantity::Quantity};
 
-/// Whether the API server has refused a pod for a reason that [`fit`] can remove.
+/// Returns true if the API server rejected a pod for a reason that [`fit`] can fix.
 pub fn demands_more(refusal: &str) -> bool {
     refusal.contains("minimum ") && refusal.contains(" usage per ")
         || refusal.contains("limit to request ratio")

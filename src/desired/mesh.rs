@@ -1,4 +1,4 @@
-//! What service meshes go by: which pods get a sidecar, and where its connections come from.
+//! Detects and disables service mesh sidecars.
 //! <https://istio.io/latest/docs/setup/additional-setup/sidecar-injection/>
 
 use std::{
@@ -10,20 +10,20 @@ use crate::value::object::{Object, items};
 
 type Texts = BTreeMap<String, String>;
 
-/// Where the connections that a [`Mesh`] passes on seem to come from.
+/// The source addresses of connections that a [`Mesh`] sidecar forwards.
 pub const SIDECAR_ADDRESSES: [IpAddr; 2] =
     [IpAddr::V4(Ipv4Addr::new(127, 0, 0, 6)), IpAddr::V6(Ipv6Addr::new(0, 0, 0, 0, 0, 0, 0, 6))];
 
 /// A mesh whose sidecar hides the address of a caller behind [`SIDECAR_ADDRESSES`].
 pub struct Mesh {
-    /// What people call it.
+    /// The product name, for messages.
     pub name: &'static str,
-    /// The annotation of a pod with the ports that bypass the sidecar.
+    /// The pod annotation that lists the inbound ports that bypass the sidecar.
     pub bypass: &'static str,
     container: &'static str,
-    /// The label that keeps the sidecar out of a pod, with its value.
+    /// The name and value of the pod label that disables injection.
     opt_out: (&'static str, &'static str),
-    /// Labels of a namespace or a pod that ask for the sidecar, unless their value says no.
+    /// Namespace or pod labels that enable injection, unless set to `false` or `disabled`.
     opt_in: &'static [&'static str],
 }
 
@@ -56,7 +56,7 @@ impl Mesh {
         MESHES.iter().find(|mesh| all().any(|container| container["name"] == mesh.container))
     }
 
-    /// The mesh that labels ask for. Whether it is installed is not known.
+    /// Returns the mesh whose sidecar the pod's or namespace's labels request. The mesh may not be installed.
     pub fn asked_for(namespace: &Object, pod: &Object) -> Option<&'static Mesh> {
         MESHES.iter().find(|mesh| {
             let (name, no) = mesh.opt_out;
@@ -66,7 +66,7 @@ impl Mesh {
         })
     }
 
-    /// Whether the annotations of a pod let etcd see the address of whoever connects to this port.
+    /// Returns true if the pod's annotations let etcd see the real source address of connections to `port`.
     pub fn shows_callers(&self, pod: &Object, port: u16) -> bool {
         let lists =
             |ports: &str| ports.split(',').any(|one| one.trim() == "*" || one.trim().parse() == Ok(port));
@@ -78,7 +78,7 @@ impl Mesh {
     }
 }
 
-/// Keeps sidecars out of a pod, whatever its namespace asks for.
+/// Disables sidecar injection for a pod, even if its namespace enables it.
 pub fn opt_out(labels: &mut Texts, annotations: &mut Texts) {
     for all in [&mut *labels, &mut *annotations] {
         all.retain(|name, value| !name.ends_with("/inject") || says_no(value));

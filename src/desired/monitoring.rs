@@ -1,5 +1,4 @@
-//! What the Prometheus operator needs to watch the members: where their metrics are, and when
-//! someone has to be told.
+//! PodMonitors and alerting rules for the Prometheus operator.
 //! <https://prometheus-operator.dev/docs/api-reference/api/>
 
 use serde::Serialize;
@@ -18,7 +17,7 @@ pub mod expiry;
 mod guard_alerts;
 mod quiet_alerts;
 
-/// The objects that the stack file asks for.
+/// Returns the monitoring objects that the stack file enables.
 pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
     let Monitoring { pod_monitor, rules, labels: given, separate_job_labels, .. } = &stack.monitoring;
     let monitor = json!({
@@ -46,10 +45,12 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
     labelled.collect()
 }
 
-/// The PodMonitor of a guard or a streamer, whose own labels say which stack a number is about.
+/// Builds the PodMonitor spec for a guard or streamer. It sets `honorLabels`, because their metrics already have
+/// labels that identify the stack.
 ///
-/// The operator names the job `NAMESPACE/NAME`, and etcd's mixin takes every target with `job=~".*etcd.*"` for a
-/// member. So a `job` that is given must contain neither of those names, nor that of this tool.
+/// The operator's default job label is `NAMESPACE/NAME`, and etcd's mixin treats every target that matches
+/// `job=~".*etcd.*"` as a member. A custom `job` must therefore not include the name of the namespace, the stack
+/// or this tool.
 fn monitor_of_tool(labels: impl Serialize, job: Option<&str>) -> Value {
     let mut endpoint = json!({ "port": "metrics", "honorLabels": true });
     if let Some(job) = job {
@@ -59,8 +60,7 @@ fn monitor_of_tool(labels: impl Serialize, job: Option<&str>) -> Value {
     json!({ "selector": { "matchLabels": labels }, "podMetricsEndpoints": [endpoint] })
 }
 
-/// Each with the time for which it must hold, and what it means. The limits for disks are
-/// those of etcd's documentation: <https://etcd.io/docs/v3.6/faq/>
+/// Builds the alerting rules. The disk latency thresholds come from <https://etcd.io/docs/v3.6/faq/>.
 fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let Names { stack: name, namespace, .. } = names;
     let members = usize::from(stack.members);
@@ -136,8 +136,8 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     absent.into_iter().chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
 }
 
-/// The smallest heap of a while is what no garbage collection frees. Resident memory would also count the
-/// database, which the kernel can drop.
+/// Alerts on the minimum heap size over ten minutes, which approximates the live heap. Resident memory would
+/// include the memory-mapped database, which the kernel can reclaim.
 fn memory_alert(stack: &Stack, of: &str) -> Option<Value> {
     if stack.ownership.tolerate.iter().any(|one| one.field.ends_with("limits.memory")) {
         return None;
@@ -154,7 +154,7 @@ fn memory_alert(stack: &Stack, of: &str) -> Option<Value> {
     ))
 }
 
-/// Only the kubelet knows what the log takes beside the database.
+/// Uses the kubelet's volume metrics, because etcd's database size does not include the WAL.
 fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let Names { stack: name, namespace, inherited, .. } = names;
     let of =
@@ -173,7 +173,7 @@ fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
     })
 }
 
-/// A streamer without a snapshot does not serve the number at all.
+/// Treats a missing metric as lag, because the streamer does not export it until there is a snapshot.
 fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let of = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
     let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{of}}}) or vector(0))");
@@ -183,7 +183,7 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
             "EtcdContinuousBackupBehind",
             "warning",
             "5m",
-            // The number is as old as the last scrape.
+            // The threshold leaves room for the time since the last scrape.
             format!("time() - {stored} > 120"),
             &format!(
                 "its changes do not reach the bucket; `kubectl -n {} logs deployment/{}` says why",
@@ -194,7 +194,7 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     })
 }
 
-/// The release workflow says which repository it runs in.
+/// The default runbook URL. The release workflow sets it to point to the repository that it builds from.
 const RUNBOOK: &str = match option_env!("ETCDCTL_STACK_RUNBOOK") {
     Some(url) => url,
     None => "docs/alerts.md",

@@ -1,5 +1,5 @@
-//! The names of all objects and members. They can never change, because they are
-//! in peer URLs, claims and certificates, and a new name would mean moving data.
+//! The names of all objects and members. These must never change: they appear in peer URLs, PVC names and
+//! certificates, so renaming would mean moving data.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,21 +27,21 @@ pub struct Names {
     pub namespace: String,
     /// The cluster's DNS domain.
     pub domain: String,
-    /// Ports, because they are part of URLs.
+    /// The ports to use in URLs.
     pub ports: Ports,
-    /// Whether members connect to each other with TLS, for the same reason.
+    /// Whether peer URLs use `https`.
     pub peer_tls: bool,
-    /// The Secret with the authority for clients and servers, unless it is generated.
+    /// The Secret to import the client CA from. `None` if no CA is imported.
     pub authority: Option<String>,
-    /// The Secrets that another program writes.
+    /// The externally managed certificate Secrets.
     pub existing: Existing,
-    /// Names that came with the cluster.
+    /// The names that an adopted cluster keeps.
     pub inherited: Inherited,
     /// Whether members keep their data in their pods.
     pub data_in_pods: bool,
-    /// The folder on each volume below which its member has a folder of its own.
+    /// `cluster.data_folder`. If set, a member's data directories are under `<own_folder>/<member>` on its volume.
     pub own_folder: Option<String>,
-    /// The finalizers of other programs that remove them by themselves.
+    /// Finalizers that we expect their controllers to remove without help.
     pub trusted_finalizers: BTreeSet<String>,
 }
 
@@ -71,8 +71,8 @@ impl Names {
         Names::by_default("orders", "etcd")
     }
 
-    /// The names of a stack whose file sets nothing else. Those of the journal, the lock, the guard and
-    /// the StatefulSet are the same for every file.
+    /// The names of a stack with default settings. The names of the journal, lock, guard and StatefulSet are
+    /// correct for any settings.
     pub(crate) fn by_default(stack: &str, namespace: &str) -> Self {
         let ports = Ports { client: 2379, peer: 2380, metrics: 2381 };
         let [stack, namespace, domain] = [stack, namespace, "cluster.local"].map(str::to_owned);
@@ -111,12 +111,12 @@ impl Names {
         self.given_or(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
     }
 
-    /// The folder with the data on each volume.
+    /// The name of the initial data directory on each volume, before any restore.
     pub fn data_folder(&self) -> &str {
         self.inherited.data_dir.as_deref().unwrap_or("data")
     }
 
-    /// The path of such a folder in a pod that mounts this member's volume.
+    /// The absolute path of the data directory `folder` in a pod that mounts the member's volume.
     pub(crate) fn data_path(&self, member: &str, folder: &str) -> String {
         format!("{DATA_MOUNT}/{}", self.on_volume(member, folder))
     }
@@ -135,15 +135,15 @@ impl Names {
         }
     }
 
-    /// The Secret with the password of `root`, and its key there.
+    /// The Secret and data key that hold the `root` password of an adopted cluster.
     pub fn root_password(&self) -> Option<(ObjectKey, &str)> {
         let (secret, key) = self.inherited.root_password.as_ref()?.split_once('/')?;
         Some((ObjectKey::new(Kind::Secret, &self.namespace, secret), key))
     }
 
-    /// The labels that all of the stack's objects and pods have. Services, the budget and the
-    /// StatefulSet select pods by them, unless the cluster came with labels of its own. The
-    /// last one keeps them from selecting the pods of a Helm release with the same name.
+    /// The standard labels of the stack's objects and member pods. They are also the pod selector, unless an
+    /// adopted cluster has its own. `STACK_LABEL` keeps that selector from matching a Helm release of the same
+    /// name.
     pub(super) fn our_labels(&self) -> BTreeMap<String, String> {
         [
             ("app.kubernetes.io/name", "etcd"),
@@ -155,7 +155,7 @@ impl Names {
         .into()
     }
 
-    /// The labels that all members' pods have, and no others.
+    /// The labels that select exactly the members' pods.
     pub fn selector(&self) -> BTreeMap<String, String> {
         if self.inherited.labels.is_empty() { self.our_labels() } else { self.inherited.labels.clone() }
     }
@@ -175,8 +175,7 @@ impl Names {
         self.cron_job("-backup")
     }
 
-    /// If the stack's name leaves no room for the suffix, its end is replaced by a hash, which
-    /// keeps apart stacks whose names begin alike.
+    /// Shortens the stack's name if the suffix would not fit. A hash keeps names with a common prefix distinct.
     fn cron_job(&self, suffix: &str) -> ObjectKey {
         if self.stack.len() + suffix.len() <= LONGEST_CRON_JOB {
             return self.key(Kind::CronJob, suffix);
@@ -211,7 +210,7 @@ impl Names {
         self.key(Kind::ConfigMap, "-bootstrap")
     }
 
-    /// The authority of one side.
+    /// The Secret of the client or peer CA.
     pub fn authority(&self, side: Side) -> ObjectKey {
         match side {
             Side::Client => self.client_authority(),
@@ -219,7 +218,7 @@ impl Names {
         }
     }
 
-    /// The certificate that every member presents to one side.
+    /// The Secret of the certificate that members present to clients or to peers.
     pub fn mounted(&self, side: Side) -> ObjectKey {
         match side {
             Side::Client => self.server_secret(),
@@ -227,8 +226,8 @@ impl Names {
         }
     }
 
-    /// The certificate that members are asked with: this tool's own, or the one that they
-    /// present to each other.
+    /// The Secret of the certificate used to connect to a member: the operator's on the client port, and the peer
+    /// certificate on the peer port.
     pub fn presented(&self, side: Side) -> ObjectKey {
         match side {
             Side::Client => self.operator_secret(),
@@ -236,12 +235,12 @@ impl Names {
         }
     }
 
-    /// The authority for clients and servers.
+    /// The Secret of the CA that signs client and server certificates.
     pub fn client_authority(&self) -> ObjectKey {
         self.key(Kind::Secret, "-client-ca")
     }
 
-    /// The authority for peers.
+    /// The Secret of the CA that signs the peer certificate.
     pub fn peer_authority(&self) -> ObjectKey {
         self.key(Kind::Secret, "-peer-ca")
     }
@@ -267,8 +266,8 @@ impl Names {
         provided.map_or_else(|| self.key(Kind::Secret, part), |provided| self.certificate_in(provided))
     }
 
-    /// Everything that is known about a certificate is kept by the key of its Secret. A second one in the same
-    /// Secret is told apart as `SECRET:KEY`, which is the name of no object.
+    /// Returns the key that identifies an external certificate, which is normally that of its Secret. A second
+    /// certificate in the same Secret gets the name `SECRET:KEY`, which cannot collide with a real object.
     fn certificate_in(&self, Provided { secret, keys, .. }: &Provided) -> ObjectKey {
         let first = [&self.existing.client, &self.existing.peer]
             .into_iter()
@@ -282,12 +281,12 @@ impl Names {
         ObjectKey::new(Kind::Secret, &self.namespace, &name)
     }
 
-    /// The Secret with an authority that the client authority is a copy of.
+    /// The Secret that the client CA is imported from, if any.
     pub fn imported(&self) -> Option<ObjectKey> {
         self.authority.as_ref().map(|secret| ObjectKey::new(Kind::Secret, &self.namespace, secret))
     }
 
-    /// The certificates that another program writes, each once.
+    /// The externally managed certificates, without duplicates.
     pub fn provided(&self) -> BTreeMap<ObjectKey, &Provided> {
         let Existing { client, peer, operator, .. } = &self.existing;
         let all = [operator, peer, client].into_iter().flatten();
@@ -299,33 +298,32 @@ impl Names {
         ObjectKey::new(Kind::Secret, &self.namespace, &user.secret)
     }
 
-    /// The journal.
+    /// The ConfigMap that stores the journal.
     pub fn journal(&self) -> ObjectKey {
         Names::journal_of(&self.namespace, &self.stack)
     }
 
-    /// The same for a stack of which only the name is known.
+    /// Like [`Self::journal`], for callers that have no stack file.
     pub(crate) fn journal_of(namespace: &str, stack: &str) -> ObjectKey {
         ObjectKey::new(Kind::ConfigMap, namespace, &format!("{stack}-journal"))
     }
 
-    /// A text whose commands name this stack in the place of its file.
+    /// Rewrites the commands in `text` to use `-n NAMESPACE NAME` instead of `FILE`.
     pub(crate) fn in_commands(&self, text: &str) -> String {
         with_stack(text, &self.as_arguments())
     }
 
-    /// How a command names this stack without its file.
+    /// The command-line arguments that select this stack without a stack file.
     pub(crate) fn as_arguments(&self) -> String {
         format!("-n {} {}", self.namespace, self.stack)
     }
 
-    /// The lock.
+    /// The Lease that locks the stack during a run.
     pub fn lease(&self) -> ObjectKey {
         self.key(Kind::Lease, "-lock")
     }
 
-    /// Whether a run of this stack can create this object, whatever its stack
-    /// file says.
+    /// Returns true if some stack file could make a run of this stack create the object.
     pub fn may_make(&self, key: &ObjectKey) -> bool {
         match key.kind {
             Kind::Namespace => *key == self.namespace_key(),
@@ -334,7 +332,7 @@ impl Names {
         }
     }
 
-    /// The member, and its pod, of an ordinal.
+    /// The name of the member with this ordinal, which is also its pod's name.
     pub fn member(&self, ordinal: usize) -> String {
         format!("{}-{ordinal}", self.stack)
     }
@@ -344,8 +342,8 @@ impl Names {
         ObjectKey::new(Kind::Pod, &self.namespace, &self.member(ordinal))
     }
 
-    /// What holds the data of an ordinal: a claim, or the pod itself. Its UID says whether it
-    /// is still the same data.
+    /// The object that holds a member's data: its PVC, or its pod if members have no volumes. A new UID means that
+    /// the data has been replaced.
     pub fn claim(&self, ordinal: usize) -> ObjectKey {
         if self.data_in_pods {
             return self.pod(ordinal);
@@ -354,29 +352,29 @@ impl Names {
         ObjectKey::new(Kind::PersistentVolumeClaim, &self.namespace, &name)
     }
 
-    /// The same in words.
+    /// Describes [`Self::claim`] for a message, such as "PVC `data-orders-0`".
     pub fn holder(&self, ordinal: usize) -> String {
         let kind = if self.data_in_pods { "pod" } else { "PVC" };
         format!("{kind} `{}`", self.claim(ordinal).name)
     }
 
-    /// The DNS name of a pod, without the cluster's domain: the resolver's search
-    /// list adds it, so that it is not part of any URL.
+    /// The DNS name of a pod. It omits the cluster domain, which the resolver's search list adds, so that URLs do
+    /// not depend on the domain.
     pub fn host(&self, ordinal: usize) -> String {
         format!("{}.{}.{}.svc", self.member(ordinal), self.peer_service().name, self.namespace)
     }
 
-    /// The name of a pod in its certificate for clients.
+    /// The DNS name of a pod as it appears in the server certificate.
     pub(crate) fn client_host(&self, ordinal: usize) -> String {
         self.host(ordinal) + &self.client_domain()
     }
 
-    /// The name by which one side connects to a pod, and which that side's certificate must have.
+    /// The DNS name that clients or peers use for a pod. The pod's certificate for that side must cover it.
     pub(crate) fn host_for(&self, side: Side, ordinal: usize) -> String {
         if side == Side::Client { self.client_host(ordinal) } else { self.host(ordinal) }
     }
 
-    /// What the name for clients has after `.svc`.
+    /// The suffix after `.svc` in host names for clients: either `.DOMAIN` or nothing.
     pub(crate) fn client_domain(&self) -> String {
         if self.existing.names_with_domain { format!(".{}", self.domain) } else { String::new() }
     }
@@ -392,7 +390,7 @@ impl Names {
         ["http", "https"].map(|scheme| format!("{scheme}://{}:{}", self.host(ordinal), self.ports.peer))
     }
 
-    /// The ordinal of the member at the address of this peer URL, among the first nine.
+    /// Returns the ordinal whose host and port match `peer_url`. Only searches below [`ORDINALS`].
     pub fn ordinal_of(&self, peer_url: &str) -> Option<usize> {
         (0..ORDINALS).find(|ordinal| same_address(&self.peer_url(*ordinal), peer_url))
     }
@@ -402,12 +400,12 @@ impl Names {
         self.ordinal_of(member.peer_urls.first()?)
     }
 
-    /// The ordinal of the member or pod with this name, among the first nine.
+    /// Returns the ordinal of the member or pod with this name. Only searches below [`ORDINALS`].
     pub fn ordinal_named(&self, member: &str) -> Option<usize> {
         (0..ORDINALS).find(|ordinal| self.member(*ordinal) == member)
     }
 
-    /// The object with the name that the stack file gives it, or else with ours.
+    /// Uses `name` if it is set, and otherwise the stack's name plus `suffix`.
     fn given_or(&self, kind: Kind, name: Option<&String>, suffix: &str) -> ObjectKey {
         name.map_or_else(|| self.key(kind, suffix), |name| ObjectKey::new(kind, &self.namespace, name))
     }
@@ -417,8 +415,7 @@ impl Names {
     }
 }
 
-/// How many ordinals certificates include from the start: more than the seven
-/// voters of the largest stack.
+/// The number of ordinals that certificates cover in advance. It exceeds the maximum of seven voters.
 pub const ORDINALS: usize = 9;
 
 #[cfg(test)]

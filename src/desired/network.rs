@@ -1,4 +1,4 @@
-//! Who can connect to the members.
+//! The NetworkPolicy that controls who can connect to the members.
 
 use serde_json::{Value, json};
 
@@ -12,12 +12,12 @@ use crate::{
     value::object::Object,
 };
 
-/// A policy that lets only members connect to the peer port, and to the other two whom the stack
-/// file names, or everyone. The kubelet's probes and port-forwards are not affected.
+/// Builds the NetworkPolicy. Only members may use the peer port. The client and metrics ports are open to everyone
+/// unless the stack file lists sources. Kubelet probes and port-forwards are not affected.
 pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     let members = json!({ "podSelector": { "matchLabels": names.selector() } });
     let ports = &names.ports;
-    // What the stack does by itself is not up to the file.
+    // Always admit the stack's own jobs, guard and streamer.
     let clients = network.clients.clone().map(|mut clients| {
         let pods = json!({ "podSelector": { "matchLabels": schedule::pod_labels(names) } });
         clients.extend(jobs::asks_members(stack).then_some(pods));
@@ -40,7 +40,7 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     labels::object(stack, names, names.network_policy(), json!({ "spec": spec }))
 }
 
-/// For Kubernetes, an empty list is everyone. In the stack file it is nobody.
+/// Returns no rule for an empty list, which means "deny all" in the stack file but "allow all" in Kubernetes.
 fn rule(port: u16, from: Option<&Vec<Value>>) -> Option<Value> {
     let ports = json!([{ "protocol": "TCP", "port": port }]);
     match from {

@@ -1,24 +1,24 @@
 //! Annotations that keep Argo CD from deleting the stack's objects.
 //!
-//! Argo CD 2 counts every object without an owner as part of an application if its label
-//! `app.kubernetes.io/instance` is the application's name, in any namespace. A stack is often
-//! named after the application that it serves, and the label is part of selectors that can never
-//! change. Pods and claims are exposed too, while their StatefulSet is gone.
+//! Argo CD 2 assigns an ownerless object in any namespace to the Application named in its
+//! `app.kubernetes.io/instance` label. A stack is often named after the application that it serves, and we cannot
+//! drop the label because it is part of immutable selectors. Pods and PVCs are also at risk while their
+//! StatefulSet is deleted.
 //! <https://argo-cd.readthedocs.io/en/stable/user-guide/resource_tracking/>
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-/// Each annotation, with its options.
+/// The names and values of the annotations that protect an object from Argo CD.
 pub const PROTECTION: [(&str, &str); 2] = [
     // Neither a sync nor the deletion of the application deletes the object.
     ("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"),
-    // The application is not shown as out of sync because of it.
+    // The object does not make the application appear out of sync.
     ("argocd.argoproj.io/compare-options", "IgnoreExtraneous"),
 ];
 
-/// These annotations, with the protection added. Options that are already set keep their values.
+/// Merges [`PROTECTION`] into `annotations`. Options that are already set keep their values.
 pub fn protected(mut annotations: BTreeMap<String, String>) -> BTreeMap<String, String> {
     for (name, ours) in PROTECTION {
         let options = with_options(annotations.get(name).map(String::as_str), ours);
@@ -27,7 +27,7 @@ pub fn protected(mut annotations: BTreeMap<String, String>) -> BTreeMap<String, 
     annotations
 }
 
-/// The annotations to set on an object so that it is protected; none if it is.
+/// Returns the annotations that must be set to protect an object. Empty if it is already protected.
 pub fn missing_protection(body: &Value) -> BTreeMap<String, String> {
     let missing = |(name, ours): (&str, &str)| {
         let present = body["metadata"]["annotations"][name].as_str();
@@ -37,7 +37,7 @@ pub fn missing_protection(body: &Value) -> BTreeMap<String, String> {
     PROTECTION.into_iter().filter_map(missing).collect()
 }
 
-/// Whether a field with this value, as a plan shows it, holds nothing but these annotations and Helm's.
+/// Returns true if a field in a plan's diff contains only the annotations that protect against Argo CD and Helm.
 pub fn is_protection(field: &str, value: Option<&Value>) -> bool {
     let is_ours =
         |text: &str| PROTECTION.iter().chain([&super::KEPT_FROM_HELM]).any(|(name, _)| text.contains(name));

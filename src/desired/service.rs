@@ -1,7 +1,7 @@
-//! The two Services: a headless one for members, and one with an address for
-//! clients. There must only be one headless Service: with two, each pod would
-//! have two names in reverse DNS, in random order, and etcd checks peers by
-//! reverse DNS.
+//! The headless Service for peers, and the regular Service for clients.
+//!
+//! Only one Service may be headless. etcd checks peers by reverse DNS, and a second headless Service would give
+//! each pod two names, returned in random order.
 
 use serde_json::{Value, json};
 
@@ -11,8 +11,8 @@ use super::{
 };
 use crate::{stack::Stack, value::object::Object};
 
-/// The Service by which members find each other, even before they are Ready:
-/// joining members and learners never are.
+/// Builds the headless Service. It includes pods that are not Ready, because joining members and learners never
+/// are.
 pub fn peer(stack: &Stack, names: &Names) -> Object {
     let ports = stack.ports;
     let spec = json!({
@@ -25,7 +25,7 @@ pub fn peer(stack: &Stack, names: &Names) -> Object {
     labels::object(stack, names, names.peer_service(), json!({ "spec": spec }))
 }
 
-/// The Service by which clients find Ready voters.
+/// Builds the client Service, which routes to Ready voters.
 pub fn client(stack: &Stack, names: &Names) -> Object {
     let service = &stack.service;
     let mut client_port = port(names, "client", stack.ports.client);
@@ -49,8 +49,8 @@ pub fn client(stack: &Stack, names: &Names) -> Object {
     object
 }
 
-/// By name, a Service finds the port of each pod while its number changes. The pods of
-/// another tool may not name theirs.
+/// Targets the port by name, so that the Service reaches every pod while the port number is being changed. Adopted
+/// pods may have unnamed ports, so for those we use the number.
 fn port(names: &Names, name: &str, number: u16) -> Value {
     let target = if names.inherited.is_nothing() { json!(name) } else { json!(number) };
     json!({ "name": name, "port": number, "targetPort": target, "protocol": "TCP" })

@@ -1,11 +1,10 @@
-//! The StatefulSet, its pod template and its claim template.
+//! The StatefulSet, with its pod template and volume claim template.
 //!
-//! The template contains nothing that is unknown when the plan is made, and
-//! nothing that changes with membership: no token, no certificate, no member
-//! list. So scaling and renewing certificates do not restart anything. Four
-//! fields can never change on a live StatefulSet: `serviceName` and `selector`,
-//! which are final, and `podManagementPolicy` and `volumeClaimTemplates`, for
-//! which the StatefulSet is recreated around its pods.
+//! The pod template contains no cluster token, certificate or member list. It is therefore fully known at plan
+//! time, and neither scaling nor renewing certificates restarts a member.
+//!
+//! Four fields of a StatefulSet are immutable. We never change `serviceName` or `selector`. To change
+//! `podManagementPolicy` or `volumeClaimTemplates`, we recreate the StatefulSet and leave its pods running.
 
 use std::collections::BTreeMap;
 
@@ -36,10 +35,10 @@ pub(super) use arguments::{
 pub use container::{GO_MEMORY_LIMIT, for_data, go_memory_limit, image, locked_down};
 pub use listening::{accepted_clients, is_without_clients, without_clients};
 
-/// The annotation of the pod template that says which defaults it has.
+/// The pod template annotation that records which edition of the defaults it uses.
 pub const EDITION_ANNOTATION: &str = "etcdctl-stack/defaults";
 
-/// The current defaults. Templates from before the annotation count as edition 0.
+/// The current edition of the defaults. Templates without the annotation count as edition 0.
 pub const EDITION: u32 = 1;
 
 /// The StatefulSet at its desired size.
@@ -49,8 +48,8 @@ pub fn stateful_set(stack: &Stack, names: &Names) -> Object {
         "replicas": stack.members,
         // A learner is never Ready, so the next pod must not wait for it.
         "podManagementPolicy": "Parallel",
-        // Restarts are steps of a plan. `rollingUpdate` is not set, because the
-        // server does not allow `partition` here.
+        // The plan restarts members itself. We omit `rollingUpdate`, because the API server does not allow
+        // `partition` with `OnDelete`.
         "updateStrategy": { "type": "OnDelete" },
         "persistentVolumeClaimRetentionPolicy": { "whenDeleted": "Retain", "whenScaled": "Retain" },
         "selector": { "matchLabels": names.selector() },
@@ -62,7 +61,7 @@ pub fn stateful_set(stack: &Stack, names: &Names) -> Object {
     labels::object(stack, names, names.stateful_set(), json!({ "spec": spec }))
 }
 
-/// The same StatefulSet with another number of pods.
+/// Returns a copy of the StatefulSet with a different replica count.
 pub fn with_replicas(stateful_set: &Object, replicas: usize) -> Object {
     let mut changed = stateful_set.clone();
     changed.body["spec"]["replicas"] = json!(replicas);
@@ -85,7 +84,7 @@ pub fn pod(stateful_set: &Object, names: &Names, ordinal: usize) -> Object {
     labels::named(Kind::Pod, key, template["metadata"].clone(), &spec)
 }
 
-/// The claim of an ordinal as the controller would create it, if members have claims.
+/// The PVC of an ordinal as the controller would create it. `None` if members have no PVCs.
 pub fn claim(stateful_set: &Object, names: &Names, ordinal: usize) -> Option<Object> {
     let template = stateful_set.body["spec"]["volumeClaimTemplates"].get(0)?;
     let metadata = template["metadata"].clone();
@@ -113,7 +112,7 @@ fn pod_spec(stack: &Stack, names: &Names) -> Value {
         "containers": [container::etcd(stack, names)],
         "volumes": volumes(stack, names),
     });
-    // What another tool has written may belong to root, in a folder that has our group.
+    // An adopted volume may contain files owned by root, even if its top directory already has our group.
     let changes = if names.inherited.is_nothing() { "OnRootMismatch" } else { "Always" };
     spec["securityContext"]["fsGroupChangePolicy"] = json!(changes);
     place(&mut spec, stack, names);
@@ -121,16 +120,16 @@ fn pod_spec(stack: &Stack, names: &Names) -> Value {
     spec
 }
 
-/// On which nodes a pod may run, and as whom its images are pulled.
+/// Gives a pod spec the members' node selector, tolerations, priority class, ServiceAccount and pull Secrets.
 pub fn run_as_members_do(spec: &mut Value, stack: &Stack) {
     let placement = &stack.placement;
     set_if_any(spec, "nodeSelector", &placement.node_selector);
     set_if_any(spec, "tolerations", &placement.tolerations);
     set_if_any(spec, "priorityClassName", &placement.priority_class);
     set_if_any(spec, "serviceAccountName", &stack.pod.service_account);
-    // The server copies it to its old name. If that copy were not ours, it
-    // would be kept when the account is removed, and the server would restore
-    // it from there. (`Convert_v1_PodSpec_To_core_PodSpec`)
+    // The API server copies `serviceAccountName` to the deprecated `serviceAccount` field. We must own both, or
+    // removing the account would leave the copy behind, and the server would restore the name from it
+    // (`Convert_v1_PodSpec_To_core_PodSpec`).
     set_if_any(spec, "serviceAccount", &stack.pod.service_account);
     set_if_any(spec, "imagePullSecrets", pull_secrets(stack));
 }
@@ -140,7 +139,7 @@ pub fn pull_secrets(stack: &Stack) -> Value {
     stack.image.pull_secrets.iter().map(|name| json!({ "name": name })).collect()
 }
 
-/// Who the processes of a pod run as.
+/// The pod-level `securityContext`.
 pub fn security(stack: &Stack) -> Value {
     let pod = &stack.pod;
     if pod.platform_ids {
@@ -163,25 +162,26 @@ fn volumes(stack: &Stack, names: &Names) -> Value {
     ours.into_iter().chain(stack.pod.extra_volumes.iter().cloned()).chain(in_pod(stack, names)).collect()
 }
 
-/// The data of a member that has no claim.
+/// Returns the `emptyDir` data volume, or `None` if members have PVCs.
 fn in_pod(stack: &Stack, names: &Names) -> Option<Value> {
     let folder = match stack.storage.kind {
         StorageKind::Volume => return None,
         StorageKind::Memory => json!({ "sizeLimit": stack.storage.size, "medium": "Memory" }),
-        // On disk, a `sizeLimit` makes no write fail: the kubelet evicts the pod, with its data.
+        // No `sizeLimit`: on disk, exceeding it makes the kubelet evict the pod and delete its data, instead of
+        // failing the write.
         StorageKind::Node => json!({}),
     };
     Some(json!({ "name": names.inherited.claim, "emptyDir": folder }))
 }
 
-/// The `sizeLimit` of the data in a pod's spec, if that is on the node's disk.
+/// Returns the `sizeLimit` of a pod's data volume, if that volume is an `emptyDir` on the node's disk.
 pub fn data_folder_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
     let folder = &items(&spec["volumes"]).find(|volume| volume["name"] == stack.inherited.claim)?["emptyDir"];
     if folder["medium"] == "Memory" { None } else { folder["sizeLimit"].as_str()?.parse().ok() }
 }
 
-/// Server-side apply merges volumes by name, and one cannot be of two types. So each type has
-/// a name of its own.
+/// Secret volumes and projected volumes get different names. Server-side apply merges volumes by name, so a shared
+/// name could produce an invalid volume with both types.
 fn volume_name(side: Side, provided: Option<&Provided>) -> &'static str {
     match (side, provided) {
         (Side::Client, None) => "tls-server",
@@ -191,7 +191,7 @@ fn volume_name(side: Side, provided: Option<&Provided>) -> &'static str {
     }
 }
 
-/// A volume with `ca.crt`, `tls.crt` and `tls.key`. Another program may name them otherwise.
+/// Builds a volume with `ca.crt`, `tls.crt` and `tls.key`. An external Secret's keys are mapped to those names.
 pub fn certificate(name: &str, secret: &str, provided: Option<&Provided>) -> Value {
     let Some(Provided { secret, keys: [ca, certificate, key], trust }) = provided else {
         return json!({ "name": name, "secret": { "secretName": secret, "defaultMode": 0o440 } });
@@ -231,7 +231,7 @@ fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
     Some(json!({ "podAntiAffinity": rule }))
 }
 
-/// The term of an affinity for the nodes of the pods with these labels.
+/// Returns a pod affinity term that matches the nodes running pods with these labels.
 pub fn on_the_node_of(labels: BTreeMap<String, String>) -> Value {
     json!({ "topologyKey": "kubernetes.io/hostname", "labelSelector": { "matchLabels": labels } })
 }
@@ -254,8 +254,8 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
         "volumeMode": "Filesystem",
     });
     set_if_any(&mut spec, "storageClassName", &storage.class);
-    // The kind is set explicitly because the list is atomic: the server stores it
-    // as sent, and any difference would be a change.
+    // We set `kind` explicitly, because `volumeClaimTemplates` is an atomic list, and any difference from the
+    // stored value counts as a change.
     let mut claim = json!({
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
@@ -266,7 +266,7 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
         },
         "spec": spec,
     });
-    // Options for Argo CD are merged with ours.
+    // Merge the user's Argo CD options with ours.
     let mut metadata = storage.metadata.clone();
     metadata.annotations = protected(metadata.annotations);
     metadata.annotations.retain(|name, _| storage.metadata.annotations.contains_key(name));

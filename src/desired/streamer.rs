@@ -1,7 +1,7 @@
 //! The Deployment that copies every change to the bucket.
 //!
-//! Its pod has what that of a scheduled backup has, and no permissions in Kubernetes. It does not share the
-//! guard's pod, which stands down, is recreated on every update, and needs the API server.
+//! The streamer has the same credentials as a scheduled backup, and no Kubernetes permissions. It runs separately
+//! from the guard, because the guard can become inactive, is recreated on every update, and needs the API server.
 
 use std::collections::BTreeMap;
 
@@ -17,28 +17,28 @@ use crate::{
     value::object::{Kind, Object},
 };
 
-/// How much its segments may take while the bucket is down.
+/// The disk space for buffering change log segments while the bucket is unreachable.
 const SEGMENTS: u64 = 5 << 28;
 
-/// Nothing that selects members, jobs or the guard selects it by these.
+/// The labels of the streamer's pod. They match no selector for members, jobs or the guard.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
     [("app.kubernetes.io/name", "etcdctl-stack-streamer"), ("app.kubernetes.io/instance", &names.stack)]
         .map(|(key, value)| (key.to_owned(), value.to_owned()))
         .into()
 }
 
-/// `None` without `backup.continuous`.
+/// Builds the streamer's Deployment. Returns `None` unless `backup.continuous` is set.
 pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     let backup = stack.continuous().and(stack.backup.as_ref())?;
     let pods = backup.pods()?;
-    // It finds the members by their Service, so it need not change when their number does.
+    // The streamer discovers members through the headless Service, so scaling does not change its arguments.
     let mut arguments = backup::members(stack, names, &[schedule::endpoint(stack, names, 0)]);
     arguments.push(format!("--service={}.{}.svc", names.peer_service().name, names.namespace));
     arguments.push(format!("--bucket={}", backup.bucket));
     arguments.extend(tool::encoding(backup));
     let mut container = tool::container(stack, &pods, "stream", arguments);
     append(&mut container["volumeMounts"], [schedule::operator_mount(stack)]);
-    // A revision of 64 MiB is in memory several times.
+    // The streamer must be able to hold several copies of a 64 MiB revision in memory.
     container["resources"]["limits"]["memory"] = json!("512Mi");
     let mut pod = guard::lasting_pod(stack, names, pod_labels(names));
     pod["spec"]["volumes"] =
@@ -51,8 +51,9 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     spec["terminationGracePeriodSeconds"] = json!(10);
     disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENTS));
     disk::reserve_nothing(spec);
-    // The old pod runs until the new one has caught up. With encryption it must not, or it would keep
-    // storing plain data, or use a key that was withdrawn, while the new one cannot start.
+    // Normally the old pod runs until the new one has caught up. With encryption, we stop it right away.
+    // Otherwise, if the new pod failed to start, the old one could keep storing plaintext or using a withdrawn
+    // key.
     let unavailable = u8::from(!backup.encrypt_to.is_empty());
     let spec = json!({
         "replicas": u8::from(!stack.hibernate),

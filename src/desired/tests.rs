@@ -1,4 +1,4 @@
-//! What must hold for every stack.
+//! Tests of the objects that are built from a stack file.
 
 use std::collections::BTreeSet;
 
@@ -226,7 +226,7 @@ fn the_name_of_the_field_manager_never_changes() {
     assert_eq!([FIELD_MANAGER, OURS], ["etcdctl-stack"; 2]);
 }
 
-/// Every field that is sent, with list items by name.
+/// Collects the path of every leaf field. List items are identified by name.
 fn fields(path: &str, value: &Value, found: &mut BTreeSet<String>) {
     let name = |item: &Value| {
         let name = item.pointer("/metadata/name").or_else(|| item.get("name"))?;
@@ -243,9 +243,8 @@ fn fields(path: &str, value: &Value, found: &mut BTreeSet<String>) {
     }
 }
 
-/// If an apply no longer sets a field, it returns to its default, or it is kept
-/// and no longer has an owner. So a line must only be removed from that file
-/// together with code that corrects the objects that were applied with it.
+/// When an apply stops setting a field, the field either reverts to its default or stays without an owner. Only
+/// remove a line from `fields.txt` if you also add code that migrates existing objects.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#apply-and-update>
 #[test]
 fn no_field_that_was_ever_sent_is_left_out_later() {

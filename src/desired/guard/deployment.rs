@@ -1,4 +1,4 @@
-//! The guard's pod. It has no disruption budget: a drain must never wait for it.
+//! The guard's Deployment. It has no PodDisruptionBudget, because a drain must never wait for the guard.
 
 use std::collections::BTreeMap;
 
@@ -17,19 +17,19 @@ use crate::{
     },
 };
 
-/// Where it serves its metrics.
+/// The metrics port of the guard and the streamer.
 pub const PORT: u16 = 2382;
 
-/// Where a snapshot is until it is in the bucket.
+/// The directory in which the guard keeps a snapshot until it is uploaded.
 pub const SNAPSHOTS: &str = super::super::SHARED;
 
-/// The annotation of its pod with the hash of those of its ServiceAccount.
+/// The pod annotation that holds a hash of the ServiceAccount's annotations.
 const IDENTITY: &str = "etcdctl-stack/identity-sha256";
 
-/// After how many seconds it leaves a node that does not answer. The default is five minutes.
+/// How long the pod stays on a NotReady or unreachable node. Kubernetes defaults to five minutes.
 const LEAVES_AFTER: u32 = 30;
 
-/// Nothing that selects members or jobs selects it by these.
+/// The labels of the guard's pod. They match no selector for members or jobs.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
     [("app.kubernetes.io/name", "etcdctl-stack-guard"), ("app.kubernetes.io/instance", &names.stack)]
         .map(|(key, value)| (key.to_owned(), value.to_owned()))
@@ -45,7 +45,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     };
     let mut pod = lasting_pod(stack, names, pod_labels(names));
     if !guard.service_account_annotations.is_empty() {
-        // A cloud reads the annotations of a ServiceAccount only when a pod is created.
+        // Workload identity webhooks only read these annotations at pod creation, so a change needs a new pod.
         pod["metadata"]["annotations"][IDENTITY] = json!(sha256(&json!(guard.service_account_annotations)));
     }
     let mut container = container(stack, names, &pods);
@@ -65,7 +65,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     }
     json!({
         "replicas": u8::from(!stack.hibernate),
-        // An old guard must not pass for a new one that does not start.
+        // With a rolling update, the old guard would keep running and hide that the new one cannot start.
         "strategy": { "type": "Recreate" },
         "revisionHistoryLimit": 2,
         "selector": { "matchLabels": pod_labels(names) },
@@ -73,14 +73,14 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     })
 }
 
-/// Whether the guard gets into the bucket as its ServiceAccount. On Azure, the label for that makes a webhook add
-/// variables, which would compete with the keys in a Secret.
+/// Returns true if the guard authenticates to the bucket as its ServiceAccount. On Azure, this adds a label that
+/// makes a webhook inject environment variables, which would conflict with credentials from a Secret.
 fn uses_identity(stack: &Stack, guard: &Guard) -> bool {
     let of_backups = stack.backup.as_ref().and_then(|backup| backup.pods()?.service_account);
     guard.bucket_secret.is_none() || of_backups.is_some() || !guard.service_account_annotations.is_empty()
 }
 
-/// The tag follows the tool, so that one plan updates the stack and its guard.
+/// Returns the guard's image. The tag defaults to the tool's version, so one plan updates both stack and guard.
 fn image(guard: &Guard) -> String {
     let last = guard.image.rsplit('/').next().unwrap_or_default();
     let version = env!("CARGO_PKG_VERSION");
@@ -96,7 +96,7 @@ fn container(stack: &Stack, names: &Names, pods: &BucketPods) -> Value {
     container
 }
 
-/// Prepares a container that runs for months, and serves metrics.
+/// Adds the metrics port, readiness probe and malloc setting that a long-running container needs.
 pub fn serving(container: &mut Value) {
     container["ports"] = json!([{ "name": "metrics", "containerPort": PORT, "protocol": "TCP" }]);
     container["readinessProbe"] = json!({ "httpGet": { "path": "/readyz", "port": "metrics" } });
@@ -105,14 +105,14 @@ pub fn serving(container: &mut Value) {
     append(&mut container["env"], [tunables]);
 }
 
-/// A pod for such a container, with these labels.
+/// Builds the pod template for the guard or the streamer, without containers.
 pub fn lasting_pod(stack: &Stack, names: &Names, labels: BTreeMap<String, String>) -> Value {
     let mut metadata = schedule::pod_metadata(stack, names, labels.clone());
     metadata["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] = json!("true");
     json!({ "metadata": metadata, "spec": placed(stack, names, labels) })
 }
 
-/// Where members may run, but on another node if there is one.
+/// Builds a pod spec that allows the same nodes as the members, but prefers a node without a member.
 fn placed(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value {
     let away_from =
         |labels| json!({ "weight": 100, "podAffinityTerm": stateful_set::on_the_node_of(labels) });
@@ -128,7 +128,8 @@ fn placed(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value 
         spec["affinity"]["nodeAffinity"] = nodes.clone();
     }
     spec["tolerations"] = tolerations(&spec["tolerations"]);
-    // With such a toleration, the scheduler may choose the dead node again. The old pod is still there.
+    // A toleration without a key lets the scheduler pick the dead node again. The old pod is still listed on that
+    // node, so we use anti-affinity to avoid it.
     if items(&spec["tolerations"]).any(|one| one["key"].as_str().is_none_or(str::is_empty)) {
         let preferred =
             &mut spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
@@ -137,8 +138,10 @@ fn placed(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value 
     spec
 }
 
-/// Members may stay on a dead node for long, because their volumes are there. The guard's own tolerations
-/// come first, because Kubernetes uses the first that matches a taint, and one without a key matches all.
+/// Returns the members' tolerations, changed so that the pod leaves a dead node quickly.
+///
+/// Members may tolerate a dead node for a long time, because their volumes are there. Our short tolerations come
+/// first, because Kubernetes uses the first match, and a toleration without a key matches every taint.
 fn tolerations(of_members: &Value) -> Value {
     let taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
     let brief = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": LEAVES_AFTER });

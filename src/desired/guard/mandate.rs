@@ -1,7 +1,7 @@
-//! The mandate: what was approved for a guard, in a ConfigMap that the guard cannot write.
+//! The mandate is a ConfigMap that records what the user has approved. The guard cannot write to it.
 //!
-//! The guard rebuilds the stack from the text of the file in the journal. That text alone is no
-//! approval, because the guard writes the journal too. So the mandate has its hash.
+//! The guard reads the stack file from the journal. Since the guard can also write to the journal, that copy does
+//! not prove approval, so the mandate stores the hash of the approved file.
 
 use serde_json::{Map, Value, json};
 
@@ -63,11 +63,11 @@ fn words(stack: &Stack, guard: &Guard, repair: Repair) -> String {
     }
 }
 
-/// The stack that this text of a file describes, if it is the one in the mandate.
+/// Parses the stack file in `text`, and checks that the mandate approves it.
 ///
 /// # Errors
 ///
-/// Why this program must not act on it.
+/// Fails if the mandate is for other plan semantics, if the file is invalid, or if its hash does not match.
 pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
     let (key, data) = (&mandate.key, &mandate.body["data"]);
     let other_version = "the guard's image must have the version of the tool that applied the stack";

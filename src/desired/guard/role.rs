@@ -1,4 +1,5 @@
-//! The least permissions for the repairs that are named: by name, wherever Kubernetes allows that.
+//! The guard's Role. It grants only what the enabled repairs need, and limits rules to named objects wherever
+//! Kubernetes allows that.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,7 @@ pub struct Rule {
     pub group: &'static str,
     pub resource: &'static str,
     pub verbs: &'static [&'static str],
-    /// Empty for every object.
+    /// The rule's `resourceNames`. If empty, the rule covers every object.
     pub names: BTreeSet<String>,
 }
 
@@ -28,7 +29,7 @@ impl Rule {
         Rule { group: kind.group_version().0, resource: kind.plural(), verbs, names: BTreeSet::new() }
     }
 
-    /// One for each kind among the objects.
+    /// Returns one rule per kind, limited to the objects in `keys`.
     fn named(verbs: &'static [&'static str], keys: impl IntoIterator<Item = ObjectKey>) -> Vec<Self> {
         let mut kinds: BTreeMap<Kind, BTreeSet<String>> = BTreeMap::new();
         for key in keys {
@@ -57,7 +58,6 @@ pub fn rules(desired: &Desired, guard: &Guard) -> Vec<Rule> {
     all
 }
 
-/// Every object that is read by its name.
 fn read(desired: &Desired) -> Vec<ObjectKey> {
     let Desired { stack, names, .. } = desired;
     let here = |kind: Kind, name: &str| ObjectKey::new(kind, &names.namespace, name);
@@ -77,7 +77,7 @@ fn read(desired: &Desired) -> Vec<ObjectKey> {
         .collect()
 }
 
-/// The rules for what these repairs write; none without a repair.
+/// Returns the write permissions that these repairs need.
 pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repair>) -> Vec<Rule> {
     let Desired { stack, names, .. } = desired;
     let most = stack.sizes().and_then(BTreeSet::last).copied().unwrap_or(stack.members);

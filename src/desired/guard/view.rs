@@ -1,4 +1,4 @@
-//! What a guard must see outside its namespace. A stack cannot grant that itself.
+//! The cluster-wide read permissions that some repairs need. A stack cannot grant these to its guard.
 
 use crate::{
     desired::Names,
@@ -6,17 +6,17 @@ use crate::{
     value::{object::Kind, repair::Repair},
 };
 
-/// The groups and resources that it lists, nodes first. `deploy/guard.yaml` has the same.
+/// The API groups and resources that the guard lists, nodes first. Keep in sync with `deploy/guard.yaml`.
 pub const VIEW: [(&str, &str); 3] =
     [("", "nodes"), ("", "persistentvolumes"), ("storage.k8s.io", "storageclasses")];
 
-/// The named repairs that are never made without it.
+/// Returns the configured repairs that need permission to list the resources in [`VIEW`].
 pub fn repairs_with_a_view(stack: &Stack) -> impl Iterator<Item = Repair> {
     stack.guard.iter().flat_map(|guard| &guard.repairs).copied().filter(|repair| repair.replaces())
 }
 
-/// The commands that grant it, as a sentence. They name a ClusterRole of this stack's own, so they work
-/// whether or not `deploy/guard.yaml` was applied for another.
+/// Returns a sentence with the commands that grant the permissions. They create a separate ClusterRole for this
+/// stack, so they work even if `deploy/guard.yaml` was applied for another stack.
 pub fn how_to_grant(names: &Names) -> String {
     let (namespace, account) = (&names.namespace, names.guard(Kind::ServiceAccount).name);
     let name = format!("etcdctl-stack:{namespace}:{account}");

@@ -1,16 +1,16 @@
-//! Saves a snapshot, proves it, and keeps it in a bucket: on a schedule, or once.
+//! Pods that save a snapshot, verify it and upload it to a bucket, either once or on a schedule.
 //!
 //! ```text
 //! save      this tool, which asks a healthy follower for a snapshot
-//! restore   etcdutl, into the pod itself
-//! serve     etcd with the copy
-//! store     this tool, which compares the copy with the member, keeps the snapshot, proves
-//!           the change log, and deletes what is too old
+//! restore   etcdutl, which restores the snapshot to temporary storage
+//! serve     etcd, which serves the restored data
+//! store     this tool, which compares that data with the member, uploads the snapshot, verifies
+//!           the change log, and deletes expired backups
 //! ```
 //!
-//! The pod has no rights in Kubernetes. The CronJob's image may be of an earlier release, so its
-//! containers get a newer flag only if the stack file needs it: such an image then fails, instead of storing
-//! plain data or deleting daily snapshots.
+//! These pods have no Kubernetes permissions. The CronJob may run an earlier release's image, so we only pass a
+//! newer flag if the stack file needs it. An old image then fails on the unknown flag, instead of storing
+//! unencrypted data or deleting daily snapshots.
 
 use serde_json::{Value, json};
 
@@ -31,26 +31,26 @@ use crate::{
     },
 };
 
-/// The snapshot in the folder that the containers share.
+/// The snapshot's file name in the shared directory.
 pub const SNAPSHOT: &str = "snapshot.db";
 
-/// How the name of the pod ends that saves the snapshot of a run.
+/// The name suffix of the pod that saves a run's snapshot.
 const SAVER: &str = "snapshot";
 
-/// One snapshot that a pod is to save.
+/// The options for a pod that saves one snapshot.
 #[derive(Clone, Copy, Debug)]
 pub struct Saving {
-    /// The member that sends it.
+    /// The member to take the snapshot from.
     pub ordinal: usize,
     /// The size of that member's database.
     pub bytes: u64,
-    /// Whether a quorum confirms that it is up to date.
+    /// Whether there is a quorum to confirm that the member is up to date.
     pub has_quorum: bool,
-    /// Whether a copy is restored and read.
+    /// Whether to verify the snapshot by restoring and reading it.
     pub is_proven: bool,
 }
 
-/// The CronJob that does it, if there is a schedule.
+/// Builds the backup CronJob. Returns `None` without a schedule or an image.
 pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let (schedule, pods) = (backup.schedule.as_ref()?, backup.pods()?);
     let of_members = members(stack, names, &endpoints(stack, names));
@@ -66,13 +66,13 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     spec["backoffLimit"] = json!(2);
     parts.add_to(&mut spec["template"], stack, names, backup, &pods);
     if schedule.continuous.is_some() {
-        // Another attempt would compare the log with a later snapshot, and succeed.
+        // Don't retry after finding damage. A retry would check the change log against a later snapshot, and pass.
         let codes = json!({ "containerName": "store", "operator": "In", "values": [DAMAGED] });
         spec["podFailurePolicy"] = json!({ "rules": [{ "action": "FailJob", "onExitCodes": codes }] });
         tool::with_memory_for_all_keys(&mut spec["template"]["spec"]["containers"][0], stack);
     }
-    // It is not applied again as the database grows. So its limit allows for a full one, which is too
-    // much to reserve unasked.
+    // The CronJob is not updated as the database grows, so its default disk limit allows for a full database. That
+    // is too much to reserve, so we only request disk space if the user sets a size.
     let pod = &mut spec["template"]["spec"];
     disk::request(pod, schedule.disk.unwrap_or_else(|| disk::needed(pod, stack.etcd.quota)));
     if schedule.disk.is_none() {
@@ -81,12 +81,12 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     Some(job)
 }
 
-/// Names the pod that saves the snapshot of a run.
+/// The key of the pod that saves a run's snapshot.
 pub fn saver(names: &Names) -> ObjectKey {
     key(names, SAVER)
 }
 
-/// A pod that does it once, and reports the result; `None` if the stack has no bucket or no image.
+/// Builds a pod that saves one snapshot and reports the result. Returns `None` without a bucket or an image.
 pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut save = members(stack, names, &[schedule::endpoint(stack, names, saving.ordinal)]);
@@ -104,12 +104,12 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
         backup,
         &backup.pods()?,
     );
-    // The database can grow until the pod has started.
+    // Leave room for the database to grow before the pod starts.
     Some(disk::with_disk(pod, saving.bytes.saturating_add(saving.bytes / 32)))
 }
 
-/// A pod that takes a snapshot of this size from this tool, and stores it in the bucket under this name;
-/// `None` if the stack has no bucket or no image.
+/// Builds a pod that receives a snapshot of size `bytes` from this tool and uploads it as `name`. Returns `None`
+/// without a bucket or an image.
 pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
@@ -121,13 +121,15 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
     Some(disk::with_disk(pod, bytes))
 }
 
-/// The pod that records a choice of data in the bucket, with the credentials of the others.
+/// Builds a pod that records in the bucket which data the user has chosen for the cluster. It uses the same
+/// credentials as the backup pods.
 pub fn recording_pod(stack: &Stack, names: &Names, choice: &Value) -> Option<Object> {
     let arguments = [format!("--choice={choice}")].into_iter().chain(members(stack, names, &[]));
     small_pod(stack, saver(names), stack.backup.as_ref()?, "record", arguments.collect())
 }
 
-/// The pod that tests a backup. It has the labels, the certificate and the credentials of the CronJob's pods.
+/// Builds a pod that tests the backup setup, with the same labels, certificate and credentials as the CronJob's
+/// pods.
 pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut arguments = members(stack, names, &endpoints(stack, names));
@@ -143,7 +145,7 @@ pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     Some(pod)
 }
 
-/// The pod that reads a bucket or a claim for this tool.
+/// Builds a pod through which this tool accesses a bucket or a backup PVC.
 pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> Option<Object> {
     let key = key(&Names::of(stack), &format!("store-{number}"));
     let mut pod = small_pod(stack, key, backup, "relay", vec![format!("--hash={hash}")])?;
@@ -176,7 +178,7 @@ fn small_pod(
     Some(disk::with_disk(pod, 0))
 }
 
-/// The arguments that say which members to ask, and how.
+/// Returns the arguments that tell a container how to connect to the members at `urls`.
 pub fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
     let mut arguments = vec![format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
     arguments.extend(urls.iter().map(|url| format!("--endpoint={url}")));
@@ -184,11 +186,11 @@ pub fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
     arguments
 }
 
-/// How the containers of such a pod are started.
+/// The arguments and options for a backup pod's containers.
 struct Parts {
     save: Vec<String>,
     store: Vec<String>,
-    /// What follows the bucket among the arguments of `store`.
+    /// Arguments for `store` that go after the bucket and encoding flags.
     more: Vec<String>,
     is_proven: bool,
 }
@@ -203,7 +205,7 @@ impl Parts {
         let spec = &mut pod["spec"];
         spec["initContainers"] = json!([ours("save", self.save)]);
         spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator(stack, names)]);
-        // Long enough to delete the parts of an upload that is cut off.
+        // Allow time to delete the parts of an interrupted multipart upload.
         spec["terminationGracePeriodSeconds"] = json!(10);
         if self.is_proven {
             let Copy { restore, mut serve, volumes } = copy(stack, names, &format!("{SHARED}/{SNAPSHOT}"));

@@ -1,5 +1,7 @@
-//! The disk that a pod needs for a snapshot. Without a request, it may get a node that has no room.
-//! Without a limit, it gets the default of a LimitRange, and is evicted beyond that.
+//! Sizes the disk space of pods that hold a snapshot.
+//!
+//! Without a request, a pod may be scheduled on a node that has no room. Without a limit, it gets the default from
+//! a LimitRange, and is evicted if it uses more.
 
 use serde_json::{Value, json};
 
@@ -9,12 +11,12 @@ use crate::value::{
     quantity::Quantity,
 };
 
-/// The containers that restore a copy beside the snapshot.
+/// The init containers that write a restored database next to the snapshot.
 const COPYING: [&str; 2] = ["restore", "verify"];
-/// Room for the log of a restored copy, and for small files.
+/// Room for the restored database's WAL and for small files.
 const SLACK: u64 = 144 << 20;
 
-/// The same pod with room for a snapshot of this size, and for each copy that it makes.
+/// Gives a pod enough disk space for a snapshot of size `bytes` and for each database restored from it.
 pub fn with_disk(mut pod: Object, bytes: u64) -> Object {
     let spec = &mut pod.body["spec"];
     let size = needed(spec, bytes);
@@ -22,18 +24,18 @@ pub fn with_disk(mut pod: Object, bytes: u64) -> Object {
     pod
 }
 
-/// How much a pod needs for a snapshot of this size.
+/// Returns the disk space that a pod needs for a snapshot of size `bytes`.
 pub fn needed(spec: &Value, bytes: u64) -> Quantity {
     let copies = items(&spec["initContainers"]).filter(|one| COPYING.iter().any(|name| one["name"] == *name));
     let all = bytes.saturating_mul(1 + copies.count() as u64);
     Quantity::in_mebibytes(all.saturating_add(all / 64).saturating_add(SLACK))
 }
 
-/// Asks for this much: as a volume if the pod has one for the snapshot, or else on its node. The
-/// limit of any one container counts for the whole pod.
+/// Sets the size of the pod's ephemeral volume or, if it has none, its `ephemeral-storage` request and limit.
+/// Setting these on one container is enough, because they count for the whole pod.
 pub fn request(spec: &mut Value, size: Quantity) {
     match spec.pointer_mut("/volumes/0/ephemeral/volumeClaimTemplate/spec") {
-        // Clouds count volumes in whole gibibytes.
+        // Cloud providers allocate volumes in whole gibibytes.
         Some(claim) => {
             let whole = Quantity::from_bytes(size.bytes().div_ceil(1 << 30).saturating_mul(1 << 30));
             claim["resources"] = json!({ "requests": { "storage": whole } });
@@ -45,22 +47,22 @@ pub fn request(spec: &mut Value, size: Quantity) {
     }
 }
 
-/// Keeps a pod's limit, but reserves nothing. A kubelet without root does not count disk, so its node
-/// has none to offer.
+/// Sets a pod's `ephemeral-storage` request to zero, and keeps the limit. A rootless kubelet reports no disk
+/// capacity, so its node cannot satisfy any request.
 pub fn reserve_nothing(spec: &mut Value) {
     if let Some(request) = spec.pointer_mut(&format!("/containers/0/resources/requests/{DISK}")) {
         *request = json!("0");
     }
 }
 
-/// What a pod requests on its node, and its limit.
+/// Returns a pod's `ephemeral-storage` request and limit.
 pub fn disk_of(spec: &Value) -> [Option<Quantity>; 2] {
     ["requests", "limits"].map(|kind| spec["containers"][0]["resources"][kind][DISK].as_str()?.parse().ok())
 }
 
-/// Keeps the log of a scratch etcd in memory: the volume, its mount, and etcd's flag.
+/// Returns the volume, mount and flag that keep a temporary etcd's WAL in memory.
 ///
-/// etcd allocates 61 MiB for its log, and as much again for the next file.
+/// etcd preallocates 61 MiB for the current WAL file, and another 61 MiB for the next.
 pub(super) fn log_in_memory(name: &str, size: &str) -> (Value, Value, String) {
     let volume = json!({ "name": name, "emptyDir": { "medium": "Memory", "sizeLimit": size } });
     (volume, json!({ "name": name, "mountPath": format!("/{name}") }), format!("--wal-dir=/{name}/wal"))

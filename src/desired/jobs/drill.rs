@@ -1,5 +1,5 @@
-//! A copy of a snapshot that is restored, started and read, and the pod in which that happens when
-//! somebody asks for it. Scheduled backups do the same in their own pod.
+//! The drill pod, which restores a snapshot into a temporary etcd so that we can read it back. Scheduled backups
+//! run the same containers in their own pod.
 
 use serde_json::{Value, json};
 
@@ -17,18 +17,18 @@ use crate::{
     value::{object::Object, quantity::Quantity},
 };
 
-/// Where the copy of a drill listens for clients.
+/// The client port of a drill's restored cluster.
 pub const COPY_PORT: u16 = 2479;
 
-/// The room for its log, if that is in memory.
+/// The size of the restored cluster's in-memory WAL volume.
 const LOG: Quantity = Quantity::mebi(128);
 
-/// The pod that proves a snapshot: it restores a copy, and serves it to this tool alone.
+/// Builds a pod that restores a snapshot and serves it on loopback, so that this tool can verify it.
 ///
 /// ```text
-/// receive   a scratch etcd, which takes the snapshot from this tool as from a leader
-/// restore   etcdutl, into the pod itself
-/// serve     etcd with the copy
+/// receive   a temporary etcd, which receives the snapshot from this tool
+/// restore   etcdutl, which restores the snapshot to temporary storage
+/// serve     etcd, which serves the restored data
 /// ```
 pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
     let mut pod = pod(stack, names, &format!("drill-{run}"));
@@ -37,28 +37,28 @@ pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
     append(&mut spec["volumes"], volumes);
     append(&mut spec["initContainers"], [restore]);
     spec["containers"] = json!([serve]);
-    // Should nobody be left to delete it. A slow link can take most of that.
+    // Stop the pod if the tool exits without deleting it. An upload over a slow connection can take most of a day.
     spec["activeDeadlineSeconds"] = json!(24 * 3600);
     pod
 }
 
-/// What makes a cluster of its own from a copy of a snapshot, to be read.
+/// The containers and volumes that run a temporary one-member cluster from a snapshot.
 pub struct Copy {
-    /// The container that restores it.
+    /// The container that runs `etcdutl snapshot restore`.
     pub restore: Value,
-    /// The container that serves it.
+    /// The container that runs etcd on the restored data.
     pub serve: Value,
-    /// Those for its log, and for the certificate that it presents if members have one.
+    /// The volumes for the in-memory WAL and the server certificate, where used.
     pub volumes: Vec<Value>,
 }
 
-/// Reads the snapshot in this file, and writes beside it.
+/// Builds the containers that restore `file` into the shared directory and serve it.
 pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
     let (folder, peers) = (format!("{SHARED}/copy"), "http://127.0.0.1:2580");
     let is_plain = stack.tls.clients == ClientTls::Off;
     let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
     let (mut mounts, mut volumes, mut log_flag) = (vec![incoming()], Vec::new(), None);
-    // It builds the same index as a member, within the same limit.
+    // The restored etcd builds the same index as a member, so it gets the same heap limit.
     let mut heap = stack.heap_limit();
     if stack.resources.limits.get("memory").is_none_or(|limit| *limit >= Quantity::mebi(1024)) {
         let (log, mount, flag) = disk::log_in_memory("copy-log", &LOG.to_string());
@@ -85,7 +85,7 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
         arguments.extend(files.map(|(flag, file)| format!("--{flag}={SERVER_TLS}/{file}")));
         arguments.push("--client-cert-auth=true".to_owned());
         let provided = stack.tls.existing.client.as_ref();
-        // As for members, each type of volume has a name of its own.
+        // Secret and projected volumes need different names; see `stateful_set::volume_name`.
         let name = if provided.is_some() { "existing-tls" } else { "tls" };
         mounts.push(json!({ "name": name, "mountPath": SERVER_TLS, "readOnly": true }));
         volumes.push(stateful_set::certificate(name, &names.server_secret().name, provided));

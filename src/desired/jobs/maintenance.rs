@@ -1,7 +1,7 @@
-//! Defragments the members on a schedule, with nothing but etcd's own image.
+//! The CronJob that defragments the members. It only needs etcd's own image.
 //!
-//! A pod runs its init containers one after the other, and ends when one fails. So each member
-//! is defragmented only if all of them are healthy just before, and the next one waits.
+//! Init containers run in order, and the pod stops at the first failure. We alternate health checks with
+//! defragmentations, so members are defragmented one at a time, and only if all of them are healthy.
 //! <https://etcd.io/docs/v3.6/op-guide/maintenance/#defragmentation>
 
 use serde_json::{Value, json};
@@ -13,10 +13,10 @@ use crate::{
     value::{object::Object, policy_delay::POLICY_DELAY, quantity::Quantity},
 };
 
-/// The CPU limit of etcdctl, which mostly waits. It is small, because the members may use most of a quota.
+/// The CPU limit for etcdctl, which mostly waits. It is low because members may use most of a ResourceQuota.
 pub(super) const CPU_LIMIT: Quantity = Quantity::milli(250);
 
-/// The CronJob that does it.
+/// Builds the defragmentation CronJob.
 pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Object {
     let all = endpoints(stack, names);
     let mut containers: Vec<Value> = all
@@ -25,7 +25,8 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
         .rev()
         .flat_map(|(ordinal, url)| {
             let timeout = format!("--command-timeout={}s", maintenance.timeout);
-            // etcdctl keeps dialling until then, so the first check outlasts a NetworkPolicy that is late.
+            // A NetworkPolicy may take a while to admit a new pod. etcdctl redials until it times out, so we give
+            // the first check longer timeouts.
             let patience =
                 ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", POLICY_DELAY.as_secs()));
             let mut check = vec!["endpoint", "health"];
@@ -54,7 +55,7 @@ pub(super) fn etcdctl(stack: &Stack, name: &str, command: &[&str], endpoints: &s
         arguments.extend(files.map(|(flag, file)| format!("--{flag}={CLIENT_TLS}/{file}")));
     }
     let mut limits = json!({ "memory": "128Mi" });
-    // If the members have a CPU limit, a quota may require one of every container.
+    // If members have a CPU limit, a ResourceQuota may require one on every container.
     if let Some(limit) = stack.resources.limits.get("cpu") {
         limits["cpu"] = json!(CPU_LIMIT.min(*limit));
     }

@@ -1,8 +1,8 @@
-//! The pod of `probe --from`, which takes an application's way to the members.
+//! The pod for `probe --from`, which tests the network path from an application's namespace to the members.
 //!
-//! It has one container for the Service and one for each member. Each reads one key with `etcdctl`: that needs a
-//! quorum and a user that etcd accepts, and the answer names the cluster and the member. `member list` would not do,
-//! because etcd answers that to a certificate of any user, even of one that it does not know.
+//! It has one container for the Service and one per member. Each reads a key with `etcdctl`. A read needs a quorum
+//! and a valid user, and the response identifies the cluster and the member. `member list` would prove less,
+//! because etcd allows it even for the certificate of an unknown user.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -31,31 +31,34 @@ use crate::{
 /// The name of the container that connects to the Service. The others are named after their members' ordinals.
 pub const TO_SERVICE: &str = "service";
 
-/// When the pod ends if nobody is left to delete it.
+/// How long the pod may run, in case the tool exits without deleting it.
 pub const DEADLINE: Duration = Duration::from_secs(120);
 
-/// gRPC tries a connection for 20 s. Before that, dropped packets give an error that names no link.
+/// Longer than gRPC's 20 s connect timeout. With a shorter timeout, dropped packets cause an error that does not
+/// say which stage of the connection failed.
 const PATIENCE: Duration = Duration::from_secs(25);
 
 /// The name of the container that holds the others back until the pod has reached `MINIMUM_AGE`.
 pub const DELAY: &str = "delay";
 
-/// What is read by a user who may read everything. It need not exist.
+/// The key to read if the user may read every key. It need not exist.
 const ANY_KEY: &str = "/etcdctl-stack/probe";
 
-/// Whose way is tried.
+/// The application that the probe imitates.
 #[derive(Clone, Debug)]
 pub struct Sender<'a> {
     pub namespace: &'a str,
-    /// `None` stands for the admin certificate, or for a stack without TLS.
+    /// `None` if the probe uses the admin certificate, or if the stack has no TLS.
     pub user: Option<&'a User>,
-    /// The pod gets no others: a controller could adopt a pod that has an application's labels.
+    /// The pod's only labels. We add none ourselves, because a controller could adopt a pod that has an
+    /// application's labels.
     pub labels: BTreeMap<String, String>,
 }
 
 impl<'a> Sender<'a> {
-    /// The user whose Secret is in this namespace: the one that is `named`, or the only one. An error says why there
-    /// is none, and what to do.
+    /// Chooses among the users with a Secret in `namespace`: the `named` user, or else the only one. Returns
+    /// `Ok(None)` if the probe needs no user, and an error message if there is no match or the choice is
+    /// ambiguous.
     pub fn choose(
         desired: &'a Desired,
         namespace: &'a str,
@@ -63,7 +66,7 @@ impl<'a> Sender<'a> {
     ) -> Result<Option<&'a User>, String> {
         let is_own = namespace == desired.names.namespace;
         let mut there = desired.users_in(namespace);
-        // Every user's certificate is also in the stack's namespace, but not with the password.
+        // The stack's namespace also has every user's certificate, but those Secrets contain no passwords.
         let by_certificate =
             |user: &&User| user.login == Login::Certificate && Some(user.name.as_str()) == named;
         there.extend(desired.stack.tls.users.iter().filter(by_certificate).filter(|_| is_own));
@@ -98,7 +101,7 @@ impl<'a> Sender<'a> {
         })
     }
 
-    /// The Secret with the address, if the user has one in this namespace.
+    /// The user's application Secret, which includes etcd's address. `None` if it is not in the probe's namespace.
     pub fn mounted(&self) -> Option<&ObjectKey> {
         self.user?.mounted.as_ref().filter(|key| key.namespace.as_deref() == Some(self.namespace))
     }
@@ -139,8 +142,8 @@ pub fn to_member(ordinal: usize) -> String {
     format!("member-{ordinal}")
 }
 
-/// The pod that tries the Service and these members. `unique` ends its name. `pull_secrets` are those of the
-/// stack's pull Secrets that exist in the sender's namespace.
+/// Builds a pod that probes the Service and the members in `ordinals`. `unique` is the suffix of its name, and
+/// `pull_secrets` lists the stack's image pull Secrets that exist in the sender's namespace.
 pub fn pod(
     desired: &Desired,
     sender: &Sender<'_>,
@@ -149,7 +152,7 @@ pub fn pod(
     pull_secrets: &[&str],
 ) -> Object {
     let Desired { stack, names, .. } = desired;
-    // The application finds the address in its Secret, and so does this pod.
+    // Read the address from the Secret, as the application does.
     let service = if sender.mounted().is_some() { "$(ADDRESS)".to_owned() } else { desired.address() };
     let members =
         ordinals.iter().map(|ordinal| (to_member(*ordinal), schedule::endpoint(stack, names, *ordinal)));
@@ -176,7 +179,7 @@ pub fn pod(
         "imagePullSecrets": pull_secrets,
         "nodeSelector": { "kubernetes.io/os": "linux" },
         "tolerations": stack.placement.tolerations,
-        // Nobody sets this condition, so no Service sends clients here, whatever labels the pod has.
+        // This condition is never set, so no Service routes to the pod, whatever its labels.
         "readinessGates": [{ "conditionType": "etcdctl-stack/never" }],
         "initContainers": [delay(desired)],
         "containers": containers,
@@ -188,8 +191,9 @@ pub fn pod(
 
 /// A sidecar that keeps the other containers from starting until the pod has reached `MINIMUM_AGE`.
 ///
-/// etcd's image has neither a shell nor `sleep`. So etcdctl waits for a socket that does not exist, and the delay is
-/// that of its startup probe. The kubelet stops the sidecar when the other containers have exited.
+/// etcd's image has no shell and no `sleep`. Instead, etcdctl waits for a socket that does not exist, and the
+/// startup probe's `initialDelaySeconds` provides the delay. The kubelet stops the sidecar once the other
+/// containers have exited.
 /// <https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#sidecar-containers-and-pod-lifecycle>
 fn delay(desired: &Desired) -> Value {
     let [dial, command] = timeouts(DEADLINE);
@@ -207,7 +211,8 @@ fn delay(desired: &Desired) -> Value {
     container
 }
 
-/// A container that always has a CPU limit: the application's namespace may have a quota that the stack's has not.
+/// Builds an etcdctl container with a CPU limit, in case a ResourceQuota in the application's namespace requires
+/// one.
 fn etcdctl(desired: &Desired, name: &str, command: &[&str], url: &str) -> Value {
     let mut container = maintenance::etcdctl(&desired.stack, name, command, url);
     let limit = &mut container["resources"]["limits"]["cpu"];

@@ -1,12 +1,11 @@
 //! The pod that reads the database on a member's volume, without changing anything there.
 //!
 //! ```text
-//! restore   etcdutl, from the member's database file into the pod itself
-//! serve     etcd with the copy
+//! restore   etcdutl, which restores the member's database file to temporary storage
+//! serve     etcd, which serves the restored data
 //! ```
 //!
-//! The file is complete without the write-ahead log, except for the writes of the last moment before
-//! its member stopped.
+//! We don't need the WAL, because the database file only lacks the last few writes before the member stopped.
 
 use serde_json::json;
 
@@ -23,17 +22,17 @@ use crate::{
     value::object::{DATA_MOUNT, Object, ObjectKey},
 };
 
-/// Names it. Volumes are read one after another.
+/// The key of the reader pod. One name is enough, because volumes are read one at a time.
 pub fn volume_reader(names: &Names) -> ObjectKey {
     key(names, "read")
 }
 
-/// The pod for the data in this folder. `is_mounted` says whether the member's pod keeps the volume
-/// on its node.
+/// Builds a pod that serves the database in the data directory `folder`. Set `is_mounted` if the member's pod has
+/// the volume mounted, so that both pods run on the same node.
 pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, is_mounted: bool) -> Object {
     let Copy { mut restore, mut serve, volumes } =
         copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), folder)));
-    // Only a snapshot ends with a hash.
+    // Unlike a snapshot, a database file has no trailing hash.
     append(&mut restore["args"], [json!("--skip-hash-check")]);
     append(
         &mut restore["volumeMounts"],
@@ -50,7 +49,7 @@ pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, i
         "containers": [serve],
         "volumes": [{ "name": "incoming", "emptyDir": {} }, claim],
     });
-    // It holds one copy, whose size is not known.
+    // The pod holds one restored database of unknown size, so allow for the full quota.
     let most = disk::needed(&spec, stack.etcd.quota);
     disk::request(&mut spec, most);
     disk::reserve_nothing(&mut spec);

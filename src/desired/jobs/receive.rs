@@ -1,5 +1,7 @@
-//! The start of every pod that takes a snapshot from this tool, with nothing but etcd's own image:
-//! a scratch etcd, which takes the snapshot as from a leader, and keeps it as a file.
+//! The common base of pods that receive a snapshot from this tool.
+//!
+//! These pods only need etcd's own image. They run a temporary etcd, the receiver, to which we send the snapshot
+//! as a Raft leader would. The receiver stores it as a file.
 
 use serde_json::{Value, json};
 
@@ -13,25 +15,25 @@ use crate::{
     },
 };
 
-/// The label with the first half of the snapshot's SHA-256; a whole one is too long.
+/// The label that holds the first half of the snapshot's SHA-256. A full hash is too long for a label value.
 pub const SNAPSHOT_LABEL: &str = "etcdctl-stack/snapshot";
 
-/// Where the scratch etcd listens for other members.
+/// The peer port of the temporary etcd that receives the snapshot.
 pub const RECEIVER: u16 = 2380;
 
-/// The same pod, marked with the snapshot that it is for.
+/// Labels a pod with the hash of its snapshot.
 pub fn for_snapshot(mut pod: Object, sha256: &str) -> Object {
     let half: String = sha256.chars().take(32).collect();
     pod.body["metadata"]["labels"][SNAPSHOT_LABEL] = json!(half);
     pod
 }
 
-/// Where that etcd keeps the snapshot.
+/// The path at which the receiver stores the snapshot.
 pub fn received_file() -> String {
     kept_as(SNAPSHOT_INDEX)
 }
 
-/// Where it keeps a mark.
+/// The path of the empty file that signals `mark`.
 pub fn mark_file(mark: Mark) -> String {
     kept_as(mark.index())
 }
@@ -40,19 +42,19 @@ fn kept_as(index: u64) -> String {
     format!("{SHARED}/receiver/member/snap/{index:016x}.snap.db")
 }
 
-/// Names a pod of this stack.
+/// The key of a helper pod, whose name is the stack's name plus a suffix.
 pub fn key(names: &Names, what: &str) -> ObjectKey {
     ObjectKey::new(Kind::Pod, &names.namespace, &format!("{}-{what}", names.stack))
 }
 
-/// The folder that the containers of such a pod share.
+/// The volume mount for the shared directory.
 pub fn incoming() -> Value {
     json!({ "name": "incoming", "mountPath": SHARED })
 }
 
-/// A pod that takes a snapshot, and nothing else yet.
+/// Builds a pod with only the receiver sidecar. The caller adds the main containers.
 pub fn pod(stack: &Stack, names: &Names, what: &str) -> Object {
-    // The second file of its log does not fit, which only matters to an etcd that fills the first, or reads it.
+    // The second WAL file does not fit in 64 MiB. That would only matter if etcd filled or reread the first.
     let (log, log_mount, log_flag) = disk::log_in_memory("receiver-log", "64Mi");
     let receive = json!([
         "--name=receiver",
@@ -65,7 +67,7 @@ pub fn pod(stack: &Stack, names: &Names, what: &str) -> Object {
         "--initial-cluster=receiver=http://127.0.0.1:2380",
         "--max-snapshots=0",
         "--unsafe-no-fsync",
-        // By default it gives up after 5 s of silence. The sender is to give up first, and say why.
+        // The default is 5 s. We want the sender to time out first, because it can report the cause.
         format!("--raft-read-timeout={}s", SILENCE.as_secs() + 30),
     ]);
     let receiver = container(stack, "receive", "etcd", receive, json!([incoming(), log_mount]));
@@ -78,9 +80,9 @@ pub fn pod(stack: &Stack, names: &Names, what: &str) -> Object {
     schedule::pod(stack, names, key(names, what), spec)
 }
 
-/// Makes a sidecar of a container, so that the next one only starts once this mark is set.
+/// Turns a container into a sidecar that blocks later containers until the file for `mark` exists.
 pub fn until_marked(mut container: Value, mark: Mark) -> Value {
-    // The image has no program that tests for a file, but `etcdctl` fails if this one is missing.
+    // The image has no `test` command, but `etcdctl` fails if its `--cacert` file is missing.
     let file = format!("--cacert={}", mark_file(mark));
     let command = ["/usr/local/bin/etcdctl", "--endpoints=http://127.0.0.1:2379", &file, "member", "list"];
     container["restartPolicy"] = json!("Always");
@@ -93,7 +95,7 @@ pub fn until_marked(mut container: Value, mark: Mark) -> Value {
     container
 }
 
-/// A container with one of etcd's programs, and the resources of a member.
+/// Builds a container that runs a binary from etcd's image, with the same resources as a member.
 pub fn container(stack: &Stack, name: &str, program: &str, arguments: Value, mounts: Value) -> Value {
     json!({
         "name": name,

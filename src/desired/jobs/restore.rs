@@ -1,12 +1,12 @@
-//! The pod that restores a snapshot into a new folder on the first member's volume.
+//! The pod that restores a snapshot into a new data directory on the first member's volume.
 //!
 //! ```text
-//! receive   a scratch etcd, which takes the snapshot from this tool as from a leader
-//! restore   etcdutl, once the whole file is there
+//! receive   a temporary etcd, which receives the snapshot from this tool
+//! restore   etcdutl, which starts once the upload is complete
 //! ```
 //!
-//! Its folder is named after the pod's UID: no other attempt ever uses it. The new cluster gets
-//! an ID that is derived from it too, so members of the former one cannot join.
+//! The directory is named after the pod's UID, so no two attempts share one. The new cluster ID is also derived
+//! from that UID, so members of the old cluster cannot join.
 
 use serde_json::{Value, json};
 
@@ -23,31 +23,30 @@ use crate::{
     },
 };
 
-/// The folder that a pod with this UID restores into.
+/// The data directory that the pod with this UID restores into.
 pub fn restored_folder(pod_uid: &str) -> String {
     format!("data-{pod_uid}")
 }
 
-/// Names the pod that restores a snapshot for the first member.
+/// The key of the restore pod.
 pub fn restorer(names: &Names) -> ObjectKey {
     key(names, "restore")
 }
 
-/// More revisions than a cluster ever writes until the next restore.
+/// More revisions than we expect any cluster to write between two restores.
 const MANY: usize = 1_000_000_000;
 
-/// The pod that restores a snapshot for the first member. `former` is how many clusters the members
-/// have had.
+/// Builds the pod that restores a snapshot for the first member. `former` is the number of clusters that the stack
+/// has had so far, and determines how far the revision is bumped.
 pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
     restore_pod_past(stack, names, former, 0)
 }
 
-/// The same if clients may have seen revisions that are this far ahead of the snapshot's.
+/// Like [`restore_pod`], but clients may have seen up to `ahead` revisions more than the snapshot has.
 pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
-    // Revisions that clients have seen are never given out again, and watches from one of them end
-    // with an error, so that clients read everything again.
-    // A snapshot may be from before or after any earlier restore, so each skips more than all of them
-    // have together.
+    // Bumping the revision avoids reusing revisions that clients have seen. Marking them as compacted makes old
+    // watches fail, so that clients read everything again. The snapshot may predate any earlier restore, so each
+    // bump must exceed all earlier bumps combined.
     let billions = ((1 << former.clamp(1, 33)) - 1).max((ahead + MANY / 2).div_ceil(MANY));
     restore_pod_with(stack, names, &[&format!("--bump-revision={}", MANY * billions), "--mark-compacted"])
 }
@@ -67,20 +66,20 @@ fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
     (pod.body["spec"]["initContainers"][0]["resources"], restorer["resources"]["requests"]) = shares(stack);
     pod.body["spec"]["containers"] = json!([restorer]);
     append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": claim })]);
-    // It may be the first to use the volume, which decides where the member runs.
+    // This pod may be the volume's first consumer, in which case it decides where the member can run.
     if let Some(affinity) = &stack.placement.affinity {
         pod.body["spec"]["affinity"] = affinity.clone();
     }
     pod
 }
 
-/// The same for a move. No write is missing, so revisions stay, and watches continue.
+/// Builds the restore pod for a move. A move loses no writes, so we keep the revision and watches can resume.
 pub fn moving_pod(stack: &Stack, names: &Names) -> Object {
     restore_pod_with(stack, names, &[])
 }
 
-/// The resources of the receiver, and the requests of what restores. Both run at once, and together they
-/// have to fit where the member was.
+/// Returns the receiver's resources and the restore container's requests. The two run at the same time and must
+/// fit on the member's node, so they split the member's requests.
 fn shares(stack: &Stack) -> (Value, Value) {
     let (mut requests, mut limits, mut rest) = (json!({}), json!({}), stack.resources.requests.clone());
     for (name, usual) in [("cpu", Quantity::milli(100)), ("memory", Quantity::mebi(128))] {
@@ -93,7 +92,7 @@ fn shares(stack: &Stack) -> (Value, Value) {
     (json!({ "requests": requests, "limits": limits }), json!(rest))
 }
 
-/// Restores into a folder, for a cluster of one member.
+/// Returns the etcdutl arguments that restore `file` into `folder` as a one-member cluster.
 pub fn restoring(file: &str, folder: &str, member: &str, url: &str) -> Vec<String> {
     vec![
         "snapshot".to_owned(),

@@ -1,5 +1,4 @@
-//! What is done to a stack on a schedule: its CronJobs, and what their pods have in common with those
-//! that run once.
+//! Building blocks shared by CronJobs and one-off pods.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +13,11 @@ use crate::{
 /// Where the operator's certificate is mounted.
 pub const CLIENT_TLS: &str = "/etc/etcd/tls/client";
 
-/// After how many seconds a pod ends if nobody is left to delete it.
+/// How many seconds a job may run, in case it hangs or is never deleted.
 pub const LONGEST: u32 = 4 * 3600;
 
-/// A CronJob that runs this pod, one at a time. A job that failed is not tried again, unless the
-/// caller says so: the next one comes by itself.
+/// Builds a CronJob whose jobs never overlap. Failed jobs are not retried, since the next scheduled job will try
+/// again. Callers can override `backoffLimit`.
 pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod: Value) -> Object {
     run_once(&mut pod, stack);
     let spec = json!({
@@ -28,7 +27,7 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod:
         "suspend": stack.hibernate,
         "jobTemplate": { "spec": {
             "backoffLimit": 0,
-            // One that hangs, or whose pod no node takes, would keep the next from starting.
+            // Without a deadline, a hung or unschedulable job would block all later jobs.
             "activeDeadlineSeconds": LONGEST,
             "template": { "metadata": pod_metadata(stack, names, pod_labels(names)), "spec": pod },
         } },
@@ -36,8 +35,8 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod:
     labels::object(stack, names, key, json!({ "spec": spec }))
 }
 
-/// Lets a pod run once, as members do. It ignores their rules about other pods: members may be on
-/// every node that those allow.
+/// Configures a pod spec to run once, with the members' node placement and security context. We omit their pod
+/// affinity rules, because members may already occupy every node that those rules allow.
 pub fn run_once(pod: &mut Value, stack: &Stack) {
     stateful_set::run_as_members_do(pod, stack);
     if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
@@ -49,13 +48,16 @@ pub fn run_once(pod: &mut Value, stack: &Stack) {
     pod["securityContext"] = stateful_set::security(stack);
 }
 
-/// A pod with this spec.
+/// Builds a one-off pod with the standard job labels and annotations.
 pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object {
     labels::named(Kind::Pod, key, pod_metadata(stack, names, pod_labels(names)), &spec)
 }
 
-/// As for members, because policies may require these or a service mesh may go by them. But these
-/// pods have no metrics and other containers, and a sidecar would keep them from ending.
+/// Returns the metadata for a helper pod.
+///
+/// We copy the members' labels and annotations, because admission policies or a service mesh may depend on them.
+/// Prometheus and per-container annotations only apply to members, so we drop those. By default we also disable
+/// sidecar injection, because a sidecar would keep a job from finishing.
 pub fn pod_metadata(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value {
     let (mut labels, mut annotations) = (stack.pod.labels.clone(), stack.pod.annotations.clone());
     labels.retain(|name, _| !names.inherited.labels.contains_key(name));
@@ -67,24 +69,24 @@ pub fn pod_metadata(stack: &Stack, names: &Names, own: BTreeMap<String, String>)
     json!({ "labels": labels, "annotations": crate::desired::protected(annotations) })
 }
 
-/// No Service or StatefulSet selects pods by these.
+/// The labels of job pods. Neither the Services nor the StatefulSet select them.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
     [("app.kubernetes.io/name", "etcdctl"), ("app.kubernetes.io/instance", &names.stack)]
         .map(|(key, value)| (key.to_owned(), value.to_owned()))
         .into()
 }
 
-/// Whether a pod has them.
+/// Returns true if a pod has this stack's job labels.
 pub fn is_job_of(names: &Names, pod: &Object) -> bool {
     pod_labels(names).iter().all(|(name, value)| pod.label(name) == Some(value))
 }
 
-/// The URL of every member.
+/// The client URLs of all members.
 pub fn endpoints(stack: &Stack, names: &Names) -> Vec<String> {
     (0..usize::from(stack.members)).map(|ordinal| endpoint(stack, names, ordinal)).collect()
 }
 
-/// The URL of one.
+/// The client URL of one member.
 pub fn endpoint(stack: &Stack, names: &Names, ordinal: usize) -> String {
     let scheme = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
     format!("{scheme}://{}:{}", names.client_host(ordinal), names.ports.client)
@@ -96,12 +98,12 @@ pub fn operator(stack: &Stack, names: &Names) -> Value {
     stateful_set::certificate(volume(stack), &names.operator_secret().name, provided)
 }
 
-/// As for members, each type of volume has a name of its own.
+/// Secret and projected volumes need different names; see `stateful_set::volume_name`.
 fn volume(stack: &Stack) -> &'static str {
     if stack.tls.existing.operator.is_some() { "existing-operator" } else { "operator" }
 }
 
-/// Where a container finds it.
+/// The volume mount for the operator's certificate.
 pub fn operator_mount(stack: &Stack) -> Value {
     json!({ "name": volume(stack), "mountPath": CLIENT_TLS, "readOnly": true })
 }

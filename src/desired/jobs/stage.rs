@@ -1,18 +1,18 @@
-//! The pod that takes a snapshot while the members still run, and keeps it until they have stopped.
+//! A restore pod that receives the snapshot while the members are running, and waits for them to stop.
 //!
 //! ```text
-//! receive   a scratch etcd, which takes the snapshot
-//! verify    etcdutl, which restores it into the pod itself, for a trial
-//! hold      waits for the mark that the members have stopped
-//! restore   etcdutl, onto the first member's volume
+//! receive   a temporary etcd, which receives the snapshot from this tool
+//! verify    etcdutl, which does a trial restore to temporary storage
+//! hold      waits for the signal that the members have stopped
+//! restore   etcdutl, which restores onto the first member's volume
 //! ```
 //!
-//! It runs on the first member's node, because a `ReadWriteOnce` volume is on one node at a time. No
-//! container mounts that volume before `restore`: with SELinux, that would take the files away from
-//! the member.
+//! The pod runs on the first member's node, because a `ReadWriteOnce` volume attaches to one node at a time. No
+//! container mounts that volume before `restore`, because SELinux relabelling would lock the running member out of
+//! its files.
 //!
-//! If the volume cannot be shared, the pod keeps the snapshot on a volume of its own, and never gets
-//! past `hold`. A second pod then restores from there.
+//! If the volume cannot be shared, a "holder" pod stores the snapshot on its own ephemeral volume, and never gets
+//! past `hold`. A second pod then restores from that volume.
 
 use serde_json::{Value, json};
 
@@ -31,23 +31,23 @@ use crate::{
     },
 };
 
-/// Where a snapshot waits for the members to stop.
+/// The facts that determine where a snapshot is staged until the members stop.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Staging {
     /// Whether the first member has a pod on a node.
     pub has_node: bool,
-    /// Whether a second pod can use that member's volume.
+    /// Whether a second pod can mount the first member's volume.
     pub is_shared: bool,
-    /// The class of that volume.
+    /// The StorageClass of the first member's volume.
     pub class: Option<String>,
 }
 
-/// Names the pod that keeps a snapshot on a volume of its own.
+/// The key of the holder pod, which stages a snapshot on its own volume.
 pub fn holder(names: &Names) -> ObjectKey {
     key(names, "incoming")
 }
 
-/// Turns the pod that restores a snapshot into one that waits for the members to stop.
+/// Changes a restore pod so that it verifies the snapshot and then waits for the members to stop.
 pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) -> Object {
     let spec = &mut pod.body["spec"];
     let mut verify = spec["containers"][0].clone();
@@ -80,7 +80,7 @@ pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) 
     pod
 }
 
-/// The claim that Kubernetes creates for such a pod, if it has a volume of its own.
+/// Returns the PVC that Kubernetes would create for a holder pod. `None` if the pod has no ephemeral volume.
 pub fn holder_claim(pod: &Object) -> Option<Object> {
     let spec = pod.body.pointer("/spec/volumes/0/ephemeral/volumeClaimTemplate/spec")?;
     let key = ObjectKey { kind: Kind::PersistentVolumeClaim, name: claim_name(&pod.key), ..pod.key.clone() };
@@ -91,7 +91,7 @@ fn claim_name(holder: &ObjectKey) -> String {
     format!("{}-incoming", holder.name)
 }
 
-/// Turns the pod that restores a snapshot into one that reads it from the volume of this other pod.
+/// Changes a restore pod so that it reads the snapshot from the volume of `holder`.
 pub fn from_holder(mut pod: Object, holder: &Object) -> Object {
     let spec = &mut pod.body["spec"];
     spec.as_object_mut().map(|spec| spec.shift_remove("initContainers"));
@@ -108,8 +108,8 @@ pub(super) fn beside_member(spec: &mut Value, names: &Names, ordinal: usize) {
     beside(spec, json!({ "statefulset.kubernetes.io/pod-name": names.member(ordinal) }));
 }
 
-/// Puts a pod on the node of the one with these labels, instead of following the members' rules about
-/// other pods.
+/// Schedules a pod on the same node as the pod with these labels. Replaces any pod affinity or anti-affinity, but
+/// keeps the node affinity.
 fn beside(spec: &mut Value, labels: Value) {
     let term = json!({ "labelSelector": { "matchLabels": labels }, "topologyKey": "kubernetes.io/hostname" });
     let mut affinity = json!({ "podAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": [term] } });
@@ -120,7 +120,8 @@ fn beside(spec: &mut Value, labels: Value) {
     spec["affinity"] = affinity;
 }
 
-/// Small requests, because the member may have most of its node. Only what restores needs its memory.
+/// Returns the resources for a container that shares a node with a member. Requests are small, because the member
+/// may have reserved most of the node. Sidecars restore nothing, so they also get a lower memory limit.
 pub(super) fn beside_a_member(stack: &Stack, is_sidecar: bool) -> Value {
     let (mut requests, mut limits) = (stack.resources.requests.clone(), stack.resources.limits.clone());
     for all in [&mut requests, &mut limits] {

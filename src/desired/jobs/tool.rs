@@ -1,4 +1,4 @@
-//! Containers that run this tool, and their way into the bucket.
+//! Builds containers that run this tool, and gives them access to the bucket.
 
 use serde_json::{Value, json};
 
@@ -14,24 +14,24 @@ use crate::{
     },
 };
 
-/// Where this tool is in its own image.
+/// The path of the binary in this tool's image.
 pub const PROGRAM: &str = "/usr/local/bin/etcdctl-stack";
 
-/// The word by which this tool knows that it runs in such a container.
+/// The internal subcommand that this tool runs in helper pods.
 pub const SCHEDULED: &str = "scheduled";
 
-/// The Secret for the bucket, as files: it may have an authority in `ca.crt`.
+/// The mount path of the bucket's Secret, which may include a CA in `ca.crt`.
 pub const BUCKET_SECRET: &str = "/etc/bucket";
 
-/// Where such a container tells how far its transfer has got, on loopback.
+/// The loopback port on which a container reports transfer progress, or relays requests to the bucket.
 pub const PROGRESS_PORT: u16 = 2679;
 
 const MEMORY: Quantity = Quantity::mebi(256);
 
-/// A container that runs one part of a job.
+/// Builds a container that runs `etcdctl-stack scheduled <part>`.
 pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<String>) -> Value {
     let mut limits = json!({ "memory": MEMORY });
-    // A quota may require it of every container.
+    // If members have a CPU limit, a ResourceQuota may require one on every container.
     stack.resources.limits.get("cpu").into_iter().for_each(|cpu| limits["cpu"] = json!(cpu));
     let arguments: Vec<String> = [SCHEDULED, part].map(str::to_owned).into_iter().chain(arguments).collect();
     json!({
@@ -47,7 +47,7 @@ pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<St
     })
 }
 
-/// Gives a container the memory limit of a member, if that is more: both keep an index of all keys.
+/// Raises a container's memory limit to that of a member, so that it can hold an index of all keys.
 pub fn with_memory_for_all_keys(container: &mut Value, stack: &Stack) {
     let limits = &mut container["resources"]["limits"];
     match stack.resources.limits.get("memory") {
@@ -61,12 +61,12 @@ pub fn public_keys(backup: &Backup) -> impl Iterator<Item = String> {
     backup.encrypt_to.iter().map(|key| format!("--encrypt-to={key}"))
 }
 
-/// The arguments that make a container compress and encrypt snapshots, as far as the stack file asks for that.
+/// The arguments for the compression and encryption that the stack file enables.
 pub fn encoding(backup: &Backup) -> impl Iterator<Item = String> {
     public_keys(backup).chain(backup.compress.then(|| "--compress".to_owned()))
 }
 
-/// Lets a container use the bucket. `pod` has the metadata and the spec of the pod that it is for.
+/// Gives a container the credentials and mounts for the bucket. `pod` is its pod or pod template.
 pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
     if let Some(claim) = backup.bucket.claim() {
         append(
@@ -82,7 +82,8 @@ pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods
         container["envFrom"] = json!([{ "secretRef": { "name": secret } }]);
         let mount = json!({ "name": "bucket", "mountPath": BUCKET_SECRET, "readOnly": true });
         append(&mut container["volumeMounts"], [mount]);
-        // If it is missing, the container's status says so. That of a volume would not.
+        // The volume is optional so that a missing Secret fails on `envFrom` instead. That error appears in the
+        // container's status, whereas a failed mount does not.
         let files = json!({ "secretName": secret, "defaultMode": 0o440, "optional": true });
         append(&mut pod["spec"]["volumes"], [json!({ "name": "bucket", "secret": files })]);
     }
@@ -100,8 +101,8 @@ pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods
     }
 }
 
-/// Turns a pod that takes a snapshot into one that reads it from the bucket first; `None` if this
-/// stack's pods cannot.
+/// Adds an init container that downloads the snapshot from the bucket, so that we need not upload it to the pod.
+/// Returns `None` if the stack's pods cannot fetch from that address.
 pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Option<Object> {
     let (base, revision) = point::in_address(snapshot).unzip();
     let from = base.unwrap_or(snapshot).parse::<Address>().ok().filter(|from| stack.can_fetch(from))?;

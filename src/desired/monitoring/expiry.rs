@@ -1,5 +1,7 @@
-//! The alert for expiring certificates of a stack without a guard. Nothing serves their dates then, but only `apply`
-//! changes them, so it writes the earliest one into the rule.
+//! The certificate expiry alert for stacks without a guard.
+//!
+//! Without a guard, no metric has the expiry dates. However, only `apply` renews the certificates, so it writes
+//! the earliest date directly into the rule.
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -13,13 +15,13 @@ use crate::{
 
 const RULES: &str = "/spec/groups/0/rules";
 
-/// How many days before its end a certificate is worth an alert. Nobody is told before a renewal is due, which also
-/// suits short certificates of other programs.
+/// Returns how many days before expiry the alert fires. It never fires before renewal is due, which also suits
+/// short-lived certificates from external issuers.
 pub(super) fn days(stack: &Stack) -> u32 {
     stack.tls.renew_before_days.min(30)
 }
 
-/// Adds it, without a date.
+/// Adds the alert with a placeholder date, which [`set`] fills in later.
 pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
     let rules = monitoring.iter_mut().find_map(|object| object.body.pointer_mut(RULES)?.as_array_mut());
     let Some(rules) = rules.filter(|_| stack.guard.is_none() && !stack.hibernate && !secrets.is_empty())
@@ -41,7 +43,7 @@ pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
     rules.push(one);
 }
 
-/// The Secrets whose earliest date this object has; none if it has no such alert.
+/// Returns the Secrets that the object's expiry alert covers, or nothing if it has no such alert.
 pub fn secrets(object: &Object) -> Vec<ObjectKey> {
     let named = object
         .body
@@ -53,7 +55,7 @@ pub fn secrets(object: &Object) -> Vec<ObjectKey> {
     named.flat_map(str::split_whitespace).map(key).collect()
 }
 
-/// Writes the date into that alert.
+/// Writes the earliest expiry date into the alert. With `None`, the alert never fires.
 pub fn set(object: &mut Object, date: Option<Timestamp>) {
     let rules = object.body.pointer_mut(RULES).and_then(Value::as_array_mut).into_iter().flatten();
     for rule in rules.filter(|rule| rule["annotations"]["secrets"].is_string()) {

@@ -1,4 +1,4 @@
-//! When someone has to be told that a guard does not do its work.
+//! Alerts based on the guard's metrics.
 
 use serde_json::Value;
 
@@ -33,7 +33,7 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
         warning(
             "EtcdGuardInactive",
             "15m",
-            // Whoever pauses it or applies knows that it waits.
+            // A user who pauses the guard or runs `apply` expects the guard to be inactive.
             format!(
                 "max by (reason) (etcdctl_stack_guard_active{{{of},reason!~\"paused|run_in_progress\"}}) == 0"
             ),

@@ -1,5 +1,5 @@
-//! Alerts for what fails without any client noticing. They need no guard: kube-state-metrics and cert-manager serve
-//! their series.
+//! Alerts for failed backups and certificate renewals, which clients do not notice. They use metrics from
+//! kube-state-metrics and cert-manager, so they work without a guard.
 
 use serde_json::Value;
 
@@ -27,7 +27,8 @@ fn of_backups(stack: &Stack, names: &Names) -> [Value; 2] {
         job("status_last_schedule_time"),
         job("status_last_successful_time")
     );
-    // The StatefulSet's series shows that kube-state-metrics runs at all. OpenShift drops `kube_*_created`.
+    // The StatefulSet's series proves that kube-state-metrics is running. We avoid `kube_*_created`, which
+    // OpenShift drops.
     let is_gone = format!(
         "max(kube_statefulset_replicas{{namespace=\"{namespace}\",statefulset=\"{}\"}}) unless {}",
         names.stack,
@@ -55,7 +56,8 @@ fn of_backups(stack: &Stack, names: &Names) -> [Value; 2] {
     ]
 }
 
-/// Prometheus renames cert-manager's label `namespace`, unless it is told to honour it.
+/// Also matches `exported_namespace`, because Prometheus renames the `namespace` label unless `honorLabels` is
+/// set.
 fn of_cert_manager(stack: &Stack, names: &Names) -> Option<Value> {
     let secrets = names
         .provided()

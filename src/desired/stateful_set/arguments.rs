@@ -10,9 +10,7 @@ use crate::{
     value::version::{self, Feature, Version},
 };
 
-/// Where the server certificate is mounted. This is a whole directory without
-/// `subPath`, because only that is updated with the Secret while the pod is
-/// running.
+/// Where the server certificate is mounted. We avoid `subPath`, because such mounts do not receive Secret updates.
 pub const SERVER_TLS: &str = "/etc/etcd/tls/server";
 /// Where the peer certificate is mounted.
 pub const PEER_TLS: &str = "/etc/etcd/tls/peer";
@@ -20,11 +18,11 @@ pub const PEER_TLS: &str = "/etc/etcd/tls/peer";
 /// The end of the argument that [`without_address_check`] returns.
 const SKIP_ADDRESSES: &str = "peer-skip-client-san-verification=true";
 
-/// The start of the options that limit which certificates of the peer authority are accepted.
+/// The prefix of the etcd options that restrict which peer certificates are accepted.
 pub const ALLOWED_PEERS: &str = "peer-cert-allowed-";
 
-/// The arguments in a fixed order, with the user's own last. The kubelet expands
-/// `$(POD_NAME)` and the others.
+/// Returns etcd's arguments in a fixed order, with `extra_args` last. The kubelet expands variables such as
+/// `$(POD_NAME)`.
 pub fn arguments(stack: &Stack, names: &Names) -> Vec<String> {
     let mut all = listen(stack, names);
     all.extend(tls(stack));
@@ -46,15 +44,15 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
     let ports = names.ports;
     let peers = if stack.tls.peers == PeerTls::Off { "http" } else { "https" };
     let clients = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
-    // etcd serves both on one port.
+    // etcd can serve HTTP and HTTPS on the same port.
     let urls = |scheme: &str| format!("{scheme}://0.0.0.0:{}", ports.client);
     let listens = match stack.tls.accept_plain {
-        // With both on one port, 3.4 sometimes gives plain connections to its TLS server.
+        // On a shared port, etcd 3.4 sometimes routes plaintext connections to its TLS server.
         true if stack.version.is_on_the_way() => urls("http"),
         true => format!("{},{}", urls("http"), urls(clients)),
         false => urls(clients),
     };
-    // Older clients go where members say that they are.
+    // An adopted cluster's plaintext clients may follow the advertised URLs, so keep advertising HTTP.
     let advertised = if stack.tls.accept_plain && !names.inherited.is_nothing() { "http" } else { clients };
     let host = format!("$(POD_NAME).{}.$(POD_NAMESPACE).svc", names.peer_service().name);
     let own = format!("{host}{}:{}", names.client_domain(), ports.client);
@@ -70,12 +68,12 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
     ]
 }
 
-/// Without TLS, etcd ignores its certificates. They are set all the same, so that a member
-/// without TLS can already connect to one that has it.
+/// Returns the certificate arguments. We pass them even with TLS off, so that a member can connect to peers that
+/// have already switched to TLS.
 fn tls(stack: &Stack) -> Vec<String> {
     let mut all =
         vec![format!("--cert-file={SERVER_TLS}/tls.crt"), format!("--key-file={SERVER_TLS}/tls.key")];
-    // An authority alone already makes etcd require a client certificate.
+    // Setting a trusted CA is enough to make etcd require client certificates.
     if stack.tls.clients != ClientTls::Server {
         all.push(format!("--trusted-ca-file={SERVER_TLS}/ca.crt"));
         all.push("--client-cert-auth=true".to_owned());
@@ -90,11 +88,14 @@ fn tls(stack: &Stack) -> Vec<String> {
     all
 }
 
-/// The argument with which members refuse other certificates of an authority that is not the stack's own.
+/// Returns the argument that makes members reject unrelated certificates from an external peer CA.
 ///
-/// All members present the same certificate, and every renewal of it must name the first member, whereas
-/// its common name may change or be missing. The members of an adopted cluster may each have another
-/// certificate until they restart, and would be cut off. etcd does not start with two such options.
+/// We match on the first member's host name. All members share one certificate, and every renewal must include
+/// that name, whereas the common name may change or be missing.
+///
+/// Adopted clusters are exempt, because their members may have individual certificates until they restart, and
+/// would be cut off. We also omit the argument if the user sets such an option, because etcd does not start with
+/// two.
 pub fn allowed_peers(stack: &Stack, names: &Names) -> Option<String> {
     let is_shared = stack.tls.existing.peer.is_some() && stack.tls.peers != PeerTls::Off;
     let is_safe = stack.inherited.is_nothing() && !stack.version.is_before_3_5();
@@ -102,16 +103,17 @@ pub fn allowed_peers(stack: &Stack, names: &Names) -> Option<String> {
         .then(|| format!("--{ALLOWED_PEERS}hostname={}", names.host(0)))
 }
 
-/// Whether this is such an argument.
+/// Returns true for any `--peer-cert-allowed-*` argument.
 pub fn limits_peers(argument: &Value) -> bool {
     argument.as_str().is_some_and(|argument| argument.starts_with(&format!("--{ALLOWED_PEERS}")))
 }
 
-/// The argument with which members accept a peer by its certificate alone, if they do.
+/// Returns the argument that disables the peer address check, or `None` if the stack does not disable it.
 ///
-/// Otherwise they look its names up, and a pod is only in DNS once its process runs: a new member would
-/// be turned away, which ends it. The lookup compares a caller with its own certificate, and not with the
-/// members (`checkCertSAN` in `client/pkg/transport/listener_tls.go`), so it only keeps out a stolen key.
+/// The check resolves the names in a peer's certificate. A pod only appears in DNS once it is running, so a new
+/// member would be rejected at first, and exit. The check only protects against a stolen key, because it compares
+/// the caller's address with the caller's own certificate and not with the member list (`checkCertSAN` in
+/// `client/pkg/transport/listener_tls.go`).
 pub fn without_address_check(stack: &Stack) -> Option<String> {
     let checks = stack.tls.check_peer_addresses.unwrap_or(stack.tls.existing.peer.is_some());
     let prefix = if stack.version < Version::new(3, 6, 0) { "experimental-" } else { "" };
@@ -119,7 +121,7 @@ pub fn without_address_check(stack: &Stack) -> Option<String> {
     skips.then(|| format!("--{prefix}{SKIP_ADDRESSES}"))
 }
 
-/// Whether this is that argument.
+/// Returns true if the argument disables the peer address check.
 pub fn skips_addresses(argument: &Value) -> bool {
     argument.as_str().is_some_and(|argument| argument.ends_with(SKIP_ADDRESSES))
 }

@@ -15,13 +15,13 @@ use crate::{
     },
 };
 
-/// The variable that makes Go collect garbage sooner as the process nears this size.
+/// The environment variable for Go's soft memory limit, near which it collects garbage more often.
 pub const GO_MEMORY_LIMIT: &str = "GOMEMLIMIT";
 
-/// The container.
+/// Builds a member's etcd container.
 pub fn etcd(stack: &Stack, names: &Names) -> Value {
     let ports = stack.ports;
-    // Older versions have one answer, which needs a quorum: no reason to restart a member.
+    // etcd 3.3 and 3.4 only have `/health`, which fails without a quorum, so they get no liveness probe.
     let is_old = stack.version.is_on_the_way();
     let (live, ready) = if is_old { ("/health", "/health") } else { ("/livez", "/readyz") };
     let mut requests = stack.resources.requests.clone();
@@ -38,11 +38,9 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
             { "name": "peer", "containerPort": ports.peer, "protocol": "TCP" },
             { "name": "metrics", "containerPort": ports.metrics, "protocol": "TCP" },
         ],
-        // Checked often, because a member can only be Ready after this has
-        // passed.
+        // Probe every second, because a member cannot become Ready until the startup probe passes.
         "startupProbe": probe(live, 1, 1, stack.probes.startup_threshold),
-        // Without a quorum, a 503 takes 7 s, so any shorter timeout counts as a
-        // failure, which is correct.
+        // Without a quorum, etcd takes 7 s to return 503. Timing out earlier gives the same result.
         "readinessProbe": probe(ready, 5, 5, stack.probes.readiness_threshold),
         "securityContext": for_data(stack),
         "resources": { "requests": requests, "limits": stack.resources.limits },
@@ -51,19 +49,18 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": mounts(stack, names),
     });
-    // The API server would drop it, which would look like the work of a webhook.
+    // The API server drops an empty `limits`, which would look as if a webhook had removed it.
     if stack.resources.limits.is_empty() {
         container["resources"] = json!({ "requests": requests });
     }
     if stack.probes.liveness && !is_old {
-        // A serializable read, which succeeds without a quorum, so that a lost
-        // quorum does not restart all members.
+        // `/livez` does a serializable read, which needs no quorum. Losing quorum therefore restarts no members.
         container["livenessProbe"] = probe("/livez", 10, 15, stack.probes.liveness_threshold);
     }
     container
 }
 
-/// What no process of a stack needs.
+/// The restricted `securityContext` for containers.
 pub fn locked_down() -> Value {
     json!({
         "allowPrivilegeEscalation": false,
@@ -72,7 +69,7 @@ pub fn locked_down() -> Value {
     })
 }
 
-/// The same for a process that may use a member's volume. Root needs a capability for the files
+/// The `securityContext` for containers that may use a member's volume. Root needs `DAC_OVERRIDE` to access files
 /// that members wrote as another user.
 pub fn for_data(stack: &Stack) -> Value {
     let mut context = locked_down();
@@ -106,8 +103,8 @@ fn environment(stack: &Stack, names: &Names) -> Value {
         value("ETCDCTL_CERT", &format!("{SERVER_TLS}/tls.crt")),
         value("ETCDCTL_KEY", &format!("{SERVER_TLS}/tls.key")),
     ];
-    // etcdctl exits if an option is set both by a flag and here, so endpoints are
-    // only set if its default, port 2379 with these certificates, is wrong.
+    // etcdctl fails if an option is set by both a flag and a variable. We therefore only set the endpoint if the
+    // default, TLS on port 2379, is wrong.
     let is_plain = stack.tls.clients == ClientTls::Off;
     let scheme = if is_plain { "http" } else { "https" };
     let endpoints = (is_plain || names.ports.client != 2379)
@@ -119,7 +116,7 @@ fn environment(stack: &Stack, names: &Names) -> Value {
     ours.into_iter().chain(log).chain(endpoints).chain(heap).chain(extra).collect()
 }
 
-/// The variable that tells Go to stay below this many bytes.
+/// Builds the `GOMEMLIMIT` variable, rounded down to mebibytes.
 pub fn go_memory_limit(bytes: u64) -> Value {
     json!({ "name": GO_MEMORY_LIMIT, "value": format!("{}MiB", bytes >> 20) })
 }

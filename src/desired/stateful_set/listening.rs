@@ -1,9 +1,8 @@
-//! Where members listen for clients, and what these need to connect.
+//! Reads and changes how members listen for clients.
 //!
-//! A member can also serve this tool alone: it only listens inside its pod, where a
-//! port-forward ends. Deleting a Service does not close connections, and pods have
-//! addresses without one. If no client can reach the members, there are no more writes, so
-//! a snapshot taken then is complete.
+//! To stop all writes before a final snapshot, we make members listen on loopback only. This tool can still reach
+//! them by port-forward. Deleting the Service would not be enough, because open connections would survive and
+//! clients could still use pod addresses.
 
 use std::collections::BTreeSet;
 
@@ -19,8 +18,8 @@ const FLAG: &str = "--listen-client-urls=";
 const TO_ALL: &str = "://0.0.0.0:";
 const INSIDE: &str = "://127.0.0.1:";
 
-/// The same StatefulSet with members that only listen inside their pods. `None`
-/// if it does not say where they listen.
+/// Returns a copy of the StatefulSet whose members only listen for clients on loopback. Returns `None` if it has
+/// no `--listen-client-urls` argument.
 pub fn without_clients(stateful_set: &Object) -> Option<Object> {
     let mut changed = stateful_set.clone();
     let argument = argument(&mut changed.body)?;
@@ -28,12 +27,12 @@ pub fn without_clients(stateful_set: &Object) -> Option<Object> {
     Some(changed)
 }
 
-/// The ways in which clients can connect to the members of a StatefulSet; `None` if it does
-/// not say where they listen.
+/// Returns the kinds of client connection that a StatefulSet's members accept, or `None` if it does not set
+/// `listen-client-urls`.
 pub fn accepted_clients(stateful_set: &Object) -> Option<BTreeSet<Shows>> {
     let etcd = stateful_set.etcd()?;
     let urls = option(etcd, "listen-client-urls")?;
-    // An authority alone already makes etcd require a certificate.
+    // Setting a trusted CA is enough to make etcd require client certificates.
     let is_mutual = option(etcd, "trusted-ca-file").is_some();
     let mut accepted = BTreeSet::new();
     if urls.contains("http://") {
