@@ -70,10 +70,10 @@ impl Reader {
             .ask(Method::PATCH, &path, Content::JsonPatch(&replacement_patch(&live, &after)))
             .await?;
         let adopted = proposal(wanted, Ok(response));
-        Ok(match remaining.is_empty() {
-            true => adopted,
-            false => Proposal::Conflict { conflicts: remaining, forced: Box::new(adopted) },
-        })
+        if remaining.is_empty() {
+            return Ok(adopted);
+        }
+        Ok(Proposal::Conflict { conflicts: remaining, forced: Box::new(adopted) })
     }
 
     /// Returns the conflicts that would remain after we take the previous managers' fields.

@@ -39,7 +39,8 @@ impl Http {
         request: impl Future<Output = T>,
     ) -> impl Future<Output = T> {
         // Box the request outside the async block, so that it does not add to the size of every caller's future.
-        let (key, request) = (key.into(), Box::pin(request));
+        let key = key.into();
+        let request = Box::pin(request);
         async move {
             match &self.answers {
                 Some(answers) => answers.once(key, request).await,
@@ -57,7 +58,8 @@ mod tests {
 
     #[tokio::test]
     async fn concurrent_and_later_callers_share_one_request() {
-        let (answers, request_count) = (Answers::default(), Cell::new(0));
+        let answers = Answers::default();
+        let request_count = Cell::new(0);
         let request = |key: &str| {
             answers.once(key.to_owned(), async {
                 tokio::task::yield_now().await;

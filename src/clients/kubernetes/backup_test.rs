@@ -23,14 +23,12 @@ impl Writer {
         let annotations = &mut body["metadata"]["annotations"];
         match failed {
             Some(failed) => annotations[FAILED_TEST_ANNOTATION] = json!(json!(failed).to_string()),
-            None if annotations
-                .as_object_mut()
-                .and_then(|all| all.remove(FAILED_TEST_ANNOTATION))
-                .is_none() =>
-            {
-                return Ok(());
+            None => {
+                let removed = annotations.as_object_mut().and_then(|all| all.remove(FAILED_TEST_ANNOTATION));
+                if removed.is_none() {
+                    return Ok(());
+                }
             }
-            None => {}
         }
         self.replace(&names.lease(), &body).await.map(drop)
     }

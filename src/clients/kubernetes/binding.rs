@@ -47,19 +47,17 @@ impl Writer {
     pub(crate) async fn bind(&self, binding: &Binding, binds: Binds) -> Result<Result<(), String>, Error> {
         let key = &binding.object.key;
         let (found, mut wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
-        let (bound, mut body) = (compare(binding, &found, &wanted), binding.object.body.clone());
+        let bound = compare(binding, &found, &wanted);
+        let mut body = binding.object.body.clone();
         if bound.has_password && (binds == Binds::Renewal || !wanted.contains_key("password")) {
             wanted.extend(secret::values(&found).remove_entry("password"));
         }
         let mut needed = OF_CERTIFICATE.into_iter().chain(binding.password.as_ref().map(|_| "password"));
         match binds {
             Binds::Password => {
-                return self
-                    .store_password(
-                        binding,
-                        secret::values(&found).remove("password").filter(|_| bound.has_password),
-                    )
-                    .await;
+                let existing_password =
+                    if bound.has_password { secret::values(&found).remove("password") } else { None };
+                return self.store_password(binding, existing_password).await;
             }
             Binds::Nothing if !bound.is_ours => return Ok(Ok(())),
             Binds::Nothing => body["metadata"] = json!({ "name": key.name }),
@@ -122,8 +120,9 @@ async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
 }
 
 fn compare(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
-    let (live_values, metadata, wanted_metadata) =
-        (secret::values(found), &found["metadata"], &binding.object.body["metadata"]);
+    let live_values = secret::values(found);
+    let metadata = &found["metadata"];
+    let wanted_metadata = &binding.object.body["metadata"];
     let (field, owner_key) =
         if binding.is_copy() { ("annotations", COPY_OF) } else { ("labels", STACK_LABEL) };
     let is_ours = metadata[field][owner_key] == wanted_metadata[field][owner_key];

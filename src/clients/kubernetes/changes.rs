@@ -45,9 +45,9 @@ impl Reader {
                 min_interval.await;
             }
         };
-        match watches.is_empty() {
-            true => pending().await,
-            false => select_all(watches.iter().map(|url| Box::pin(wait_for_event(url)))).await.0,
+        if watches.is_empty() {
+            return pending().await;
         }
+        select_all(watches.iter().map(|url| Box::pin(wait_for_event(url)))).await.0
     }
 }

@@ -37,7 +37,8 @@ impl Clock {
     /// Returns a message with both times if the local clock is too far from the API server's. The correction cannot
     /// help then, because this tool and `etcdctl` validate the members' certificates against the local clock.
     pub fn is_wrong(&self) -> Option<String> {
-        let (local, server) = ((self.machine)(), self.now());
+        let local = (self.machine)();
+        let server = self.now();
         let format_time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string();
         (local.duration_since(server).abs() > BACKDATED).then(|| {
             format!(
@@ -108,7 +109,8 @@ mod tests {
 
     #[test]
     fn each_server_corrects_only_its_own_clock() {
-        let (synced, other) = (Clock::new(|| DATE), Clock::new(|| DATE));
+        let synced = Clock::new(|| DATE);
+        let other = Clock::new(|| DATE);
         let later = DATE + SignedDuration::from_hours(2);
         synced.clone().follow(later, Duration::ZERO);
         assert_eq!([synced.now(), other.now()], [later, DATE]);

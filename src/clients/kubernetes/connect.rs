@@ -76,7 +76,8 @@ impl Connect {
 /// Returns the connection and the name of its context.
 pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     let mut login = Login::find(options).await?;
-    let (server, context) = (login.config.cluster_url.to_string(), login.context.clone());
+    let server = login.config.cluster_url.to_string();
+    let context = login.context.clone();
     let plugin = plugin_command(&login.config);
     // As PID 1 we are in a newly started pod, such as the guard or a Job of the chart. In a CI runner's pod, the
     // tool is not the first process and need not wait.
@@ -94,7 +95,8 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
         };
         renewed.boxed()
     });
-    let (session, heard) = (Arc::new(session), options.heard);
+    let session = Arc::new(session);
+    let heard = options.heard;
     Ok((Http { session, server, plugin, heard, clock: None, answers: None }, context))
 }
 
@@ -149,7 +151,8 @@ async fn run_blocking_with_timeout<T: Send + 'static>(
 /// the sixty requests. Through a proxy, a single HTTP/1 client does both jobs.
 fn build_clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
     // Each of these calls runs the `auth-provider` command, so make them once for both clients.
-    let (tls, auth) = (tls::of(&config)?, config.auth_layer()?);
+    let tls = tls::of(&config)?;
+    let auth = config.auth_layer()?;
     let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
     let name = name.map_err(|error| kube::Error::RustlsTls(RustlsTlsError::InvalidServerName(error)))?;
     let https = || {

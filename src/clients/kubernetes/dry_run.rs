@@ -89,8 +89,8 @@ impl Reader {
     }
 
     /// Dry-runs an apply. The body of a Secret repeats its live values, so we retry if it changed after we read it.
-    async fn dry_run_apply(&self, object: &Object, force: &str) -> Result<Answer, Error> {
-        let path = format!("{}{force}", path::dry_run(&object.key));
+    async fn dry_run_apply(&self, object: &Object, extra_query: &str) -> Result<Answer, Error> {
+        let path = format!("{}{extra_query}", path::dry_run(&object.key));
         let mut attempt = 0;
         loop {
             let body = self.body_with_secret_values(object).await?;

@@ -245,7 +245,8 @@ fn is_missing_permission(message: &str) -> bool {
 /// `managedfields/internal/conflict.go` in `k8s.io/apimachinery`.
 fn conflict(cause: &Value) -> Conflict {
     let text = |key: &str| cause[key].as_str().unwrap_or_default();
-    let (field, message) = (text("field"), text("message"));
+    let field = text("field");
+    let message = text("message");
     let manager = message.strip_prefix("conflict with ").unwrap_or(message);
     let quoted = manager.strip_prefix('"').and_then(|rest| Some(rest.split_once('"')?.0));
     let manager = quoted.filter(|name| !name.contains('\\')).unwrap_or(manager);

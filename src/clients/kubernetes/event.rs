@@ -19,7 +19,8 @@ impl Writer {
         is_warning: bool,
         now: Timestamp,
     ) -> Result<(), Error> {
-        let (namespace, time) = (key.namespace.as_deref().unwrap_or_default(), format!("{now:.0}"));
+        let namespace = key.namespace.as_deref().unwrap_or_default();
+        let time = format!("{now:.0}");
         let body = json!({
             "apiVersion": "v1",
             "kind": "Event",

@@ -48,7 +48,8 @@ impl Reader {
         // The server sorts by name, which only reflects when an Event first occurred.
         events.sort_by(|event, other| last_seen(other).cmp(last_seen(event)));
         let event = |event: &Value| {
-            let (reason, message) = (shown(event["reason"].as_str()?), cleaned(event["message"].as_str()?));
+            let reason = shown(event["reason"].as_str()?);
+            let message = cleaned(event["message"].as_str()?);
             Some(Event { claim: None, reason, message, at: last_seen(event).parse().ok() })
         };
         let mut warnings: Vec<Event> = Vec::new();
@@ -213,7 +214,8 @@ fn describe_read_failure(what: &str, error: &Error, names: &Names, command: &str
 
 /// Lists what keeps a pod from being Ready, other than etcd itself. If etcd has restarted, adds how it last exited.
 fn readiness_problems(pod: &Value) -> Vec<String> {
-    let (status, text) = (&pod["status"], |value: &Value| value.as_str().unwrap_or_default().to_owned());
+    let status = &pod["status"];
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let others = items(&status["initContainerStatuses"]).chain(items(&status["containerStatuses"]));
     let others = others.filter(|container| container["name"] != CONTAINER && container["ready"] == false);
     let others = others.filter_map(|container| {
@@ -245,11 +247,13 @@ fn readiness_problems(pod: &Value) -> Vec<String> {
         running_etcd.and_then(|container| container.pointer("/lastState/terminated")).map(|termination| {
             let fault = crash_log::fault(&text(&termination["message"])).map(|fault| format!(": {fault}"));
             let fault_suffix = fault.unwrap_or_default();
-            let (at, reason) = (text(&termination["finishedAt"]), text(&termination["reason"]));
+            let at = text(&termination["finishedAt"]);
+            let reason = text(&termination["reason"]);
             format!("etcd last ended at {at} ({reason}, exit code {}){fault_suffix}", termination["exitCode"])
         });
     // The scheduler's message does not include the labels that it failed to match.
-    let selector = pod["spec"]["nodeSelector"].as_object().filter(|_| pod["spec"]["nodeName"].is_null());
+    let is_unscheduled = pod["spec"]["nodeName"].is_null();
+    let selector = if is_unscheduled { pod["spec"]["nodeSelector"].as_object() } else { None };
     let selector = selector.map(|labels| {
         let labels = labels.iter().map(|(key, value)| format!("{key}={}", text(value)));
         format!("its nodeSelector is {}", labels.collect::<Vec<_>>().join(","))

@@ -34,11 +34,14 @@ impl Reader {
         let Some(name) = set.annotation("meta.helm.sh/release-name") else { return Ok(None) };
         let mut namespace = set.annotation("meta.helm.sh/release-namespace").unwrap_or(&names.namespace);
         let mut history = revisions(&self.http, namespace, name, Content::None).await?;
-        if let Some(other) = storage_namespace.as_deref().filter(|_| history.is_empty()) {
-            (history, namespace) = match revisions(&self.http, other, name, Content::None).await {
+        if let Some(other) = storage_namespace.as_deref()
+            && history.is_empty()
+        {
+            history = match revisions(&self.http, other, name, Content::None).await {
                 Err(Error::Forbidden(_)) => return Ok(None),
-                listed => (listed?, other),
+                listed => listed?,
             };
+            namespace = other;
         }
         let releases = history.iter().map(stored::Revision::release).collect::<Result<Vec<_>, _>>()?;
         let manifests: Vec<Manifest<'_>> =
@@ -47,7 +50,8 @@ impl Reader {
         let mut part = PartOfRelease { is_current: last.lists_etcd(), ..PartOfRelease::default() };
         for manifest in manifests.iter().filter(|manifest| manifest.lists_etcd()) {
             part.objects.extend(manifest.etcd_objects());
-            (part.shared, part.switch) = (manifest.shared(), manifest.subchart_condition());
+            part.shared = manifest.shared();
+            part.switch = manifest.subchart_condition();
         }
         for (release, manifest) in releases.iter().zip(&manifests) {
             let Hooks { of_etcd, others } = Hooks::of(release, manifest.own_chart());

@@ -45,8 +45,8 @@ impl Reader {
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::ConfigMap, namespace));
         let stack_of_journal = |item: Value| {
             let text = |pointer: &str| item.pointer(pointer)?.as_str();
-            let (namespace, stack) =
-                (text("/metadata/namespace")?, item["metadata"]["labels"][STACK_LABEL].as_str()?);
+            let namespace = text("/metadata/namespace")?;
+            let stack = item["metadata"]["labels"][STACK_LABEL].as_str()?;
             let is_journal = text("/metadata/name")? == Names::journal_of(namespace, stack).name;
             is_journal.then(|| (namespace.to_owned(), stack.to_owned()))
         };

@@ -179,12 +179,12 @@ impl Writer {
         };
         // Allow for some clock skew when deciding whether the expiry time is plausible.
         let latest_plausible_expiry = now.saturating_add(2 * duration).unwrap_or(Timestamp::MAX);
-        match (now < until && until <= latest_plausible_expiry, renewed) {
-            (true, _) => Err(Error::Locked { holder, until }),
-            (false, true) => {
-                Err(Error::Locked { holder, until: now.saturating_add(remaining).unwrap_or(Timestamp::MAX) })
-            }
-            (false, false) => Err(Error::Unrenewed { holder, seconds }),
+        if now < until && until <= latest_plausible_expiry {
+            Err(Error::Locked { holder, until })
+        } else if renewed {
+            Err(Error::Locked { holder, until: now.saturating_add(remaining).unwrap_or(Timestamp::MAX) })
+        } else {
+            Err(Error::Unrenewed { holder, seconds })
         }
     }
 
@@ -236,7 +236,8 @@ impl Writer {
     /// Updates the Lease, retrying conflicts as long as we still hold the lock. The resource version can differ
     /// from ours if the response to the last renewal was lost, or if someone has paused the guard.
     async fn change(&self, lock: &Lock, change: impl Fn(&mut Value)) -> Result<Value, Error> {
-        let (mut body, mut attempt) = (lock.body.clone(), 0);
+        let mut body = lock.body.clone();
+        let mut attempt = 0;
         loop {
             change(&mut body);
             let error = match self.replace(&lock.key, &body).await {
@@ -258,8 +259,11 @@ impl Writer {
     ///
     /// As [`Writer::renew`]; the lock then expires.
     pub async fn unlock(&self, lock: Lock) -> Result<(), Error> {
-        let clear_holder =
-            |body: &mut Value| drop(body["spec"].as_object_mut().map(|spec| spec.remove("holderIdentity")));
+        let clear_holder = |body: &mut Value| {
+            if let Some(spec) = body["spec"].as_object_mut() {
+                spec.remove("holderIdentity");
+            }
+        };
         self.change(&lock, clear_holder).await.map(drop)
     }
 
@@ -415,7 +419,8 @@ mod tests {
     async fn renewed_lock_stays_held_despite_clock_skew() {
         for clock in [hours(-1), hours(24 * 365 * 9)] {
             let store = Store::default();
-            let (theirs, mine) = (store.writer(), store.writer());
+            let theirs = store.writer();
+            let mine = store.writer();
             let mut held = lock(&theirs, "alive", clock).await.unwrap();
             assert!(matches!(lock(&mine, "me", NOW).await, Err(Error::Unrenewed { .. })));
             for seconds in 1..8 {

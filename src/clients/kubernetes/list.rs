@@ -28,11 +28,10 @@ impl Reader {
         let running = |pod: Value| {
             let is_running =
                 pod["status"]["phase"] == "Running" && pod.pointer("/metadata/deletionTimestamp").is_none();
-            Some(ObjectKey::new(
-                Kind::Pod,
-                namespace,
-                pod["metadata"]["name"].as_str().filter(|_| is_running)?,
-            ))
+            if !is_running {
+                return None;
+            }
+            Some(ObjectKey::new(Kind::Pod, namespace, pod["metadata"]["name"].as_str()?))
         };
         Ok(self.http.pages(&path::pods_with(namespace, labels), Content::None, running).await?.pop())
     }
@@ -48,7 +47,8 @@ impl Http {
         keep: impl Fn(Value) -> Option<T>,
     ) -> Result<Vec<T>, Error> {
         let first_url = format!("{path}{}limit={PAGE_SIZE}", if path.contains('?') { '&' } else { '?' });
-        let (mut all, mut next_url) = (Vec::new(), first_url.clone());
+        let mut all = Vec::new();
+        let mut next_url = first_url.clone();
         for _ in 0..limit::KUBERNETES_LIST.most {
             let mut page = self.ask(Method::GET, &next_url, content).await?.body;
             let items = page.get_mut("items").and_then(Value::as_array_mut).map(std::mem::take);

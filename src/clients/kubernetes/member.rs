@@ -121,12 +121,15 @@ impl Reader {
     /// Finds the last eviction or preemption of a pod with this name. We use Events because the evicted pod is
     /// replaced within seconds.
     pub(crate) async fn last_eviction(&self, pod: &ObjectKey) -> Option<Eviction> {
-        let (namespace, name) = (pod.namespace.as_deref()?, &pod.name);
+        let namespace = pod.namespace.as_deref()?;
+        let name = &pod.name;
         let selector = format!("involvedObject.kind%3DPod%2CinvolvedObject.name%3D{name}");
         let response =
             self.http.get(&format!("/api/v1/namespaces/{namespace}/events?fieldSelector={selector}")).await;
         let eviction = |event: &Value| {
-            ["Evicted", "Preempted"].contains(&event["reason"].as_str()?).then_some(())?;
+            if !["Evicted", "Preempted"].contains(&event["reason"].as_str()?) {
+                return None;
+            }
             let message = quoted::without_values(event["message"].as_str()?.trim(), &Content::None);
             Some(Eviction { at: read::last_seen(event).parse().ok()?, message: inert(&message) })
         };

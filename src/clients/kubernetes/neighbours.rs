@@ -93,7 +93,8 @@ impl Reader {
         let mut roots = vec!["/api/v1".to_owned()];
         roots.extend(items(&groups["groups"]).flat_map(versions).map(|version| format!("/apis/{version}")));
         let lists = run_throttled(roots.iter().map(|root| self.http.get(root)).collect()).await?;
-        let (mut resources, mut unread) = (Vec::new(), BTreeSet::new());
+        let mut resources = Vec::new();
+        let mut unread = BTreeSet::new();
         let mut seen = BTreeSet::new();
         for (root, list) in roots.iter().zip(lists) {
             match list {
@@ -119,8 +120,9 @@ impl Reader {
 async fn run_throttled<T>(
     requests: Vec<impl Future<Output = Result<T, Error>>>,
 ) -> Result<Vec<Result<T, Error>>, Error> {
-    let (mut pending, mut results, mut timeouts) =
-        (stream::iter(requests).buffered(MAX_CONCURRENT_REQUESTS), Vec::new(), 0);
+    let mut pending = stream::iter(requests).buffered(MAX_CONCURRENT_REQUESTS);
+    let mut results = Vec::new();
+    let mut timeouts = 0;
     while let Some(result) = pending.next().await {
         match &result {
             Err(Error::Timeout { .. }) if timeouts + 1 < MAX_CONCURRENT_REQUESTS => timeouts += 1,
@@ -154,7 +156,8 @@ fn listable_resources(root: &str, list: &Value, namespace: &str) -> Vec<Resource
             && resource["kind"] != "Event"
     };
     let resource = |resource: &Value| {
-        let (kind, name) = (resource["kind"].as_str()?, resource["name"].as_str()?);
+        let kind = resource["kind"].as_str()?;
+        let name = resource["name"].as_str()?;
         let with_group = |base: &str| {
             group
                 .map_or_else(|| base.to_owned(), |group| format!("{resource,resource,resource,base}.{group}"))

@@ -61,7 +61,9 @@ impl Reader {
             Ok::<_, Error>(Rejection::in_log(&names.member(ordinal), &log, shown))
         }));
         let logs = logs.await;
-        if let Some(Err(error)) = logs.first().filter(|_| logs.iter().all(Result::is_err)) {
+        if let Some(Err(error)) = logs.first()
+            && logs.iter().all(Result::is_err)
+        {
             return Lookup::Failed(match error {
                 Error::Forbidden(_) => "not allowed to read logs".to_owned(),
                 other => shown(&other.to_string()),

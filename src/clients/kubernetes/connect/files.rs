@@ -34,7 +34,10 @@ fn check_or_inline<T: From<String>>(
     content: &mut Option<T>,
     encode: fn(&[u8]) -> String,
 ) -> Result<bool, Error> {
-    let Some(path) = path.as_ref().filter(|_| content.is_none()) else { return Ok(false) };
+    if content.is_some() {
+        return Ok(false);
+    }
+    let Some(path) = path else { return Ok(false) };
     let read = input::screen(path, limit::CREDENTIAL).map_err(|error| {
         Error::Kubeconfig(format!("cannot read `{path}`, which the kubeconfig names: {error}"))
     })?;

@@ -87,7 +87,8 @@ pub fn nothing_found() -> Error {
 /// Merges the files listed in KUBECONFIG, skipping missing ones. The first file to set a value wins.
 /// <https://kubernetes.io/docs/concepts/configuration/organize-cluster-access-kubeconfig/>
 fn merge_files(list: &OsStr) -> Result<Kubeconfig, Error> {
-    let (mut merged, mut found) = (Kubeconfig::default(), false);
+    let mut merged = Kubeconfig::default();
+    let mut found = false;
     for path in std::env::split_paths(list).filter(|path| !path.as_os_str().is_empty()) {
         let next = match read_file(&path) {
             Err(KubeconfigError::ReadConfig(error, _)) if error.kind() == ErrorKind::NotFound => continue,

@@ -76,7 +76,8 @@ impl Login {
         let user = &mut config.auth_info;
         if let Some(provider) = user.auth_provider.take_if(|provider| provider.name == "oidc") {
             let (token, expiry) = self.oidc.id_token(provider.config).await?;
-            (user.username, user.exec) = (None, None);
+            user.username = None;
+            user.exec = None;
             set_token(user, token).ok_or_else(|| self.oidc.failed("it cannot be sent in a header"))?;
             return Ok((config, expiry));
         }

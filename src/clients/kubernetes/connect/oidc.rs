@@ -48,9 +48,15 @@ pub struct Oidc {
     files: Vec<PathBuf>,
     /// The ID token that we last returned. A caller only asks again when it needs a different token.
     last_id_token: Option<String>,
-    /// The settings after the last refresh: first as stored in the kubeconfig, then with the newest tokens. They
-    /// differ if the kubeconfig could not be written.
-    refreshed: Option<(Settings, Settings)>,
+    last_refresh: Option<Refresh>,
+}
+
+/// The outcome of a token refresh. The two fields differ if the kubeconfig could not be written.
+struct Refresh {
+    /// The settings that the kubeconfig had afterwards.
+    on_disk: Settings,
+    /// The settings with the newest tokens.
+    newest: Settings,
 }
 
 impl Oidc {
@@ -63,23 +69,26 @@ impl Oidc {
 
     /// Returns an ID token, refreshing it if needed. Also returns its expiry time if there is a refresh token.
     pub async fn id_token(&mut self, settings: Settings) -> Result<(String, Option<Timestamp>), Error> {
-        let settings = match self.needs_refresh(&settings) {
-            true => tokio::time::timeout(PLUGIN_DEADLINE, self.refresh(settings))
+        let settings = if self.needs_refresh(&settings) {
+            tokio::time::timeout(PLUGIN_DEADLINE, self.refresh(settings))
                 .await
                 .unwrap_or_else(|_| Err(format!("no answer within {} s", PLUGIN_DEADLINE.as_secs())))
-                .map_err(|reason| self.failed(&reason))?,
-            false => settings,
+                .map_err(|reason| self.failed(&reason))?
+        } else {
+            settings
         };
         let missing_token = || self.failed(&format!("there is neither `{ID_TOKEN}` nor `{REFRESH_TOKEN}`"));
         let token = setting(&settings, ID_TOKEN).ok_or_else(missing_token)?.to_owned();
         self.last_id_token = Some(token.clone());
-        let expiry = expiry(&token).filter(|_| setting(&settings, REFRESH_TOKEN).is_some());
+        let expiry = if setting(&settings, REFRESH_TOKEN).is_some() { expiry(&token) } else { None };
         Ok((token, expiry))
     }
 
     fn needs_refresh(&self, settings: &Settings) -> bool {
-        let is_stale =
-            self.refreshed.as_ref().is_some_and(|(on_disk, newest)| on_disk == settings && on_disk != newest);
+        let is_stale = self
+            .last_refresh
+            .as_ref()
+            .is_some_and(|last| last.on_disk == *settings && last.on_disk != last.newest);
         let is_usable = |token: &str| {
             self.last_id_token.as_deref() != Some(token)
                 && expiry(token).is_none_or(|end| now() + EXPIRY_MARGIN < end)
@@ -95,8 +104,10 @@ impl Oidc {
         if !self.needs_refresh(&stored) {
             return Ok(stored);
         }
-        let newest = self.refreshed.as_ref().filter(|(on_disk, _)| *on_disk == stored);
-        let mut newest = newest.map_or(&stored, |(_, newest)| newest).clone();
+        let mut newest = match &self.last_refresh {
+            Some(last) if last.on_disk == stored => last.newest.clone(),
+            _ => stored.clone(),
+        };
         let tokens = provider::refresh(&newest).await?;
         newest.extend(tokens.refresh_token.map(|token| (REFRESH_TOKEN.to_owned(), token)));
         newest.extend(tokens.id_token.clone().map(|token| (ID_TOKEN.to_owned(), token)));
@@ -105,11 +116,12 @@ impl Oidc {
             None => stored,
         };
         let mut unsaved = USERS_WITH_UNSAVED_TOKENS.lock().unwrap_or_else(PoisonError::into_inner);
-        match setting(&on_disk, REFRESH_TOKEN) == setting(&newest, REFRESH_TOKEN) {
-            true => unsaved.remove(&self.user),
-            false => unsaved.insert(self.user.clone()),
-        };
-        self.refreshed = Some((on_disk, newest.clone()));
+        if setting(&on_disk, REFRESH_TOKEN) == setting(&newest, REFRESH_TOKEN) {
+            unsaved.remove(&self.user);
+        } else {
+            unsaved.insert(self.user.clone());
+        }
+        self.last_refresh = Some(Refresh { on_disk, newest: newest.clone() });
         tokens.id_token.map(|_| newest).ok_or_else(|| "the provider returned no `id_token`".to_owned())
     }
 

@@ -62,10 +62,8 @@ pub fn proxy_from_environment(server: &Uri) -> Option<Uri> {
     let first_nonempty_var =
         |names: [&str; 2]| names.into_iter().flat_map(std::env::var).find(|value| !value.is_empty());
     let no_proxy = first_nonempty_var(["NO_PROXY", "no_proxy"]).unwrap_or_default();
-    first_nonempty_var(["HTTPS_PROXY", "https_proxy"])
-        .filter(|_| !bypasses_proxy(server, &no_proxy))?
-        .parse()
-        .ok()
+    let proxy = first_nonempty_var(["HTTPS_PROXY", "https_proxy"])?;
+    if bypasses_proxy(server, &no_proxy) { None } else { proxy.parse().ok() }
 }
 
 fn bypasses_proxy(server: &Uri, no_proxy: &str) -> bool {

@@ -151,7 +151,7 @@ impl<'a> Manifest<'a> {
     pub fn own_chart(&self) -> Option<&str> {
         let is_alone =
             self.other_workload_documents().all(|document| document.field("/kind").ends_with("Job"));
-        self.subchart().or_else(|| self.etcd()?.chart().filter(|_| is_alone))
+        self.subchart().or_else(|| if is_alone { self.etcd()?.chart() } else { None })
     }
 
     fn other_workload_documents(&self) -> impl Iterator<Item = &Document<'a>> {
@@ -166,8 +166,8 @@ impl<'a> Manifest<'a> {
     /// Returns the objects that etcd's pods need but that the release may still render without etcd. If we removed
     /// such an object, the next upgrade would add it again, and rolling that upgrade back would delete it.
     pub fn shared(&self) -> BTreeSet<String> {
-        let (needed, taken) =
-            (self.etcd().map(Document::pod_references).unwrap_or_default(), self.etcd_objects());
+        let needed = self.etcd().map(Document::pod_references).unwrap_or_default();
+        let taken = self.etcd_objects();
         let listed =
             self.documents.iter().filter(|document| self.is_in_stack_namespace(document)).map(Document::name);
         listed.filter(|name| needed.contains(name) && !taken.contains(name)).collect()
@@ -176,7 +176,8 @@ impl<'a> Manifest<'a> {
     /// Returns the StatefulSet and its supporting objects. The chart's Jobs are left in the release, so that the
     /// next upgrade deletes them.
     pub fn etcd_objects(&self) -> BTreeSet<String> {
-        let (names, subchart) = (self.names, self.subchart());
+        let names = self.names;
+        let subchart = self.subchart();
         let needed = self.etcd().map(Document::pod_references).unwrap_or_default();
         let services =
             [names.peer_service(), names.client_service()].map(|key| format!("Service/{}", key.name));

@@ -73,9 +73,13 @@ impl Revision {
     pub fn release(&self) -> Result<Value, Error> {
         let text = self.body["data"]["release"].as_str().unwrap_or_default().as_bytes().to_vec();
         let packed = (0..self.base64_layers()).try_fold(text, |text, _| STANDARD.decode(text).ok());
-        let plain = packed.and_then(|packed| match packed.starts_with(&[0x1f, 0x8b]) {
-            true => input::all(GzDecoder::new(packed.as_slice()), limit::HELM_RELEASE).ok(),
-            false => Some(packed),
+        let plain = packed.and_then(|packed| {
+            let is_gzip = packed.starts_with(&[0x1f, 0x8b]);
+            if is_gzip {
+                input::all(GzDecoder::new(packed.as_slice()), limit::HELM_RELEASE).ok()
+            } else {
+                Some(packed)
+            }
         });
         let release = plain.and_then(|plain| serde_json::from_slice::<Value>(&plain).ok());
         let unreadable = || Error::Server(format!("`{}` holds no Helm release that can be read", self.key));

@@ -37,7 +37,8 @@ pub async fn refresh(settings: &Settings) -> Result<Tokens, String> {
         let request = client.post(endpoint.clone()).body(form.extend_pairs(extra_fields).finish());
         request.header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
     };
-    let (id, secret) = (text("client-id"), text("client-secret"));
+    let id = text("client-id");
+    let secret = text("client-secret");
     let (status, body) = if secret.is_empty() {
         send(post(&[("client_id", id)])).await?
     } else {
