@@ -61,7 +61,9 @@ impl Writer {
             }
             Binds::Nothing if !bound.is_ours => return Ok(Ok(())),
             Binds::Nothing => body["metadata"] = json!({ "name": key.name }),
-            _ if bound.is_taken => return Ok(Err(format!("`{key}` now has data of others"))),
+            _ if bound.is_taken => {
+                return Ok(Err(format!("`{key}` now contains data that does not belong to this stack")));
+            }
             _ if !needed.all(|name| wanted.contains_key(name)) => {
                 return Ok(Err(format!("the certificate or the password for `{key}` is gone")));
             }

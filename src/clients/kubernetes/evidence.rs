@@ -249,7 +249,10 @@ fn readiness_problems(pod: &Value) -> Vec<String> {
             let fault_suffix = fault.unwrap_or_default();
             let at = text(&termination["finishedAt"]);
             let reason = text(&termination["reason"]);
-            format!("etcd last ended at {at} ({reason}, exit code {}){fault_suffix}", termination["exitCode"])
+            format!(
+                "etcd last exited at {at} ({reason}, exit code {}){fault_suffix}",
+                termination["exitCode"]
+            )
         });
     // The scheduler's message does not include the labels that it failed to match.
     let is_unscheduled = pod["spec"]["nodeName"].is_null();
@@ -339,7 +342,7 @@ mod tests {
         let wanted = [
             "container agent is waiting and not ready CrashLoopBackOff (exit code 1)",
             "ReadinessGatesNotReady: no condition lb",
-            "etcd last ended at then (Error, exit code 1): the disk is full",
+            "etcd last exited at then (Error, exit code 1): the disk is full",
         ];
         assert_eq!((readiness_problems(&pod), last_start(&pod)), (wanted.map(str::to_owned).into(), "now"));
     }

@@ -22,7 +22,7 @@ impl Writer {
     ///
     /// If the script cannot be started or fails. The error includes the script's standard error.
     pub async fn run_in(&self, pod: &ObjectKey, container: &str, script: &str) -> Result<(), Error> {
-        let failed = |reason| Error::Server(format!("no command can be run in `{pod}`: {reason}"));
+        let failed = |reason| Error::Server(format!("cannot run a command in `{pod}`: {reason}"));
         run(&self.http, pod, container, script, &[]).await.map(drop).map_err(|error| match error {
             Error::Server(reason) => failed(reason),
             other => other,

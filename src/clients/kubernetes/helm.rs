@@ -93,7 +93,7 @@ impl Writer {
         // Helm would overwrite our edit of a pending revision with the version that it has in memory.
         if history.last().is_some_and(stored::Revision::is_pending) {
             return Err(Error::Server(format!(
-                "Helm is changing release `{release}`: wait for that, or end it with `helm rollback`"
+                "Helm is changing release `{release}`: wait for it to finish, or run `helm rollback`"
             )));
         }
         for revision in history {

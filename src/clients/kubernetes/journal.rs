@@ -113,7 +113,7 @@ impl Reader {
             Vec::from_iter(secret::values(&self.secret_of(names, &provided.secret).await.ok()??).into_keys());
         let table = if names.existing.client.as_ref() == Some(provided) { "keys" } else { "operator_keys" };
         Some(format!(
-            " under {}: it has {}. Name the right ones in `tls.existing.{table}`",
+            " under {}: it has {}. Set the correct key names in `tls.existing.{table}`",
             provided.keys[usize::from(provided.trust.is_some())..].join(", "),
             actual_keys.join(", ")
         ))

@@ -82,7 +82,7 @@ impl Revision {
             }
         });
         let release = plain.and_then(|plain| serde_json::from_slice::<Value>(&plain).ok());
-        let unreadable = || Error::Server(format!("`{}` holds no Helm release that can be read", self.key));
+        let unreadable = || Error::Server(format!("`{}` does not contain a readable Helm release", self.key));
         release.filter(Value::is_object).ok_or_else(unreadable)
     }
 
