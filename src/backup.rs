@@ -153,7 +153,8 @@ impl Backup {
     /// be compared. Compaction changes the hash, so both must have the same compaction revision.
     pub fn differs_from(&self, copy: &Copy) -> Option<String> {
         let hash = self.hash.filter(|hash| hash.compacted == copy.hash.compacted && *hash != copy.hash)?;
-        let (member, restored_hash) = (&self.member, copy.hash.hash);
+        let member = &self.member;
+        let restored_hash = copy.hash.hash;
         Some(format!(
             "the restored copy differs from {member}: its hash is {restored_hash:x}, not {:x}",
             hash.hash

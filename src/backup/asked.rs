@@ -65,7 +65,8 @@ impl FromStr for Data {
     /// Parses `SNAPSHOT`, `SNAPSHOT@POINT` or `@POINT`. The `@` is not a separator if the whole text names an
     /// existing file, or if it is part of a directory name.
     fn from_str(typed: &str) -> Result<Self, String> {
-        let split = typed.rsplit_once('@').filter(|_| !Path::new(typed).exists());
+        let split =
+            if typed.contains('@') && !Path::new(typed).exists() { typed.rsplit_once('@') } else { None };
         match split.filter(|(_, point)| !point.contains('/') || point.parse::<Point>().is_ok()) {
             None => typed.parse().map(Data::Snapshot),
             Some(("", point)) => Ok(Data::Point(None, point.parse()?)),
@@ -85,7 +86,8 @@ impl FromStr for Snapshot {
                 typed.parse().map(Snapshot::Address).map_err(|why| format!("`{typed}` {why}"))
             }
             _ if typed.ends_with(ENCRYPTED) => {
-                let (file, plain) = (quoted(typed), quoted(typed.trim_end_matches(ENCRYPTED)));
+                let file = quoted(typed);
+                let plain = quoted(typed.trim_end_matches(ENCRYPTED));
                 Err(format!("a file has to be decrypted first: `age -d -i KEY_FILE -o {plain} {file}`"))
             }
             _ => Ok(Snapshot::File(typed.into())),

@@ -112,7 +112,9 @@ impl Bucket {
         let from_stack = of.into_iter().flat_map(Backup::variables);
         let from_stack = from_stack.map(|(name, value)| (name.to_owned(), value.to_owned()));
         let environment = connect::environment();
-        of.map(|backup| stored::require_safe_for_credentials(backup, &environment)).transpose()?;
+        if let Some(backup) = of {
+            stored::require_safe_for_credentials(backup, &environment)?;
+        }
         let encoding = of.map(Backup::encoding).unwrap_or_default();
         Ok(Bucket::with(address, environment.into_iter().chain(from_stack), ca)?.with_encoding(encoding))
     }
@@ -143,8 +145,8 @@ impl Bucket {
     /// Creates a client that goes through a relay pod. The pod also decrypts, unless this machine has a private
     /// key.
     pub(crate) fn through(address: &Address, relay: Relay) -> Result<Self, Error> {
-        let (mut settings, private) =
-            (Settings::new(address, [], None)?, std::env::var(VARIABLE).unwrap_or_default());
+        let mut settings = Settings::new(address, [], None)?;
+        let private = std::env::var(VARIABLE).unwrap_or_default();
         settings.relay = Some(relay.clone());
         Ok(Bucket {
             settings,
@@ -157,7 +159,7 @@ impl Bucket {
 
     /// Returns the relay if its pod has to decrypt this object for us.
     fn decrypting_relay(&self, of: &Address) -> Option<&Relay> {
-        self.settings.relay.as_ref().filter(|_| is_encrypted(of) && self.keys.private.is_empty())
+        if is_encrypted(of) && self.keys.private.is_empty() { self.settings.relay.as_ref() } else { None }
     }
 
     /// Sets how new snapshots and segments are stored.
@@ -182,7 +184,8 @@ impl Bucket {
 
     /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod.
     pub(crate) async fn await_admission(&self, below: &Address, say: impl FnOnce(&str)) {
-        let (probe_key, what) = (key(&below.below("hello")), || format!("connecting to {below}"));
+        let probe_key = key(&below.below("hello"));
+        let what = || format!("connecting to {below}");
         let ask =
             async || match tokio::time::timeout(FIRST_RESPONSE_TIMEOUT, self.store.head(&probe_key)).await {
                 Ok(answer) => answer.map_err(|error| refused(what(), &error)),
@@ -281,7 +284,8 @@ impl Bucket {
     pub async fn list(&self, below: &Address) -> Result<Vec<(Address, u64)>, Error> {
         let prefix = (!below.path.is_empty()).then(|| key(below));
         let what = || format!("listing {below}");
-        let (mut listing, mut found) = (self.store.list(prefix.as_ref()), Vec::new());
+        let mut listing = self.store.list(prefix.as_ref());
+        let mut found = Vec::new();
         while let Some(object) = listing.try_next().await.map_err(|error| refused(what(), &error))? {
             found.push((Address { path: object.location.to_string(), ..below.clone() }, object.size));
             let admitted = limit::BUCKET_LIST.admit(found.len() as u64);
@@ -314,8 +318,11 @@ impl Bucket {
     /// Lists one level below an address. Returns the directory names, and the object names with their sizes.
     pub(crate) async fn level(&self, below: &Address) -> Result<(Vec<String>, Vec<(String, u64)>), Error> {
         let prefix = (!below.path.is_empty()).then(|| format!("{}/", key(below)));
-        let (what, name) = (|| format!("listing {below}"), |of: &Key| of.filename().map(str::to_owned));
-        let (mut folders, mut objects, mut page_token) = (Vec::new(), Vec::new(), None);
+        let what = || format!("listing {below}");
+        let name = |of: &Key| of.filename().map(str::to_owned);
+        let mut folders = Vec::new();
+        let mut objects = Vec::new();
+        let mut page_token = None;
         // Empty pages count towards the limit too, or a server could send them forever.
         for pages in 0.. {
             let options =

@@ -63,7 +63,8 @@ impl Source<'_> {
         run: PodRun<'_>,
         finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
-        let (key, mut has_begun) = (&run.pod.key, false);
+        let key = &run.pod.key;
+        let mut has_begun = false;
         let stores_snapshot = matches!(run.task, Task::Save { .. } | Task::Store);
         let done = match self.watch(run, &mut has_begun, finish).await {
             // If the pod was evicted, the connection breaks before the kubelet reports the eviction.
@@ -99,9 +100,12 @@ impl Source<'_> {
     ) -> Result<T, Error> {
         super::store::pod::end().await;
         self.writer.create(&as_nodes_allow(&self.reader, pod).await).await?;
-        let (key, name) = (&pod.key, &pod.key.name);
-        let (mut last, mut last_progress_at, mut bytes_moved, mut reported_transfers) =
-            (String::new(), Instant::now(), 0, 0);
+        let key = &pod.key;
+        let name = &pod.key.name;
+        let mut last = String::new();
+        let mut last_progress_at = Instant::now();
+        let mut bytes_moved = 0;
+        let mut reported_transfers = 0;
         let mut stage = None;
         loop {
             let waits_for = match self.reader.object(key).await {
@@ -134,7 +138,8 @@ impl Source<'_> {
                             if let Some(file) = unsent
                                 && self.send(key, file).await?
                             {
-                                (unsent, *has_begun) = (None, true);
+                                unsent = None;
+                                *has_begun = true;
                             }
                             let is_starting = task == Task::Prove && unsent.is_some();
                             Some(if is_starting { format!("{name} to start") } else { task.awaited(name) })

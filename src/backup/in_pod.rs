@@ -117,8 +117,8 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
 pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, Failure> {
     let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
     let built = async {
-        let (recipe, base) =
-            (Recipe::of(&bucket, from, revision).await?, bucket.fetch(from, Path::new(SHARED)).await?);
+        let recipe = Recipe::of(&bucket, from, revision).await?;
+        let base = bucket.fetch(from, Path::new(SHARED)).await?;
         if !snapshot::tail(&base).is_ok_and(|tail| recipe.identity(&hex(&tail)) == identity) {
             return Err(snapshot::Error::Another(format!("{from}@{revision}").into()).into());
         }

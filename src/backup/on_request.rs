@@ -59,10 +59,14 @@ impl<'a> Work<'a> {
         folder: Option<&Path>,
         is_proven: bool,
     ) -> Result<Taken, Failure> {
-        let backup = self.source.desired.stack.backup.as_ref().filter(|_| route != Route::Folder);
-        backup.map(may_get_database).transpose()?;
+        if route != Route::Folder
+            && let Some(backup) = &self.source.desired.stack.backup
+        {
+            may_get_database(backup)?;
+        }
         if let Route::ByPod(_) = route {
-            let (names, saving) = (&self.source.desired.names, self.source.saving(observed, is_proven)?);
+            let names = &self.source.desired.names;
+            let saving = self.source.saving(observed, is_proven)?;
             let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };
             self.pod = Some(key.clone());
             let stored = self.source.save_by_pod(key, saving, self.time).await;
@@ -88,7 +92,8 @@ impl<'a> Work<'a> {
             Taken::ByPod(_, stored) => return Ok(stored),
             Taken::Here(backup) => backup,
         };
-        let (file, mut stored) = (&backup.saved.path, Stored::from(backup.saved.clone()));
+        let file = &backup.saved.path;
+        let mut stored = Stored::from(backup.saved.clone());
         if is_proven {
             backup.require_same_hash(&self.prove_file(file, Some(stored.revision)).await?)?;
             stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
@@ -145,7 +150,8 @@ impl<'a> Work<'a> {
 
     /// Proves a snapshot in a pod that downloads it directly. Returns `None` if no pod can read the snapshot.
     async fn prove_in_bucket(&mut self, location: &Location) -> Result<Option<Stored>, Failure> {
-        let (stack, location) = (&self.source.desired.stack, location.clone());
+        let stack = &self.source.desired.stack;
+        let location = location.clone();
         let Described { sha256, bytes, .. } = location.describe(stack).await?;
         let pod = with_disk(self.drill_pod(), location.size(stack).await.unwrap_or(bytes));
         let Some(pod) = fetching(&pod, stack, &location.to_string(), &sha256) else {

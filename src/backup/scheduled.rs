@@ -60,8 +60,8 @@ impl Members<'_> {
     async fn sender(&self) -> Result<(Client, String), Error> {
         let clients: Vec<_> = self.urls.iter().map(|url| self.member(url)).collect();
         let query_status = async |ordinal: usize| {
-            let (status, name) =
-                (async { clients[ordinal].clone()?.status().await }, member_name(&self.urls[ordinal]));
+            let status = async { clients[ordinal].clone()?.status().await };
+            let name = member_name(&self.urls[ordinal]);
             Candidate { ordinal, status: status.await.map_err(|error| format!("{name}: {error}")), name }
         };
         let mut voters = join_all((0..clients.len()).map(query_status)).await;
@@ -81,14 +81,8 @@ impl Members<'_> {
     /// Saves a snapshot of the first member, without requiring a quorum.
     pub(super) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
         let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
-        Ok(Backup::of(
-            &self.member(url).map_err(no_sender_error)?,
-            member_name(url),
-            Confirmed::No,
-            place,
-            now,
-        )
-        .await?)
+        let client = self.member(url).map_err(no_sender_error)?;
+        Ok(Backup::of(&client, member_name(url), Confirmed::No, place, now).await?)
     }
 
     /// Returns the revision and hash of the restored etcd in this pod, which serves under a member's host name.
@@ -121,7 +115,9 @@ impl Members<'_> {
 pub(crate) fn certificate_in(folder: &Path) -> Result<Credentials, String> {
     let read = |name: &str| input::text(folder.join(name), limit::CREDENTIAL);
     let all = || -> io::Result<Credentials> {
-        let (ca_pem, certificate_pem, key_pem) = (read("ca.crt")?, read("tls.crt")?, read("tls.key")?);
+        let ca_pem = read("ca.crt")?;
+        let certificate_pem = read("tls.crt")?;
+        let key_pem = read("tls.key")?;
         Ok(Credentials { ca_pem, certificate_pem, key_pem, next: None })
     };
     all().map_err(|error| format!("cannot read the certificate in `{}`: {error}", folder.display()))

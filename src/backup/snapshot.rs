@@ -270,7 +270,8 @@ pub async fn send(receiver: &etcd::Dial, path: &Path, sha256: Option<&str>) -> R
     let in_file = |reason| Error::File { path: path.to_owned(), reason };
     let mut file = File::open(path).map_err(in_file)?;
     if let Some(sha256) = sha256 {
-        let (read, owned_path) = (file.try_clone().map_err(in_file)?, path.to_owned());
+        let read = file.try_clone().map_err(in_file)?;
+        let owned_path = path.to_owned();
         let found = task::spawn_blocking(move || verify_file(read, &owned_path)).await;
         if !found.is_ok_and(|found| found.is_ok_and(|found| found == sha256)) {
             return Err(Error::Another(path.to_owned()));
@@ -302,7 +303,8 @@ pub fn sha256(path: &Path) -> Result<String, Error> {
 }
 
 fn verify_file(mut file: File, path: &Path) -> Result<String, Error> {
-    let (mut hash, mut piece) = (SnapshotHasher::default(), vec![0; BUFFER]);
+    let mut hash = SnapshotHasher::default();
+    let mut piece = vec![0; BUFFER];
     loop {
         match file.read(&mut piece) {
             Ok(0) => return hash.verify().map(|verified| verified.sha256),
@@ -387,7 +389,8 @@ impl SnapshotHasher {
     fn verify(self) -> Result<Verified, Error> {
         let SnapshotHasher { sha256, tail, bytes } = self;
         require_trailer(bytes)?;
-        let (got, wanted) = (hex(sha256.finish().as_ref()), hex(&tail));
+        let got = hex(sha256.finish().as_ref());
+        let wanted = hex(&tail);
         if got == wanted { Ok(Verified { bytes, sha256: got }) } else { Err(Error::Damaged { got, wanted }) }
     }
 }

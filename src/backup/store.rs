@@ -217,7 +217,7 @@ impl Location {
             return Err(Error::Log(snapshot::Error::Another(self.to_string().into()).into()));
         }
         let file = self.fetch(stack, folder).await?;
-        let built = snapshot::tail(&file).ok().filter(|_| is_point);
+        let built = if is_point { snapshot::tail(&file).ok() } else { None };
         Ok((file, built.map_or(sha256.to_owned(), |tail| hex(&tail))))
     }
 
@@ -280,9 +280,10 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
 
 /// Fails if another cluster in the change log also has this revision. May return a note for the user.
 pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result<Option<String>, Error> {
-    let Some(store) = Store::in_bucket(stack).filter(|_| stack.continuous().is_some()) else {
+    let Some(store) = Store::in_bucket(stack) else { return Ok(None) };
+    if stack.continuous().is_none() {
         return Ok(None);
-    };
+    }
     // An unreadable bucket is not an error, because restoring from etcd's own history does not need it.
     match Box::pin(store.list_in_passing()).await {
         Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
@@ -296,7 +297,8 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
 /// falls back to the newest snapshot that a move saved.
 pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let mut all = own_backups(stack, folder).await;
-    if let Some(folder) = folder.filter(|_| all.found.is_empty())
+    if let Some(folder) = folder
+        && all.found.is_empty()
         && let Ok(moved) = Store::in_folder(stack, folder.join(KnownSnapshot::MOVED)).catalog().await
     {
         all.found.extend(moved.known.found.into_iter().max_by_key(|snapshot| snapshot.saved_at));
@@ -388,7 +390,8 @@ pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, 
 pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(), Error> {
     let in_file = |reason| bucket::Error::File { path: to.to_owned(), reason };
     with_stack_bucket(address, stack, async |bucket| {
-        let (mut pieces, mut file) = (bucket.get(address).await?, fs::File::create(to).map_err(in_file)?);
+        let mut pieces = bucket.get(address).await?;
+        let mut file = fs::File::create(to).map_err(in_file)?;
         while let Some(piece) = futures::TryStreamExt::try_next(&mut pieces).await? {
             io::Write::write_all(&mut file, &piece).map_err(in_file)?;
         }
@@ -466,7 +469,8 @@ impl<'a> Store<'a> {
 
     /// The store in a bucket, for a CronJob pod, which has no stack file.
     pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
-        let (place, extra_ca) = (Location::Bucket(below), Some(authority_in_pod()));
+        let place = Location::Bucket(below);
+        let extra_ca = Some(authority_in_pod());
         Store { namespace, stack, place, settings: None, extra_ca, encoding, is_optional: false }
     }
 
@@ -569,7 +573,7 @@ impl<'a> Store<'a> {
     /// is a local store.
     pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
-        let stored = self.ask(below, async |bucket| Ok(bucket.store(file, below).await)).await?;
+        let stored = self.open(below).await?.store(file, below).await;
         let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;
         let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),

@@ -103,10 +103,9 @@ impl<'a> Finder<'a> {
         let can_stay_in_bucket = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
             Location::Local(file) => {
-                self.notes.extend(
-                    (!means_keys(&Names::of(stack), prefix) && snapshot::has_fence(file))
-                        .then(|| FENCE_NOTE.to_owned()),
-                );
+                if !means_keys(&Names::of(stack), prefix) && snapshot::has_fence(file) {
+                    self.notes.push(FENCE_NOTE.to_owned());
+                }
                 verify_file(file)
             }
             _ if can_stay_in_bucket && location.for_pods(stack).is_some() => {
@@ -139,9 +138,11 @@ impl<'a> Finder<'a> {
     /// Resolves `@end` if it is ambiguous only because of snapshots that an unfinished restore saved. Their
     /// revisions can be lower than the change log's, so they look like snapshots of a rolled-back volume.
     async fn end_during_unfinished_restore(&self) -> Option<Data> {
-        let (rescued, catalog) = (self.rescued?, Store::in_bucket(self.stack)?.catalog().await.ok()?);
+        let rescued = self.rescued?;
+        let catalog = Store::in_bucket(self.stack)?.catalog().await.ok()?;
         let judge = Judge::knowing(&catalog.known, None, Some(rescued));
-        judge.chosen().filter(|_| catalog.end().is_err())?.path.parse().ok()
+        let chosen = judge.chosen()?;
+        if catalog.end().is_err() { chosen.path.parse().ok() } else { None }
     }
 
     /// Returns the store that `backup` saves to.
@@ -185,10 +186,10 @@ impl<'a> Finder<'a> {
         let folder = self.folder.clone().unwrap_or_else(std::env::temp_dir);
         let plain = foreign::as_snapshot(file, &folder, self.allows_bare)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
-        self.notes.extend(
-            (plain != file)
-                .then(|| format!("`{named}` is now the snapshot `{}`, which stays there", plain.display())),
-        );
+        if plain != file {
+            self.notes
+                .push(format!("`{named}` is now the snapshot `{}`, which stays there", plain.display()));
+        }
         Ok(Location::Local(plain))
     }
 

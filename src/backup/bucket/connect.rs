@@ -85,9 +85,10 @@ impl_paginated_server!(
 pub enum Purpose {
     /// Short requests, which should fail quickly because the user is waiting.
     Request,
-    /// Uploads, which retry long enough to survive an outage. With `true`, checksums are also sent to S3 servers
-    /// other than Amazon's.
-    Uploading(bool),
+    /// Uploads, which retry long enough to survive an outage.
+    Upload,
+    /// Like `Upload`, but also sends checksums to S3 servers other than Amazon's.
+    UploadWithChecksums,
 }
 
 /// The connection settings of a bucket.
@@ -140,10 +141,11 @@ impl Settings {
         let (max_retries, retry_timeout, read_timeout) = match purpose {
             Purpose::Request => (4, Duration::from_secs(60), SILENCE),
             // Retries reuse the request's signature, and its token may expire after five minutes.
-            Purpose::Uploading(_) => (20, Duration::from_secs(240), PART_TIMEOUT),
+            Purpose::Upload | Purpose::UploadWithChecksums => (20, Duration::from_secs(240), PART_TIMEOUT),
         };
         let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries, retry_timeout };
-        let (name, options) = (&self.bucket.bucket, self.options.clone().with_read_timeout(read_timeout));
+        let name = &self.bucket.bucket;
+        let options = self.options.clone().with_read_timeout(read_timeout);
         macro_rules! builder {
             ($of:ident, $prefix:literal) => {{
                 let builder = $of::new().with_client_options(options).with_http_connector(replies::Connector);
@@ -161,7 +163,8 @@ impl Settings {
                 let is_amazon =
                     !is_set(AmazonS3ConfigKey::Endpoint) && !is_set(AmazonS3ConfigKey::S3Endpoint);
                 // Object Lock requires checksums, and some other servers refuse them.
-                if !is_set(AmazonS3ConfigKey::Checksum) && (is_amazon || purpose == Purpose::Uploading(true))
+                if !is_set(AmazonS3ConfigKey::Checksum)
+                    && (is_amazon || purpose == Purpose::UploadWithChecksums)
                 {
                     builder = builder.with_checksum_algorithm(Checksum::SHA256);
                 }

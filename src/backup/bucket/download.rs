@@ -41,7 +41,8 @@ impl Bucket {
         }
         let found =
             self.stream(from, GetOptions::default()).await.map_err(|error| read_error(from, &error))?;
-        let (size, etag) = (found.meta.size, found.meta.e_tag.clone());
+        let size = found.meta.size;
+        let etag = found.meta.e_tag.clone();
         let meter = Meter::begin(format!("reading the snapshot from {}", from.holder()), size);
         let download =
             Download { bucket: self, from: from.clone(), size, etag, meter, pieces: found.into_stream() };
@@ -55,7 +56,8 @@ impl Bucket {
     /// Reads and decrypts a whole object in memory, up to the size limit of a change log segment.
     pub(crate) async fn whole(&self, from: &Address) -> Result<Vec<u8>, Error> {
         if let Some(pod) = self.decrypting_relay(from) {
-            let (mut pieces, mut all) = (pod.decrypted(from).await?, Vec::new());
+            let mut pieces = pod.decrypted(from).await?;
+            let mut all = Vec::new();
             while let Some(piece) = pieces.try_next().await? {
                 all.extend(piece);
                 limit::SEGMENT
@@ -64,18 +66,17 @@ impl Bucket {
             }
             return Ok(all);
         }
-        let read = async {
-            let found = self.stream(from, GetOptions::default()).await?;
-            match limit::SEGMENT.admit(found.meta.size) {
-                Ok(()) => found.bytes().await.map(Ok),
-                Err(exceeded) => Ok(Err(exceeded.to_string())),
+        let to_error = |error: object_store::Error| match error {
+            object_store::Error::NotFound { .. } => {
+                Error::Unusable(from.clone(), "it was deleted".to_owned())
             }
+            other => read_error(from, &other),
         };
-        let bytes = match read.await {
-            Err(object_store::Error::NotFound { .. }) => Err("it was deleted".to_owned()),
-            read => read.map_err(|error| read_error(from, &error))?,
-        };
-        let bytes = bytes.map_err(|why| Error::Unusable(from.clone(), why))?;
+        let found = self.stream(from, GetOptions::default()).await.map_err(to_error)?;
+        limit::SEGMENT
+            .admit(found.meta.size)
+            .map_err(|exceeded| Error::Unusable(from.clone(), exceeded.to_string()))?;
+        let bytes = found.bytes().await.map_err(to_error)?;
         if is_encrypted(from) { self.keys.decrypt(from, &bytes, u64::MAX) } else { Ok(bytes.into()) }
     }
 

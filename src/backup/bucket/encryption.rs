@@ -70,7 +70,8 @@ impl Keys {
         from: &Address,
         pieces: BoxStream<'a, Result<Bytes, Error>>,
     ) -> Result<BoxStream<'a, Result<Bytes, Error>>, Error> {
-        let (keys, from) = (self.identities(from)?, from.clone());
+        let keys = self.identities(from)?;
+        let from = from.clone();
         let file = Decryptor::new_async_buffered(pieces.map_err(io::Error::other).into_async_read()).await;
         let plain = file.and_then(|file| file.decrypt_async(keys.iter().map(as_identity)));
         let plain = plain.map_err(|error| header_error(&from, error))?;
@@ -133,7 +134,10 @@ impl UploadBuffer {
             Some(encrypting) => encrypting.write_all(bytes)?,
             None => self.ready.write_all(bytes)?,
         }
-        self.encrypting.take_if(|_| is_last).map_or(Ok(()), |encrypting| encrypting.finish().map(drop))
+        if is_last && let Some(encrypting) = self.encrypting.take() {
+            encrypting.finish()?;
+        }
+        Ok(())
     }
 
     /// Returns the number of bytes that are ready to send.

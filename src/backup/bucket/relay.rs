@@ -126,8 +126,8 @@ impl Relay {
         &self,
         from: &Address,
     ) -> Result<BoxStream<'static, Result<Bytes, Error>>, Error> {
-        let (pieces, from) =
-            (self.ask(Ask::Decrypt, &from.path).await.map_err(|why| read_error(from, &why))?.1, from.clone());
+        let pieces = self.ask(Ask::Decrypt, &from.path).await.map_err(|why| read_error(from, &why))?.1;
+        let from = from.clone();
         Ok(pieces.map_err(move |why| read_error(&from, &why)).boxed())
     }
 }
@@ -148,12 +148,14 @@ impl ObjectStore for Relay {
         let (mut reply, pieces) =
             self.ask(if options.head { Ask::Size } else { Ask::Read(start, end) }, key.as_ref()).await?;
         let meta = object_meta(reply.objects.pop().ok_or_else(|| relay_error("no answer"))?);
-        let (range, payload) = (start..end.unwrap_or(meta.size), GetResultPayload::Stream(pieces));
+        let range = start..end.unwrap_or(meta.size);
+        let payload = GetResultPayload::Stream(pieces);
         Ok(GetResult { payload, meta, range, attributes: Default::default(), extensions: Default::default() })
     }
 
     fn list(&self, below: Option<&Key>) -> BoxStream<'static, Result<ObjectMeta>> {
-        let (relay, below) = (self.clone(), below.cloned().unwrap_or_default());
+        let relay = self.clone();
+        let below = below.cloned().unwrap_or_default();
         let all = async move { relay.ask(Ask::List, below.as_ref()).await };
         stream::once(all)
             .map_ok(|(reply, _)| stream::iter(reply.objects).map(object_meta).map(Ok))
@@ -163,8 +165,8 @@ impl ObjectStore for Relay {
 
     async fn list_with_delimiter(&self, below: Option<&Key>) -> Result<ListResult> {
         let (Reply { objects, folders, .. }, _) = self.ask(Ask::Level, below.map_or("", Key::as_ref)).await?;
-        let (objects, common_prefixes) =
-            (objects.into_iter().map(object_meta).collect(), folders.into_iter().map(Key::from).collect());
+        let objects = objects.into_iter().map(object_meta).collect();
+        let common_prefixes = folders.into_iter().map(Key::from).collect();
         Ok(ListResult { common_prefixes, objects, extensions: Default::default() })
     }
 

@@ -62,7 +62,8 @@ impl Bucket {
     }
 
     async fn reply<'a>(&'a self, ask: Ask, address: &'a Address) -> Result<(Reply, Pieces<'a>), Refusal> {
-        let (mut reply, mut pieces) = (Reply::default(), stream::empty().boxed_local());
+        let mut reply = Reply::default();
+        let mut pieces = stream::empty().boxed_local();
         let to_message = |error: Error| match error {
             Error::Refused { reason, .. } => reason,
             Error::Key(why) => format!("{why}, in the Secret that `backup.secret` names and on this machine"),

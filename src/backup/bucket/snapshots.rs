@@ -45,7 +45,8 @@ impl Described {
     /// Describes a local snapshot file.
     pub(crate) fn of(file: &Path) -> Result<Self, snapshot::Error> {
         let in_file = |reason| snapshot::Error::File { path: file.to_owned(), reason };
-        let (tail, found) = (snapshot::tail(file).map_err(in_file)?, file.metadata().map_err(in_file)?);
+        let tail = snapshot::tail(file).map_err(in_file)?;
+        let found = file.metadata().map_err(in_file)?;
         Ok(Described { sha256: hex(&tail), bytes: found.len(), contents: snapshot::contents(file) })
     }
 }

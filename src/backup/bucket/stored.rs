@@ -62,7 +62,8 @@ mod tests {
 
     #[test]
     fn a_token_only_goes_to_a_server_that_the_user_has_named() {
-        let (key, server) = ("AWS_ACCESS_KEY_ID=a", "endpoint = 'http://a.invalid'");
+        let key = "AWS_ACCESS_KEY_ID=a";
+        let server = "endpoint = 'http://a.invalid'";
         let token = "AWS_ACCESS_KEY_ID=a AWS_SESSION_TOKEN=t";
         for (bucket, setting, variables, refusal) in [
             ("s3", server, key, None),

@@ -29,16 +29,16 @@ impl Bucket {
     ///
     /// If the file cannot be read, or the server refuses it.
     pub async fn put(&self, file: &Path, to: &Address) -> Result<(), Error> {
-        if let Some(folder) =
-            Path::new(&to.mount()).join(&to.path).parent().filter(|_| to.cloud == Cloud::Claim)
+        if to.cloud == Cloud::Claim
+            && let Some(folder) = Path::new(&to.mount()).join(&to.path).parent()
         {
             delete_abandoned(folder);
         }
-        match self.put_with(false, file, to).await {
+        match self.put_with(Purpose::Upload, file, to).await {
             Err(Error::Refused { reason, .. })
                 if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
             {
-                self.put_with(true, file, to).await
+                self.put_with(Purpose::UploadWithChecksums, file, to).await
             }
             done => done.map_err(|error| explain_full_pvc(to, error)),
         }
@@ -63,7 +63,7 @@ impl Bucket {
             let put = store.unwrap_or(&self.store).put(&key(to), payload.clone()).await;
             match put.map_err(|error| refused(format!("writing {to}"), &error)) {
                 Err(Error::Refused { reason, .. }) if store.is_none() && asks_for_checksum(&reason) => {
-                    drop(self.with_checksums.set(self.settings.connect(Purpose::Uploading(true))?));
+                    drop(self.with_checksums.set(self.settings.connect(Purpose::UploadWithChecksums)?));
                 }
                 Err(_) if self.store.head(&key(to)).await.is_ok() => return Ok(()),
                 done => return done.map(drop).map_err(|error| explain_full_pvc(to, error)),
@@ -80,7 +80,7 @@ impl Bucket {
         Ok(outgoing.take(usize::MAX))
     }
 
-    async fn put_with(&self, checksums: bool, file: &Path, to: &Address) -> Result<(), Error> {
+    async fn put_with(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
         let refused = |error: object_store::Error| refused(format!("writing {to}"), &error);
         let mut source = Parts::open(file, to, &self.keys).await?;
@@ -90,7 +90,7 @@ impl Bucket {
         {
             return Err(refused(error));
         }
-        let store = self.settings.connect(Purpose::Uploading(checksums))?;
+        let store = self.settings.connect(purpose)?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
         let meter = is_snapshot
             .then(|| Meter::begin(format!("writing the snapshot to {}", to.holder()), source.size));

@@ -44,7 +44,9 @@ fn loader(program: &[u8]) -> Option<&Path> {
         let bytes = program.get(at..)?.get(..size)?;
         Some(bytes.iter().rfold(0, |number, byte| (number << 8) | usize::from(*byte)))
     };
-    let (first, size, count) = (number(32, 8)?, number(54, 2)?, number(56, 2)?);
+    let first = number(32, 8)?;
+    let size = number(54, 2)?;
+    let count = number(56, 2)?;
     let mut headers = (0..count).map(|index| first.saturating_add(index * size));
     let header = headers.find(|header| number(*header, 4) == Some(PT_INTERP))?;
     let text = program.get(number(header + 8, 8)?..)?.split(|byte| *byte == 0).next()?;

@@ -57,8 +57,8 @@ pub(crate) fn has_fence(path: &Path) -> bool {
 /// Returns the snapshot's users and roles, or `None` if they cannot be read.
 pub(crate) fn auth(path: &Path) -> Option<Auth> {
     let file = File::open(path).ok()?;
-    let (size, read) =
-        (file.metadata().ok()?.len(), |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok());
+    let size = file.metadata().ok()?.len();
+    let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
     let database = Database::open(&read)?;
     let values = |bucket: &str| database.entries(Some(bucket), size).map(|entry| Some(entry?.1));
     Some(Auth {

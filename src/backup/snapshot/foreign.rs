@@ -107,8 +107,9 @@ fn check_length(file: &File) -> Result<(), Unfit> {
 /// Saves the unpacked snapshot. Its name comes from its checksum, so that `plan` and `apply` use the same path.
 fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
     let folder = path::absolute(folder)?;
-    let (mut file, mut piece, mut hash) =
-        (partial::open(&folder.join("unpacked.db"))?, vec![0; BUFFER], Sha256::new());
+    let mut file = partial::open(&folder.join("unpacked.db"))?;
+    let mut piece = vec![0; BUFFER];
+    let mut hash = Sha256::new();
     while let length @ 1.. = from.read(&mut piece).map_err(broken)? {
         if file.stream_position()? == 0 {
             partial::require_free_space(file.as_file(), &piece[..length])?;

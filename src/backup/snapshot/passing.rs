@@ -24,8 +24,8 @@ pub(crate) async fn save_and_send(
     let Status { cluster_id, revision, .. } = member.status().await?;
     let (file, path) = create(cluster_id, revision, place, now)?;
     let (size, snapshot) = member.sized_snapshot().await?;
-    let ((pipe, pipe_reader), (sending_guard, sending_ended)) =
-        (tokio::io::duplex(4 * BUFFER), oneshot::channel());
+    let (pipe, pipe_reader) = tokio::io::duplex(4 * BUFFER);
+    let (sending_guard, sending_ended) = oneshot::channel();
     let send = async {
         let sent = etcd::send_snapshot(receiver, pipe_reader, size).await;
         drop(sending_guard);
@@ -53,7 +53,9 @@ fn tee_into_pipe(
                 written = pipe.write_all(bytes) => written.is_ok(),
                 _ = sending_ended => false,
             };
-            reader = reader.filter(|_| is_written);
+            if !is_written {
+                reader = None;
+            }
         }
         Some((piece, (snapshot, reader)))
     };
@@ -69,8 +71,8 @@ mod tests {
 
     #[tokio::test]
     async fn every_piece_is_saved_even_if_the_reader_gives_up_and_keeps_its_pipe() {
-        let ((pipe, mut pipe_reader), (sending_guard, sending_ended)) =
-            (tokio::io::duplex(4), oneshot::channel());
+        let (pipe, mut pipe_reader) = tokio::io::duplex(4);
+        let (sending_guard, sending_ended) = oneshot::channel();
         let pieces = stream::iter([b"abc", b"def", b"ghi", b"jkl", b"mno"].map(|piece| Ok(piece.to_vec())));
         let mut sent = [0; 5];
         let send = async {

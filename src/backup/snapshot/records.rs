@@ -60,7 +60,8 @@ impl Records {
     /// Reads every bucket except [`KEYS`]: leases, members, users and so on. Returns `None` if the file is corrupt.
     pub fn others(&self) -> Option<BTreeMap<String, BTreeMap<Bytes, Bytes>>> {
         let read = |at: u64, into: &mut [u8]| self.file.read_exact_at(into, at).ok();
-        let (database, mut all) = (Database::open(&read)?, BTreeMap::new());
+        let database = Database::open(&read)?;
+        let mut all = BTreeMap::new();
         for entry in database.entries(None, self.size) {
             let name = String::from_utf8(entry?.0.into()).ok()?;
             if name != KEYS {

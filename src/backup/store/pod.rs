@@ -54,8 +54,15 @@ pub struct Pods {
 struct State {
     /// Whether this machine reads the stack's own store directly; `None` until that is decided.
     is_direct: Option<bool>,
-    /// The current relay pod.
-    running: Option<(Address, ObjectKey, String, Relay)>,
+    running: Option<RelayPod>,
+}
+
+struct RelayPod {
+    /// The bucket that the pod reads.
+    bucket: Address,
+    key: ObjectKey,
+    uid: String,
+    relay: Relay,
 }
 
 /// Runs `work`, letting it start a relay pod if `pods` is given. The pod is deleted afterwards.
@@ -84,9 +91,12 @@ pub(super) async fn was_needed() -> bool {
 /// Returns a relay for `address`, starting its pod if necessary, or `None` if this machine should connect directly.
 pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Error> {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return Ok(None) };
-    let (pods, mut state) = (&allowed.0, allowed.1.lock().await);
-    let own = pods.stack.backup.clone().filter(|_| pods.stack.can_fetch(address));
-    if let Some(own) = own.as_ref().filter(|_| state.is_direct.is_none()) {
+    let pods = &allowed.0;
+    let mut state = allowed.1.lock().await;
+    let own = if pods.stack.can_fetch(address) { pods.stack.backup.clone() } else { None };
+    if let Some(own) = &own
+        && state.is_direct.is_none()
+    {
         state.is_direct = Some(pods.can_read_directly(own).await);
     }
     let backup = match own {
@@ -94,8 +104,8 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
         None if address.claim().is_some() => pods.settings_for_pvc(address),
         _ => return Ok(None),
     };
-    if let Some((reads, .., relay)) = &state.running
-        && reads.shares_bucket(address)
+    if let Some(RelayPod { bucket, relay, .. }) = &state.running
+        && bucket.shares_bucket(address)
         && relay.answers().await
     {
         return Ok(Some(relay.clone()));
@@ -155,7 +165,7 @@ impl Pods {
     }
 
     async fn end(&self, state: &mut State) {
-        if let Some((_, key, uid, _)) = state.running.take() {
+        if let Some(RelayPod { key, uid, .. }) = state.running.take() {
             drop(self.writer.delete(&key, &uid).await);
         }
     }
@@ -183,12 +193,12 @@ impl Pods {
         let token = hex(&pki::password().ok_or("there are no random numbers")?);
         let pod = self.create(backup, &sha256(&token.as_str().into())).await?;
         let relay = Relay { dial: tunnel::dial(&self.reader, pod.key.clone(), PROGRESS_PORT), token };
-        state.running = Some((
-            backup.bucket.clone(),
-            pod.key.clone(),
-            pod.uid().unwrap_or_default().to_owned(),
-            relay.clone(),
-        ));
+        state.running = Some(RelayPod {
+            bucket: backup.bucket.clone(),
+            key: pod.key.clone(),
+            uid: pod.uid().unwrap_or_default().to_owned(),
+            relay: relay.clone(),
+        });
         report(Update::Waits(format!(
             "pod {} to read {} with `{}`",
             pod.key.name, backup.bucket, self.image

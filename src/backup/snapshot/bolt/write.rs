@@ -90,10 +90,11 @@ impl<'a> Writer<'a> {
         for id in 0..2 {
             file.write_all_at(&meta_page(id, root, self.next_page_id), id * PAGE_SIZE as u64)?;
         }
-        let (mut sha256, mut piece) = (Sha256::new(), vec![0; 256 * PAGE_SIZE]);
+        let mut sha256 = Sha256::new();
+        let mut piece = vec![0; 256 * PAGE_SIZE];
         for first in (0..self.next_page_id).step_by(256) {
-            let piece = &mut piece
-                [..usize::try_from(self.next_page_id - first).map_or(256, |left| left.min(256)) * PAGE_SIZE];
+            let pages = usize::try_from(self.next_page_id - first).map_or(256, |left| left.min(256));
+            let piece = &mut piece[..pages * PAGE_SIZE];
             file.read_exact_at(piece, first * PAGE_SIZE as u64)?;
             sha256.update(piece);
         }
@@ -110,7 +111,8 @@ impl<'a> Writer<'a> {
     /// Writes the open page of a level, and returns the entry that points to it.
     fn write_page(&mut self, level: usize, flags: u32) -> io::Result<(Bytes, Bytes)> {
         let Page { entries, bytes } = mem::take(self.level(level));
-        let (id, length) = (self.next_page_id, (HEADER_SIZE + bytes).next_multiple_of(PAGE_SIZE));
+        let id = self.next_page_id;
+        let length = (HEADER_SIZE + bytes).next_multiple_of(PAGE_SIZE);
         let mut page = Vec::with_capacity(length);
         page.put_u64_le(id);
         page.put_uint_le(if level == 0 { LEAF } else { BRANCH }, 2);
