@@ -86,7 +86,8 @@ fn unready_since(pod: &Value) -> Option<Timestamp> {
         return None;
     }
     let since = match condition(pod, "Ready") {
-        Some(ready) => text(ready, "/lastTransitionTime").filter(|_| ready["status"] != "True"),
+        Some(ready) if ready["status"] == "True" => None,
+        Some(ready) => text(ready, "/lastTransitionTime"),
         None => text(pod, "/metadata/creationTimestamp"),
     };
     since?.parse().ok()
@@ -252,7 +253,8 @@ fn trouble(value: &Value) -> Option<Trouble> {
     // A crash-looping container runs briefly on each restart. Keep reporting its data loss until it has passed its
     // startup probe.
     let restarting = || {
-        let (reason, message) = ("Restarting".to_owned(), "it has not passed its startup probe".to_owned());
+        let reason = "Restarting".to_owned();
+        let message = "it has not passed its startup probe".to_owned();
         let trouble = Trouble { reason, message, last_words: last_words.clone(), exit_code };
         Some(trouble).filter(|trouble| status["started"] == false && trouble.shows_loss())
     };
@@ -300,7 +302,7 @@ pub fn claim(value: &Value) -> Claim {
         own_folder: annotation(OWN_FOLDER).map(str::to_owned),
         record: annotation(VOLUME_RECORD).map(str::to_owned),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
-        owners: owners(value).map(describe).collect(),
+        owners: owners(value).map(describe_owner).collect(),
         class: text(value, "/spec/storageClassName"),
         requested: amount(value, "/spec/resources/requests/storage"),
         capacity: amount(value, "/status/capacity/storage"),
@@ -378,7 +380,8 @@ mod tests {
     }
 
     fn trouble(reason: &str, message: &str, last_words: Option<&str>, exit_code: Option<i64>) -> Trouble {
-        let (reason, message) = (reason.to_owned(), message.to_owned());
+        let reason = reason.to_owned();
+        let message = message.to_owned();
         Trouble { reason, message, last_words: last_words.map(str::to_owned), exit_code }
     }
 
@@ -416,7 +419,8 @@ mod tests {
                 .trouble
                 .map(|trouble| trouble.shows_loss())
         };
-        let (runs, empty) = (json!({ "running": {} }), "couldn't find local name");
+        let runs = json!({ "running": {} });
+        let empty = "couldn't find local name";
         assert_eq!(shows_loss(&runs, false, empty), Some(true));
         assert_eq!(
             shows_loss(&json!({ "waiting": { "reason": "ContainerCreating" } }), false, empty),

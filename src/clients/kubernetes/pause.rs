@@ -47,20 +47,24 @@ impl Writer {
         names: &Names,
         change: impl Fn(Option<Pause>) -> Option<Pause>,
     ) -> Result<Option<Pause>, Error> {
-        let (key, mut attempt) = (names.lease(), 0);
+        let key = names.lease();
+        let mut attempt = 0;
         loop {
             let mut body = self.http.get(&path::object(&key)).await?.body;
             is_ours(names, &body)?;
-            let (before, after) = (parse_pause(&body), change(parse_pause(&body)));
+            let before = parse_pause(&body);
+            let after = change(parse_pause(&body));
             let annotations = &mut body["metadata"]["annotations"];
             match (after, annotations.as_object_mut()) {
                 (after, _) if after == before => return Ok(before),
                 (Some(Pause { until, by }), _) => {
-                    (annotations[PAUSED_UNTIL], annotations[PAUSED_BY]) = (json!(until), json!(by))
+                    annotations[PAUSED_UNTIL] = json!(until);
+                    annotations[PAUSED_BY] = json!(by);
                 }
-                (None, all) => all
-                    .into_iter()
-                    .for_each(|all| all.retain(|name, _| name != PAUSED_UNTIL && name != PAUSED_BY)),
+                (None, Some(existing)) => {
+                    existing.retain(|name, _| name != PAUSED_UNTIL && name != PAUSED_BY)
+                }
+                (None, None) => {}
             }
             match self.replace(&key, &body).await {
                 Err(error) if error.is_stale() && attempt < 5 => attempt += 1,

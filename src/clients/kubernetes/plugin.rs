@@ -59,7 +59,8 @@ impl Plugin {
         let has_token = user.token.is_some() || user.token_file.is_some() || user.auth_provider.is_some();
         let has_certificate = (user.client_certificate.is_some() || user.client_certificate_data.is_some())
             && (user.client_key.is_some() || user.client_key_data.is_some());
-        user.exec.take().filter(|_| !has_password && !has_token && !has_certificate).map(Plugin)
+        let exec = user.exec.take()?;
+        if has_password || has_token || has_certificate { None } else { Some(Plugin(exec)) }
     }
 
     /// Runs the plugin. Dropping the future kills the process.
@@ -200,7 +201,8 @@ mod tests {
     #[test]
     fn client_certificate_with_key_overrides_the_plugin() {
         let runs = |key: Option<&str>| {
-            let (client_certificate, client_key) = (Some("me.crt".to_owned()), key.map(str::to_owned));
+            let client_certificate = Some("me.crt".to_owned());
+            let client_key = key.map(str::to_owned);
             let mut user =
                 AuthInfo { client_certificate, client_key, exec: Some(script("").0), ..AuthInfo::default() };
             (Plugin::take_from(&mut user).is_some(), user.exec.is_some())

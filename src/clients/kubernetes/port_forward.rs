@@ -53,8 +53,8 @@ impl Reader {
         let (stream, inner) = tokio::io::duplex(BUFFER_BYTES);
         let (reason_sender, reason) = oneshot::channel();
         tokio::spawn(async move {
-            let ((mut outgoing, mut incoming), (mut from, mut to)) =
-                (socket.split(), tokio::io::split(inner));
+            let (mut outgoing, mut incoming) = socket.split();
+            let (mut from, mut to) = tokio::io::split(inner);
             let upload = async {
                 let mut message = vec![DATA_CHANNEL; 1 + MAX_MESSAGE_BYTES];
                 while let Ok(read @ 1..) = from.read(&mut message[1..]).await {
@@ -65,7 +65,8 @@ impl Reader {
                 }
             };
             let download = async {
-                let (mut reason_sender, mut has_seen_port) = (Some(reason_sender), [false; 2]);
+                let mut reason_sender = Some(reason_sender);
+                let mut has_seen_port = [false; 2];
                 while let Some(Ok(message)) =
                     incoming.next().await.filter(|next| !next.as_ref().is_ok_and(|frame| frame.is_close()))
                 {
@@ -76,7 +77,9 @@ impl Reader {
                     }
                     if *channel == DATA_CHANNEL {
                         to.write_all(rest).await.ok()?;
-                    } else if let Some(reason_sender) = reason_sender.take_if(|_| !rest.is_empty()) {
+                    } else if !rest.is_empty()
+                        && let Some(reason_sender) = reason_sender.take()
+                    {
                         reason_sender.send(String::from_utf8_lossy(rest).into_owned()).ok()?;
                     }
                 }
@@ -118,13 +121,14 @@ impl AsyncRead for Forwarded {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let (before, room) = (buffer.filled().len(), buffer.remaining());
+        let before = buffer.filled().len();
+        let room = buffer.remaining();
         let read = Pin::new(&mut self.stream).poll_read(cx, buffer);
         let ended = matches!(read, Poll::Ready(Ok(()))) && room > 0 && buffer.filled().len() == before;
-        match ended.then(|| self.reason(cx)).flatten() {
-            Some(reason) => Poll::Ready(Err(reason)),
-            None => read,
+        if ended && let Some(reason) = self.reason(cx) {
+            return Poll::Ready(Err(reason));
         }
+        read
     }
 }
 

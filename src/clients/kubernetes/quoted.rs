@@ -48,7 +48,9 @@ fn without_objects(text: &str) -> String {
 
 /// Returns the offset just past the brace that closes the one at the start of `text`. Ignores braces in strings.
 fn end_of_object(text: &str) -> Option<usize> {
-    let (mut depth, mut in_string, mut escaped) = (0, false, false);
+    let mut depth = 0;
+    let mut in_string = false;
+    let mut escaped = false;
     for (at, char) in text.char_indices() {
         match char {
             _ if escaped => escaped = false,

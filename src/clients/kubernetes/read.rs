@@ -219,8 +219,12 @@ impl Reader {
             if live.object(&namespace).is_some() {
                 rights.retain(|right| right.verb != "create" || right.resource != "namespaces");
             }
-            (live.rights, live.kubernetes, live.revisions) = (rights, kubernetes, revisions);
-            (live.storage_classes, live.nodes, live.quotas) = (storage_classes, nodes, quotas);
+            live.rights = rights;
+            live.kubernetes = kubernetes;
+            live.revisions = revisions;
+            live.storage_classes = storage_classes;
+            live.nodes = nodes;
+            live.quotas = quotas;
         })
     }
 

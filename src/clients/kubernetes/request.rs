@@ -123,7 +123,8 @@ impl Http {
         content: &Content<'_>,
         retry_window: Duration,
     ) -> Result<Answer, FailedAttempt> {
-        let (began, mut attempt) = (tokio::time::Instant::now(), 1);
+        let began = tokio::time::Instant::now();
+        let mut attempt = 1;
         loop {
             let answer = self.exchange(method, path, content).await;
             let Err(FailedAttempt { retry: Retry::Throttled(wait), .. }) = answer else { return answer };
@@ -172,8 +173,12 @@ impl Http {
             let response = self.session.send(request).await.map_err(|error| self.transport_error(&*error))?;
             let (parts, body) = response.into_parts();
             if let Some(date) = date(&parts.headers) {
-                self.heard.iter().for_each(|heard| heard(date, sent_at.elapsed()));
-                self.clock.iter().for_each(|clock| clock.follow(date, sent_at.elapsed()));
+                if let Some(heard) = self.heard {
+                    heard(date, sent_at.elapsed());
+                }
+                if let Some(clock) = &self.clock {
+                    clock.follow(date, sent_at.elapsed());
+                }
             }
             let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
                 Cut::Exceeded(exceeded) => FailedAttempt {
@@ -224,10 +229,7 @@ impl Http {
 
 /// Shortens the TLS library's message for a closed connection, which includes a link to its manual.
 fn shorten_tls_error(reason: String) -> String {
-    match reason.contains("close_notify") {
-        true => "the connection was closed".to_owned(),
-        false => reason,
-    }
+    if reason.contains("close_notify") { "the connection was closed".to_owned() } else { reason }
 }
 
 /// Returns the exponential backoff or the server's `Retry-After`, whichever is longer, up to [`MAX_RETRY_DELAY`].
@@ -334,11 +336,13 @@ mod tests {
     /// Returns a client whose mock server sends these responses in order, and a request counter.
     fn server(answers: Vec<Response<&'static str>>) -> (Http, Arc<AtomicUsize>) {
         let asked = Arc::new(AtomicUsize::new(0));
-        let (count, answers) = (asked.clone(), Arc::new(answers));
+        let count = asked.clone();
+        let answers = Arc::new(answers);
         let service = tower::service_fn(move |_: Request<Body>| {
             let next = &answers[count.fetch_add(1, Ordering::Relaxed)];
             let mut response = Response::new(Full::from(*next.body()));
-            (*response.status_mut(), *response.headers_mut()) = (next.status(), next.headers().clone());
+            *response.status_mut() = next.status();
+            *response.headers_mut() = next.headers().clone();
             async move { Ok::<_, Infallible>(response) }
         });
         (Http::of_a_test(kube::Client::new(service, "default")), asked)

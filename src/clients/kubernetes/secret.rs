@@ -189,7 +189,8 @@ fn is_credential(name: &str, value: &str) -> bool {
 
 /// Redacts etcdctl credentials, such as the values of `--user` and `--password`, from a command line.
 pub fn without_passwords(command: &str) -> String {
-    let (mut shown, mut previous_word) = (String::new(), "");
+    let mut shown = String::new();
+    let mut previous_word = "";
     for piece in command.split_inclusive(char::is_whitespace) {
         let word = piece.trim_end();
         if word.is_empty() || word == "\\" {

@@ -136,8 +136,13 @@ impl Session {
 
     fn current_login(&self) -> (Login, u64) {
         let mut latest = self.latest();
-        let outcome = latest.0.clone().now_or_never();
-        if outcome.is_some_and(|outcome| !outcome.is_ok_and(|clients| !clients.needs_renewal())) {
+        let needs_login = match latest.0.clone().now_or_never() {
+            Some(Ok(clients)) => clients.needs_renewal(),
+            Some(Err(_)) => true,
+            // A login is still in progress.
+            None => false,
+        };
+        if needs_login {
             *latest = (self.spawn_login(Need::Due), latest.1 + 1);
         }
         latest.clone()

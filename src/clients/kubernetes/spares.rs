@@ -66,7 +66,8 @@ impl Service<Uri> for Spares {
     }
 
     fn call(&mut self, server: Uri) -> Self::Future {
-        let (spare, https) = (self.lock_and_prune().pop_front(), self.https.clone());
+        let spare = self.lock_and_prune().pop_front();
+        let https = self.https.clone();
         async move {
             if let Some((_, opening)) = spare
                 && let Ok(Ok(connection)) = opening.await

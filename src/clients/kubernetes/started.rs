@@ -93,7 +93,8 @@ impl Reader {
     async fn started(&self, pod: &Value) -> Result<Started, Unseen> {
         let (member, id) = Member::of(pod).ok_or(Unseen::NotRunning)?;
         let cache = || INSPECTION_CACHE.lock().unwrap_or_else(PoisonError::into_inner);
-        let (cached, now) = (cache().get(id).cloned(), Instant::now());
+        let cached = cache().get(id).cloned();
+        let now = Instant::now();
         if let Some((result, _)) = cached.filter(|(result, until)| result.is_ok() || now < *until) {
             return result;
         }
@@ -126,7 +127,9 @@ impl Reader {
         if let Some(path) = options.get("config-file").cloned() {
             let is_secret;
             (options, is_secret) = self.config_file(member, &path, shell).await?;
-            secrets.extend(options.values().filter(|_| is_secret).cloned());
+            if is_secret {
+                secrets.extend(options.values().cloned());
+            }
         }
         let path = data_path::of(&options, &process.links, member.etcd);
         let data_mounts = Some(data_path::mounts(member.etcd, &path));

@@ -61,9 +61,10 @@ fn describe_failure(reason: &str, owner: Option<&str>) -> String {
     let owner = owner.map(|owner| format!(" of `{owner}`")).unwrap_or_default();
     let webhook = webhook_name(reason).map(|name| format!("webhook `{name}`{owner}"));
     let webhook = webhook.unwrap_or_else(|| "a webhook".to_owned());
-    let problem = match reason.contains("does not support dry run") {
-        true => "does not support dry runs (`sideEffects`)",
-        false => "does not answer, and nothing can be stored without it (`failurePolicy`)",
+    let problem = if reason.contains("does not support dry run") {
+        "does not support dry runs (`sideEffects`)"
+    } else {
+        "does not answer, and nothing can be stored without it (`failurePolicy`)"
     };
     format!("{webhook} {problem}; restore it, or exclude this object from its rules: {reason}")
 }

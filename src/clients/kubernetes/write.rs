@@ -141,7 +141,9 @@ impl Writer {
         seconds: Option<u32>,
     ) -> Result<(), Error> {
         let mut options = json!({ "preconditions": { "uid": uid } });
-        seconds.into_iter().for_each(|seconds| options["gracePeriodSeconds"] = json!(seconds));
+        if let Some(seconds) = seconds {
+            options["gracePeriodSeconds"] = json!(seconds);
+        }
         match self.send_delete(key, options).await {
             Err(error @ Error::Stale(_)) => match self.find(key).await? {
                 Some(live) if live["metadata"]["uid"] == uid => Err(error),
@@ -175,7 +177,8 @@ impl Writer {
     }
 
     async fn send_delete(&self, key: &ObjectKey, mut options: Value) -> Result<(), Error> {
-        (options["apiVersion"], options["kind"]) = (json!("v1"), json!("DeleteOptions"));
+        options["apiVersion"] = json!("v1");
+        options["kind"] = json!("DeleteOptions");
         match self.http.send(Method::DELETE, &path::object(key), Content::Json(&options)).await {
             Ok(_) | Err(Error::NotFound(_)) => Ok(()),
             Err(error) => Err(error),

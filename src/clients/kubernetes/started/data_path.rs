@@ -33,7 +33,7 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
     let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
     let listed = targets().find(|(link, _)| link.ends_with("/cwd")).map(|(_, target)| target);
     // `workingDir` is only reliable without a start script, which may have changed directory.
-    let declared = etcd["workingDir"].as_str().filter(|_| runs_etcd_directly(etcd));
+    let declared = if runs_etcd_directly(etcd) { etcd["workingDir"].as_str() } else { None };
     match listed.or(declared) {
         Some(working) if !path.starts_with('/') && !path.contains("..") => {
             let parts = working.split('/').chain(path.split('/')).filter(|part| !["", "."].contains(part));

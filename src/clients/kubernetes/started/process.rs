@@ -62,7 +62,8 @@ impl Process {
     /// its arguments.
     /// <https://github.com/etcd-io/etcd/blob/release-3.5/server/etcdmain/etcd.go>
     pub fn logged(log: &str) -> Option<Process> {
-        let (mut variables, mut last) = (BTreeMap::new(), None);
+        let mut variables = BTreeMap::new();
+        let mut last = None;
         for line in log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
             let text = |field: &str| line[field].as_str().unwrap_or_default().to_owned();
             match text("msg").as_str() {

@@ -160,8 +160,8 @@ impl Sources<'_> {
         let mut all = BTreeMap::new();
         for entry in items(&etcd["envFrom"]) {
             let Some(object) = env_from_source(self.member, entry) else { continue };
-            let (prefix, is_secret) =
-                (entry["prefix"].as_str().unwrap_or_default(), object.kind == Kind::Secret);
+            let prefix = entry["prefix"].as_str().unwrap_or_default();
+            let is_secret = object.kind == Kind::Secret;
             let variable =
                 |(key, value)| (format!("{prefix}{key}"), Variable { value: Some(value), is_secret });
             all.extend(self.data(&object).into_iter().map(variable));
@@ -227,7 +227,8 @@ fn kind_and_name(object: &ObjectKey) -> String {
 
 /// Expands `$(NAME)` as the kubelet does: `$$` becomes `$`, and unknown names are left as they are.
 fn expand_variables(text: &str, variables: &BTreeMap<String, Variable>) -> String {
-    let (mut done, mut rest) = (String::new(), text);
+    let mut done = String::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once('$') {
         let reference = after.strip_prefix('(').and_then(|inside| inside.split_once(')'));
         let known = reference.and_then(|(name, next)| Some((variables.get(name)?.value.as_deref()?, next)));

@@ -74,7 +74,8 @@ fn log_gives_options_only_if_it_includes_the_startup() {
         let log: String = lines.iter().map(|line| format!("a line of a script\n{line}\n")).collect();
         Process::logged(&log).map(|process| in_one_line(process.options()))
     };
-    let (first, second) = (used("ETCD_NAME", "setup"), used("ETCD_WAL_DIR", "/log"));
+    let first = used("ETCD_NAME", "setup");
+    let second = used("ETCD_WAL_DIR", "/log");
     assert_eq!(options(&[&first, &running, &second, &running]).unwrap(), "data-dir=/db wal-dir=/log");
     assert_eq!(options(&[&second]), None);
 }
@@ -113,7 +114,8 @@ fn pod_spec_is_not_trusted_if_options_may_come_from_elsewhere() {
         json!({ "command": ["/bin/etcd", "--name=$(USED)"], "env": [{ "name": name, "valueFrom": from }] })
     };
     let whole = json!({ "command": ["etcd"], "envFrom": [{ "configMapRef": { "name": "tuning" } }] });
-    let (tuning, script) = (Some("`ConfigMap/tuning`"), Some("a start script"));
+    let tuning = Some("`ConfigMap/tuning`");
+    let script = Some("a start script");
     for (etcd, time, is_immutable, expected) in [
         (&whole, BEFORE, true, None),
         (&whole, AFTER, true, tuning),
