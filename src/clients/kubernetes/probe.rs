@@ -124,7 +124,7 @@ impl Reader {
         match cause {
             Some(cause) => format!("the pod cannot run: {cause}"),
             None => format!(
-                "the pod did not end in time{}",
+                "the pod did not finish in time{}",
                 event().await.map(|event| format!(": {event}")).unwrap_or_default()
             ),
         }

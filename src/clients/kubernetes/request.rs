@@ -167,7 +167,7 @@ impl Http {
         content: &Content<'_>,
     ) -> Result<Answer, FailedAttempt> {
         let request = build_request(method, path, content)
-            .map_err(|error| FailedAttempt::from(Error::Server(format!("no such URL: {error}"))))?;
+            .map_err(|error| FailedAttempt::from(Error::Server(format!("invalid request: {error}"))))?;
         let exchange = async {
             let sent_at = Instant::now();
             let response = self.session.send(request).await.map_err(|error| self.transport_error(&*error))?;

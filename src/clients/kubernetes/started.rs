@@ -168,7 +168,8 @@ impl Reader {
             Err(Error::Forbidden(_)) => return Err("the permission to read its log is missing".to_owned()),
             Err(error) => return Err(format!("its log cannot be read ({error})")),
         };
-        Process::logged(log.as_str().unwrap_or_default()).ok_or("its log does not show its start".to_owned())
+        Process::logged(log.as_str().unwrap_or_default())
+            .ok_or("its log does not contain etcd's startup lines".to_owned())
     }
 
     /// Returns the options in etcd's configuration file, and whether the file may come from a Secret.

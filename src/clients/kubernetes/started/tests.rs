@@ -59,10 +59,13 @@ fn etcd_process_is_distinguished_from_its_start_script() {
     let (process, folder) = from_script_output(&[script, etcd]).unwrap();
     assert_eq!(in_one_line(process.options()), "max-wals=2 name=a b pre-vote=true wal-dir=/log");
     assert_eq!([folder, process.links], ["/proc/7", "cwd -> /"]);
-    assert_eq!(from_script_output(&[script]).err().unwrap(), "a shell in its pod sees 0 processes of etcd");
+    assert_eq!(
+        from_script_output(&[script]).err().unwrap(),
+        "a shell in its pod sees 0 etcd processes instead of one"
+    );
     assert_eq!(
         from_script_output(&[etcd, etcd]).err().unwrap(),
-        "a shell in its pod sees 2 processes of etcd"
+        "a shell in its pod sees 2 etcd processes instead of one"
     );
 }
 
