@@ -49,7 +49,7 @@ pub struct Theirs {
 }
 
 /// Labels that change between chart versions or name the previous manager, and so are unfit for a selector.
-const OF_A_CHART: [&str; 6] =
+const UNSTABLE_LABELS: [&str; 6] =
     ["chart", "heritage", "helm.sh/chart", "app.kubernetes.io/version", MANAGED_BY, "pod-template-hash"];
 
 /// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted.
@@ -65,35 +65,35 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
         .stateful_set
         .etcd()
         .ok_or_else(|| format!("`{}` does not run etcd", theirs.stateful_set.key))?;
-    let version = next_version(theirs.version)?;
-    let mut draft = draft(theirs, etcd, version, has_long_names);
+    let version = version_after_adoption(theirs.version)?;
+    let mut draft = base_draft(theirs, etcd, version, has_long_names);
     let (secret, options): (Options, Options) =
-        options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
+        unmanaged_options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
     // A value with a `$` refers to a variable, which cannot be expanded here.
-    let (unknown, mut options): (Options, Options) =
+    let (unexpanded, mut options): (Options, Options) =
         options.into_iter().partition(|(_, (value, _))| value.contains('$'));
-    let unseen = left_out::unseen(etcd);
-    with_defaults(&mut options, |name| unseen.is_empty() && !unknown.contains_key(name));
+    let unread_sources = left_out::unread_sources(etcd);
+    pin_etcd_defaults(&mut options, |name| unread_sources.is_empty() && !unexpanded.contains_key(name));
     // The v2 API was enabled by default before etcd 3.4.
     if theirs.version.minor < 4 {
         options.entry("enable-v2".into()).or_insert_with(|| ("true".into(), "--enable-v2".into()));
     }
     draft.add("etcd", etcd_rows(&mut options));
-    options.extend(unknown);
-    let of_scripts = left_out::take_script_settings(&mut options);
-    let (mut extra, left) = other_options(options, version);
-    draft.add("pod", files::volumes(etcd, &body["spec"]["template"], &mut extra));
+    options.extend(unexpanded);
+    let lost_script_features = left_out::take_script_settings(&mut options);
+    let (mut extra, left_out_options) = other_options(options, version);
+    draft.add("pod", files::volume_rows(etcd, &body["spec"]["template"], &mut extra));
     let as_before = |extra: Row| row(extra.key, extra.value, "as before");
     draft.add("etcd.extra_args", extra.into_iter().map(as_before));
-    let of_go = |name: &str| Some(row(name, quoted(variable(etcd, name)?), "as before"));
-    draft.add("etcd.extra_env", OF_GO.into_iter().filter_map(of_go));
-    let secret = secret.into_keys().map(left_out::from_a_secret).collect();
+    let go_variable_row = |name: &str| Some(row(name, quoted(variable(etcd, name)?), "as before"));
+    draft.add("etcd.extra_env", OF_GO.into_iter().filter_map(go_variable_row));
+    let secret = secret.into_keys().map(left_out::describe_secret_option).collect();
     draft.left = [
-        left_out::log_elsewhere(etcd, theirs.stateful_set.claim_template()),
-        left,
-        of_scripts,
+        left_out::wal_on_other_volume(etcd, theirs.stateful_set.claim_template()),
+        left_out_options,
+        lost_script_features,
         secret,
-        unseen,
+        unread_sources,
         theirs
             .client_service
             .iter()
@@ -114,21 +114,21 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
 ///
 /// The members restart anyway, so they get the newest patch release. Clusters on 3.2 to 3.4 also move up by
 /// one minor version.
-fn next_version(runs: Version) -> Result<Version, String> {
-    let minor = match (runs.major, runs.minor) {
-        (3, 2..5) => runs.minor + 1,
+fn version_after_adoption(running: Version) -> Result<Version, String> {
+    let minor = match (running.major, running.minor) {
+        (3, 2..5) => running.minor + 1,
         (3, minor) if Version::MINORS.contains(&minor) => minor,
         _ => {
-            return Err(format!("its members run etcd {runs}, and only 3.2 to 3.7 can be adopted"));
+            return Err(format!("its members run etcd {running}, and only 3.2 to 3.7 can be adopted"));
         }
     };
-    let on_the_way = Version::ON_THE_WAY.into_iter().find(|version| version.minor == minor);
-    let newest = on_the_way.or_else(|| Version::newest(&format!("3.{minor}"))).unwrap_or(Version::DEFAULT);
-    Ok(newest.max(runs))
+    let intermediate = Version::ON_THE_WAY.into_iter().find(|version| version.minor == minor);
+    let newest = intermediate.or_else(|| Version::newest(&format!("3.{minor}"))).unwrap_or(Version::DEFAULT);
+    Ok(newest.max(running))
 }
 
 /// Builds the stack file, except for the `[etcd]` tables and the volumes that their options need.
-fn draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) -> Draft {
+fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) -> Draft {
     let key = &theirs.stateful_set.key;
     let body = &theirs.stateful_set.body;
     let namespace = key.namespace.as_deref().unwrap_or_default();
@@ -141,31 +141,32 @@ fn draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) 
         "stack",
         [row("name", quoted(&key.name), "pods are named after it"), row("namespace", quoted(namespace), "")],
     );
-    let runs = if version == theirs.version { "as it runs" } else { &format!("it runs {}", theirs.version) };
+    let version_note =
+        if version == theirs.version { "as it runs" } else { &format!("it runs {}", theirs.version) };
     let members = theirs.stateful_set.replicas().unwrap_or(1);
     draft.add(
         "cluster",
-        [row("members", members.to_string(), ""), row("version", quoted(&version.to_string()), runs)],
+        [row("members", members.to_string(), ""), row("version", quoted(&version.to_string()), version_note)],
     );
     draft.add("image", image::rows(etcd, pod, version));
-    draft.add("storage", storage(theirs));
-    draft.add("resources", resources(etcd));
-    draft.add("ports", ports(etcd, theirs.peer_service.as_ref()));
-    draft.add("service", service(theirs.client_service.as_ref()));
+    draft.add("storage", storage_rows(theirs));
+    draft.add("resources", resource_rows(etcd));
+    draft.add("ports", port_rows(etcd, theirs.peer_service.as_ref()));
+    draft.add("service", service_rows(theirs.client_service.as_ref()));
     let has_volumes = theirs.stateful_set.claim_template().is_some();
     for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates, has_long_names) {
         draft.add(name, rows);
     }
-    draft.add("placement", placement(theirs, pod));
+    draft.add("placement", placement_rows(theirs, pod));
     draft.add("pod", pod_rows(theirs, pod));
-    draft.add("pod", files::owner(etcd, pod));
-    draft.add("inherited", inherited(theirs, etcd));
+    draft.add("pod", files::owner_rows(etcd, pod));
+    draft.add("inherited", inherited_rows(theirs, etcd));
     draft
 }
 
-fn storage(theirs: &Theirs) -> Vec<Row> {
+fn storage_rows(theirs: &Theirs) -> Vec<Row> {
     let template = theirs.stateful_set.body.pointer("/spec/volumeClaimTemplates/0/spec");
-    let class = template.and_then(|claim| claim["storageClassName"].as_str());
+    let class = template.and_then(|pvc| pvc["storageClassName"].as_str());
     let class = class.map(|class| row("class", quoted(class), "as before"));
     let size =
         theirs.volumes.map(|size| row("size", quoted(&size.to_string()), "as the existing PVCs request"));
@@ -174,116 +175,133 @@ fn storage(theirs: &Theirs) -> Vec<Row> {
 
 /// Keeps the container's requests and limits instead of using the stack's defaults. A new memory limit could
 /// get the members OOM-killed, and larger requests might not fit on their nodes.
-fn resources(etcd: &Value) -> Vec<Row> {
+fn resource_rows(etcd: &Value) -> Vec<Row> {
     let [requests, limits] = ["requests", "limits"].map(|kind| etcd["resources"][kind].clone());
     let mut limits = limits.as_object().cloned().unwrap_or_default();
-    let from = if limits.contains_key("memory") { "as before" } else { "there was no limit" };
+    let limits_note = if limits.contains_key("memory") { "as before" } else { "there was no limit" };
     limits.entry("memory").or_insert_with(|| "none".into());
     let mut requests = requests.as_object().cloned().unwrap_or_default();
-    let mut note = "as before";
-    for (name, little) in [("cpu", "10m"), ("memory", "32Mi")] {
+    let mut requests_note = "as before";
+    for (name, fallback) in [("cpu", "10m"), ("memory", "32Mi")] {
         // Without a request, Kubernetes uses the limit.
         requests.entry(name).or_insert_with(|| {
             etcd["resources"]["limits"].get(name).cloned().unwrap_or_else(|| {
-                note = "missing requests were set low; raise them if the nodes have room";
-                little.into()
+                requests_note = "missing requests were set low; raise them if the nodes have room";
+                fallback.into()
             })
         });
     }
-    vec![row("requests", inline(&requests.into()), note), row("limits", inline(&limits.into()), from)]
+    vec![
+        row("requests", inline(&requests.into()), requests_note),
+        row("limits", inline(&limits.into()), limits_note),
+    ]
 }
 
 /// Returns rows for non-default ports. They are read from etcd's listen URLs, or else from the peer Service.
-fn ports(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
-    let listed =
+fn port_rows(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
+    let service_ports =
         || service.and_then(|service| service.body["spec"]["ports"].as_array()).into_iter().flatten();
-    let of_service = |names: [&str; 2]| {
-        let is_it = |port: &&Value| {
-            names.iter().any(|name| port["name"].as_str().is_some_and(|has| has.contains(name)))
+    let service_port = |names: [&str; 2]| {
+        let has_matching_name = |port: &&Value| {
+            names.iter().any(|name| port["name"].as_str().is_some_and(|port_name| port_name.contains(name)))
         };
-        listed().find(is_it)?["port"].as_u64()
+        service_ports().find(has_matching_name)?["port"].as_u64()
     };
     let port = |name: &str| {
         let urls = option(etcd, name)?;
         port_of(&urls).map(u64::from)
     };
-    let client = port("listen-client-urls").or_else(|| of_service(["client", "client"]));
-    let peer = port("listen-peer-urls").or_else(|| of_service(["peer", "server"]));
-    let differs = |(name, port, usual): (&str, Option<u64>, u64)| {
-        Some(row(name, port.filter(|port| *port != usual)?.to_string(), "as before"))
+    let client = port("listen-client-urls").or_else(|| service_port(["client", "client"]));
+    let peer = port("listen-peer-urls").or_else(|| service_port(["peer", "server"]));
+    let non_default_row = |(name, port, default): (&str, Option<u64>, u64)| {
+        Some(row(name, port.filter(|port| *port != default)?.to_string(), "as before"))
     };
-    [("client", client, 2379), ("peer", peer, 2380)].into_iter().filter_map(differs).collect()
+    [("client", client, 2379), ("peer", peer, 2380)].into_iter().filter_map(non_default_row).collect()
 }
 
 fn client_port(etcd: &Value) -> Option<u16> {
     port_of(&option(etcd, "listen-client-urls")?)
 }
 
-fn service(found: Option<&Object>) -> Vec<Row> {
-    let Some(found) = found else { return Vec::new() };
-    let spec = &found.body["spec"];
+fn service_rows(service: Option<&Object>) -> Vec<Row> {
+    let Some(service) = service else { return Vec::new() };
+    let spec = &service.body["spec"];
     let kind = spec["type"].as_str().filter(|kind| *kind != "ClusterIP");
     let kind = kind.map(|kind| row("type", quoted(kind), ""));
     let node_port = spec["ports"].as_array().into_iter().flatten().find_map(|port| port["nodePort"].as_u64());
     let node_port = node_port.map(|port| row("node_port", port.to_string(), ""));
     let ranges = spec.get("loadBalancerSourceRanges").map(|ranges| row("source_ranges", inline(ranges), ""));
     let class = spec.get("loadBalancerClass").map(|class| row("load_balancer_class", inline(class), ""));
-    let notes = found.body["metadata"]["annotations"].as_object().cloned().unwrap_or_default();
+    let annotations = service.body["metadata"]["annotations"].as_object().cloned().unwrap_or_default();
     let is_kept = |name: &str| !is_mark(name) && !name.starts_with("kubectl.kubernetes.io/");
-    let notes: serde_json::Map<_, _> = notes.into_iter().filter(|(name, _)| is_kept(name)).collect();
-    let notes = (!notes.is_empty()).then(|| row("annotations", inline(&notes.into()), "as before"));
-    kind.into_iter().chain(node_port).chain(ranges).chain(class).chain(notes).collect()
+    let annotations: serde_json::Map<_, _> =
+        annotations.into_iter().filter(|(name, _)| is_kept(name)).collect();
+    let annotations =
+        (!annotations.is_empty()).then(|| row("annotations", inline(&annotations.into()), "as before"));
+    kind.into_iter().chain(node_port).chain(ranges).chain(class).chain(annotations).collect()
 }
 
-fn placement(theirs: &Theirs, pod: &Value) -> Vec<Row> {
+fn placement_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
     let spec = &pod["spec"];
-    let has =
-        |field: &str| spec.get(field).filter(|value| value.as_array().is_none_or(|all| !all.is_empty()));
+    let non_empty =
+        |field: &str| spec.get(field).filter(|value| value.as_array().is_none_or(|items| !items.is_empty()));
     let mut rows = Vec::new();
-    match has("affinity").filter(|affinity| affinity.as_object().is_some_and(|rules| !rules.is_empty())) {
+    match non_empty("affinity").filter(|affinity| affinity.as_object().is_some_and(|rules| !rules.is_empty()))
+    {
         Some(affinity) => rows.push(row("affinity", inline(affinity), "as before")),
         None if theirs.share_a_node => {
             rows.push(row("nodes", quoted("preferred"), "two members are on one node"));
         }
         None => {}
     }
-    if let Some(spread) = has("topologySpreadConstraints") {
+    if let Some(spread) = non_empty("topologySpreadConstraints") {
         rows.push(row("zones", quoted("off"), "the pods have rules of their own"));
         rows.push(row("topology_spread", inline(spread), "as before"));
     }
-    rows.extend(has("nodeSelector").map(|selector| row("node_selector", inline(selector), "as before")));
-    rows.extend(has("tolerations").map(|tolerations| row("tolerations", inline(tolerations), "as before")));
-    rows.extend(has("priorityClassName").map(|class| row("priority_class", inline(class), "as before")));
+    rows.extend(
+        non_empty("nodeSelector").map(|selector| row("node_selector", inline(selector), "as before")),
+    );
+    rows.extend(
+        non_empty("tolerations").map(|tolerations| row("tolerations", inline(tolerations), "as before")),
+    );
+    rows.extend(
+        non_empty("priorityClassName").map(|class| row("priority_class", inline(class), "as before")),
+    );
     rows
 }
 
 fn pod_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
-    let table = |field: &str, goes: &dyn Fn(&str) -> bool| {
+    let metadata_row = |field: &str, is_dropped: &dyn Fn(&str) -> bool| {
         let all = pod["metadata"][field].as_object().cloned().unwrap_or_default();
-        let kept: serde_json::Map<String, Value> = all.into_iter().filter(|(name, _)| !goes(name)).collect();
+        let kept: serde_json::Map<String, Value> =
+            all.into_iter().filter(|(name, _)| !is_dropped(name)).collect();
         (!kept.is_empty()).then(|| row(field, inline(&kept.into()), "others may select by them"))
     };
     // Keep the chart's other labels, because its NetworkPolicy may use them to allow peer traffic.
-    let ours = |name: &str| {
+    let is_managed_label = |name: &str| {
         theirs.selector.contains_key(name)
             || is_mark(name)
-            || ["name", "instance", "component"].iter().any(|one| name == format!("app.kubernetes.io/{one}"))
+            || ["name", "instance", "component"]
+                .iter()
+                .any(|suffix| name == format!("app.kubernetes.io/{suffix}"))
     };
-    let fleeting = |name: &str| {
+    let is_transient_annotation = |name: &str| {
         is_mark(name) || name.starts_with("checksum/") || name.starts_with("kubectl.kubernetes.io/")
     };
     let account = pod["spec"]["serviceAccountName"].as_str().filter(|account| *account != "default");
     let grace = pod["spec"]["terminationGracePeriodSeconds"].as_u64().filter(|seconds| *seconds > 60);
-    table("labels", &ours)
+    metadata_row("labels", &is_managed_label)
         .into_iter()
-        .chain(table("annotations", &fleeting).map(|notes| row(notes.key, notes.value, "")))
+        .chain(
+            metadata_row("annotations", &is_transient_annotation).map(|kept| row(kept.key, kept.value, "")),
+        )
         .chain(account.map(|account| row("service_account", quoted(account), "")))
         .chain(grace.map(|seconds| row("termination_grace", quoted(&format!("{seconds}s")), "")))
         .collect()
 }
 
 /// Prefixes of options that this tool manages itself, such as a member's identity, addresses and credentials.
-const OURS: [&str; 10] = [
+const MANAGED_OPTION_PREFIXES: [&str; 10] = [
     "root-password",
     "name",
     "data-dir",
@@ -297,62 +315,65 @@ const OURS: [&str; 10] = [
 ];
 
 /// Flags of `etcdctl`. They show up among etcd's options because the scripts of older charts call it.
-const OF_ETCDCTL: [&str; 8] =
+const ETCDCTL_FLAGS: [&str; 8] =
     ["endpoints", "endpoint", "peer-urls", "command-timeout", "dial-timeout", "cacert", "cert", "key"];
 
 /// Returns the container's etcd options, except those that this tool manages.
-fn options(etcd: &Value) -> Options {
-    let is_ours = |name: &str| {
-        OF_ETCDCTL.contains(&name)
-            || OURS.iter().any(|ours| name.starts_with(ours))
+fn unmanaged_options(etcd: &Value) -> Options {
+    let is_managed = |name: &str| {
+        ETCDCTL_FLAGS.contains(&name)
+            || MANAGED_OPTION_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
             || ["trusted-ca", "client-cert", "peer-", "auto-tls"].iter().any(|tls| name.starts_with(tls))
     };
     let all = all_options(etcd)
         .into_iter()
-        .filter(|(name, _)| !is_ours(name) || LIMITS_ON_ACCESS.contains(&name.as_str()));
+        .filter(|(name, _)| !is_managed(name) || LIMITS_ON_ACCESS.contains(&name.as_str()));
     all.map(|(name, value)| (name.clone(), (value, format!("--{name}")))).collect()
 }
 
 /// Pins etcd's own defaults for the quota and compaction, because a stack has different defaults.
-fn with_defaults(options: &mut Options, is_sure: impl Fn(&str) -> bool) {
-    for (name, usual) in [("quota-backend-bytes", "2147483648"), ("auto-compaction-retention", "0")] {
+fn pin_etcd_defaults(options: &mut Options, is_certain: impl Fn(&str) -> bool) {
+    for (name, default) in [("quota-backend-bytes", "2147483648"), ("auto-compaction-retention", "0")] {
         // For both options, 0 selects the default.
         if options.get(name).is_none_or(|(value, _)| value == "0") {
-            let from = match is_sure(name) {
+            let from = match is_certain(name) {
                 true => "etcd's default, which it ran with",
                 false => "etcd's default; check what it really runs with",
             };
-            options.insert(name.to_owned(), (usual.to_owned(), from.to_owned()));
+            options.insert(name.to_owned(), (default.to_owned(), from.to_owned()));
         }
     }
 }
 
 /// Builds `[inherited]`, which records the names and paths that the adopted cluster has to keep.
-fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
+fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     let set = &theirs.stateful_set;
     let text = |pointer: &str| set.body.pointer(pointer).and_then(Value::as_str);
     let service = text("/spec/serviceName").unwrap_or_default();
     let client = theirs.client_service.as_ref().map(|found| found.key.name.clone());
-    let new = ["", "-client", "-clients"].map(|suffix| format!("{}{suffix}", set.key.name));
+    let candidates = ["", "-client", "-clients"].map(|suffix| format!("{}{suffix}", set.key.name));
     let is_free = |name: &String| name != service && !theirs.services.contains(name);
-    let client = client.or_else(|| new.into_iter().find(is_free)).unwrap_or(format!("{}-etcd", set.key.name));
+    let client =
+        client.or_else(|| candidates.into_iter().find(is_free)).unwrap_or(format!("{}-etcd", set.key.name));
     let claim = set.claim_template();
-    let folder = claim.and_then(|claim| data_folder(etcd, claim));
+    let directory = claim.and_then(|claim| data_folder(etcd, claim));
     let labels = theirs.selector.iter().map(|(name, value)| (name.clone(), value.clone().into()));
     let labels = Value::Object(labels.collect());
-    let is_new = if theirs.client_service.is_some() { "" } else { "a new one" };
+    let client_note = if theirs.client_service.is_some() { "" } else { "a new one" };
     let mut rows = vec![
         row("peer_service", quoted(service), "part of the members' addresses"),
-        row("client_service", quoted(&client), is_new),
+        row("client_service", quoted(&client), client_note),
     ];
     rows.extend(
         claim.map(|claim| {
             row("claim", quoted(claim), format!("PVCs are named {claim}-{}-0, ...", set.key.name))
         }),
     );
-    rows.extend(folder.map(|folder| row("data_dir", quoted(&folder), "on each volume")));
-    let log = claim.and_then(|claim| log_folder(etcd, claim));
-    rows.extend(log.map(|folder| row("wal_dir", quoted(&folder), "--wal-dir, on the same volume")));
+    rows.extend(directory.map(|directory| row("data_dir", quoted(&directory), "on each volume")));
+    let wal_directory = claim.and_then(|claim| log_folder(etcd, claim));
+    rows.extend(
+        wal_directory.map(|directory| row("wal_dir", quoted(&directory), "--wal-dir, on the same volume")),
+    );
     rows.push(row("labels", inline(&labels), "of all members' pods"));
     rows.extend(tls::root_password(etcd, &set.body["spec"]["template"]));
     rows
@@ -361,13 +382,17 @@ fn inherited(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
 /// Returns the labels that identify the members' pods, by merging the StatefulSet's and the Service's
 /// selectors. Labels that name a chart version or the previous manager are left out.
 pub fn selector(stateful_set: &Object, service: Option<&Object>) -> BTreeMap<String, String> {
-    let of = |value: Option<&Value>| {
+    let labels_in = |value: Option<&Value>| {
         let labels = value.and_then(Value::as_object).into_iter().flatten();
         labels
             .filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned())))
             .collect::<Vec<_>>()
     };
-    let pods = of(stateful_set.body.pointer("/spec/selector/matchLabels"));
-    let services = of(service.and_then(|service| service.body.pointer("/spec/selector")));
-    pods.into_iter().chain(services).filter(|(name, _)| !OF_A_CHART.contains(&name.as_str())).collect()
+    let stateful_set_labels = labels_in(stateful_set.body.pointer("/spec/selector/matchLabels"));
+    let service_labels = labels_in(service.and_then(|service| service.body.pointer("/spec/selector")));
+    stateful_set_labels
+        .into_iter()
+        .chain(service_labels)
+        .filter(|(name, _)| !UNSTABLE_LABELS.contains(&name.as_str()))
+        .collect()
 }

@@ -47,14 +47,14 @@ pub struct Chart {
     /// the same key, the first wins.
     keys: &'static [(&'static str, &'static str, Convert)],
     /// Converters for the values that have no direct mapping. They run in order, after `keys`.
-    others: &'static [fn(&mut Transfer)],
-    no_place: &'static [NoPlace],
+    converters: &'static [fn(&mut Transfer)],
+    unsupported: &'static [UnsupportedValues],
     /// Values that were renamed between chart versions, as (old path, new path).
     renamed: &'static [(&'static str, &'static str)],
     /// Values that only older chart versions have, and that a stack does not need.
     retired: &'static [&'static str],
     /// Values that only an etcd chart is likely to have. They identify a subchart that has an alias.
-    marks: &'static [&'static str],
+    etcd_specific: &'static [&'static str],
     /// The chart's defaults, in YAML. They are carried over for values that the user did not set, and an
     /// unsupported value is not reported if it equals its default.
     ///
@@ -93,13 +93,13 @@ impl UnusableValues {
 }
 
 /// The help text for a file that cannot be parsed as values.
-const NOT_VALUES: &str = "it must be the values of the chart, as for `helm install --values`";
+const NOT_VALUES_HELP: &str = "it must be the values of the chart, as for `helm install --values`";
 
 /// Paths of values that a stack file cannot express, and the reason to show the user.
 ///
 /// A path covers everything below it, and the first matching entry wins. Values with an empty reason are
 /// dropped silently, which suits features that this tool provides anyway.
-type NoPlace = (&'static [&'static str], &'static str);
+type UnsupportedValues = (&'static [&'static str], &'static str);
 
 /// The name and namespace for a new stack.
 #[derive(Clone, Debug)]
@@ -144,9 +144,9 @@ pub struct FromValues {
 pub fn from_values(chart: &Chart, yaml: &str, names: StackNames) -> Result<String, (String, &'static str)> {
     let file = ValuesFile { name: "the given YAML".to_owned(), text: yaml.to_owned() };
     match from_values_files(chart, &[file], &ValuesChoice::default(), names) {
-        Ok(made) => Ok(made.text),
+        Ok(imported) => Ok(imported.text),
         Err(UnusableValues { reason, help: Cow::Borrowed(help), .. }) => Err((reason, help)),
-        Err(UnusableValues { reason, help, .. }) => Err((format!("{reason}; {help}"), NOT_VALUES)),
+        Err(UnusableValues { reason, help, .. }) => Err((format!("{reason}; {help}"), NOT_VALUES_HELP)),
     }
 }
 
@@ -173,7 +173,7 @@ pub fn from_values_files(
     transfer.set_missing("stack.name", default_name, "");
     transfer.set_missing("stack.namespace", format!("etcd-{}", transfer.name()), "");
     transfer.set_missing("cluster.members", 3, "");
-    chart.others.iter().for_each(|carry| carry(&mut transfer));
+    chart.converters.iter().for_each(|carry| carry(&mut transfer));
     notes.append(&mut transfer.notes);
     notes.insert(0, place);
     transfer.draft.head.splice(1..1, notes.iter().cloned());

@@ -14,18 +14,19 @@ use crate::{
 ///
 /// A mount that collides with one of this tool's directories is moved below `/inherited`, and `options` are
 /// rewritten to match.
-pub fn volumes(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
-    let needed = |mount: &Value| {
+pub fn volume_rows(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
+    let volume_and_mount = |mount: &Value| {
         let path = mount["mountPath"].as_str()?;
-        options.iter().find(|one| one.key != "config-file" && one.value.contains(path))?;
-        let volume = items(&pod["spec"]["volumes"]).find(|one| one["name"] == mount["name"])?;
+        options.iter().find(|option| option.key != "config-file" && option.value.contains(path))?;
+        let volume = items(&pod["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
         let mut mount = mount.clone();
         if reserved_folder(path).is_some() {
             let moved = format!("/inherited{path}");
             // A path starts either after the value's opening quote or after a `name=` inside the value.
-            for one in options.iter_mut() {
+            for option in options.iter_mut() {
                 for start in ['"', '='] {
-                    one.value = one.value.replace(&format!("{start}{path}"), &format!("{start}{moved}"));
+                    option.value =
+                        option.value.replace(&format!("{start}{path}"), &format!("{start}{moved}"));
                 }
             }
             mount["mountPath"] = moved.into();
@@ -33,20 +34,21 @@ pub fn volumes(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
         Some((volume.clone(), mount))
     };
     let (mut volumes, mounts): (Vec<Value>, Vec<Value>) =
-        items(&etcd["volumeMounts"]).filter_map(needed).unzip();
+        items(&etcd["volumeMounts"]).filter_map(volume_and_mount).unzip();
     volumes.dedup();
-    let both = [("extra_volumes", volumes), ("extra_volume_mounts", mounts)].into_iter();
-    both.filter(|(_, all)| !all.is_empty())
-        .map(|(key, all)| row(key, inline(&all.into()), "an option names a file in it"))
+    let lists = [("extra_volumes", volumes), ("extra_volume_mounts", mounts)].into_iter();
+    lists
+        .filter(|(_, entries)| !entries.is_empty())
+        .map(|(key, entries)| row(key, inline(&entries.into()), "an option names a file in it"))
         .collect()
 }
 
 /// Keeps the user and group that own the data, because Kubernetes cannot change ownership on every kind of
 /// volume.
-pub fn owner(etcd: &Value, pod: &Value) -> Vec<Row> {
-    let one = |(key, field): (&str, &str)| {
-        let id = [etcd, &pod["spec"]].into_iter().find_map(|of| of["securityContext"][field].as_i64())?;
+pub fn owner_rows(etcd: &Value, pod: &Value) -> Vec<Row> {
+    let id_row = |(key, field): (&str, &str)| {
+        let id = [etcd, &pod["spec"]].into_iter().find_map(|spec| spec["securityContext"][field].as_i64())?;
         (id > 0).then(|| row(key, id.to_string(), "owns the data"))
     };
-    [("run_as_user", "runAsUser"), ("fs_group", "fsGroup")].into_iter().filter_map(one).collect()
+    [("run_as_user", "runAsUser"), ("fs_group", "fsGroup")].into_iter().filter_map(id_row).collect()
 }

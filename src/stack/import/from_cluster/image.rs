@@ -8,7 +8,7 @@ use crate::{
     value::{object::items, version::Version},
 };
 
-const PUBLIC: [&str; 14] = [
+const PUBLIC_REGISTRIES: [&str; 14] = [
     "cgr.dev/",
     "docker.io/",
     "gcr.io/etcd-development/",
@@ -27,16 +27,16 @@ const PUBLIC: [&str; 14] = [
 
 /// Path components that indicate a third-party image, whose etcd binary is not where the official image has
 /// it.
-const OTHER_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "rancher"];
+const THIRD_PARTY_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "rancher"];
 
 /// Builds the `[image]` table.
 pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     let official =
         if version.is_on_the_way() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
-    let repository = match private(etcd["image"].as_str().unwrap_or_default()) {
-        Some(own) => {
+    let repository = match private_repository(etcd["image"].as_str().unwrap_or_default()) {
+        Some(mirror) => {
             let note = format!("your registry; first copy {official}:v{version} there, with that tag");
-            Some(row("repository", quoted(&own), note))
+            Some(row("repository", quoted(&mirror), note))
         }
         None => version.is_on_the_way().then(|| {
             row(
@@ -53,15 +53,16 @@ pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
 }
 
 /// Returns the repository that should mirror the official etcd image, or `None` if `image` is public.
-fn private(image: &str) -> Option<String> {
+fn private_repository(image: &str) -> Option<String> {
     let (host, rest) = image.split_once('/').filter(|(host, _)| host.contains(['.', ':']))?;
     let path = rest.split([':', '@']).next()?;
-    let own: Vec<&str> = path
+    let prefix: Vec<&str> = path
         .split('/')
-        .take_while(|part| !OTHER_BUILDS.iter().any(|build| part.starts_with(build)))
+        .take_while(|part| !THIRD_PARTY_BUILDS.iter().any(|build| part.starts_with(build)))
         .collect();
-    let path = if own.join("/") == path { path.to_owned() } else { [&own[..], &["etcd"]].concat().join("/") };
-    (!PUBLIC.iter().any(|public| image.starts_with(public))).then(|| format!("{host}/{path}"))
+    let path =
+        if prefix.join("/") == path { path.to_owned() } else { [&prefix[..], &["etcd"]].concat().join("/") };
+    (!PUBLIC_REGISTRIES.iter().any(|public| image.starts_with(public))).then(|| format!("{host}/{path}"))
 }
 
 #[cfg(test)]
@@ -69,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_private_registry_is_kept_but_not_another_build_in_it() {
+    fn private_registry_is_kept_and_third_party_path_is_replaced() {
         for (image, repository) in [
             ("mirror.example:5000/k8s/etcd:3.5.15-0", Some("mirror.example:5000/k8s/etcd")),
             ("mirror.example/coreos/etcd@sha256:00", Some("mirror.example/coreos/etcd")),
@@ -79,7 +80,7 @@ mod tests {
             ("bitnami/etcd:3.5", None),
             ("etcd", None),
         ] {
-            assert_eq!(private(image).as_deref(), repository, "{image}");
+            assert_eq!(private_repository(image).as_deref(), repository, "{image}");
         }
     }
 }

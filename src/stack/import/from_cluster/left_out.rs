@@ -10,7 +10,7 @@ use crate::value::{
 
 /// Pod spec fields that are carried over or do not affect a member. All other fields are reported, so that
 /// none is dropped silently.
-const HANDLED: [&str; 16] = [
+const HANDLED_POD_FIELDS: [&str; 16] = [
     "affinity",
     "automountServiceAccountToken",
     "containers",
@@ -34,7 +34,8 @@ pub fn pod_settings(spec: &Value) -> Vec<String> {
     let is_default =
         |value: &Value| value == false || value == "ClusterFirst" || value == "default-scheduler";
     let fields = spec.as_object().into_iter().flatten();
-    let fields = fields.filter(|(name, value)| !HANDLED.contains(&name.as_str()) && !is_default(value));
+    let fields =
+        fields.filter(|(name, value)| !HANDLED_POD_FIELDS.contains(&name.as_str()) && !is_default(value));
     other_containers(spec)
         .map(|name| format!("container {name}: the new pods run only etcd"))
         .chain(fields.map(|(name, _)| format!("{name}: stack files have no key for it")))
@@ -42,7 +43,7 @@ pub fn pod_settings(spec: &Value) -> Vec<String> {
 }
 
 /// Lists the sources that may set etcd options, but were not read because no member could be queried.
-pub fn unseen(etcd: &Value) -> Vec<String> {
+pub fn unread_sources(etcd: &Value) -> Vec<String> {
     // The start script in Bitnami's image looks for a configuration file in `/opt/bitnami/etcd/conf`.
     let mounts = items(&etcd["volumeMounts"]).filter(|mount| mount["name"] != "empty-dir");
     let file = mounts
@@ -97,15 +98,15 @@ pub fn take_script_settings(options: &mut Options) -> Vec<String> {
 }
 
 /// Describes an option whose value comes from a Secret, and so must not be written to the stack file.
-pub fn from_a_secret(name: String) -> String {
+pub fn describe_secret_option(name: String) -> String {
     format!("--{name}: its value comes from a Secret; unless it is secret, copy it here")
 }
 
 /// Reports a write-ahead log outside the data volume, which members would not find after a restart.
-pub fn log_elsewhere(etcd: &Value, claim: Option<&str>) -> Vec<String> {
+pub fn wal_on_other_volume(etcd: &Value, pvc_template: Option<&str>) -> Vec<String> {
     let why = "--wal-dir: the cluster cannot be adopted while its write-ahead log is on another volume";
-    let is_kept = claim.and_then(|claim| log_folder(etcd, claim)).is_some();
-    separate_log(etcd).filter(|_| !is_kept).map(|_| why.to_owned()).into_iter().collect()
+    let is_on_data_volume = pvc_template.and_then(|pvc_template| log_folder(etcd, pvc_template)).is_some();
+    separate_log(etcd).filter(|_| !is_on_data_volume).map(|_| why.to_owned()).into_iter().collect()
 }
 
 #[cfg(test)]
@@ -113,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn variables_of_the_start_script_are_only_listed_if_a_feature_is_lost() {
+    fn script_variables_are_reported_only_if_a_feature_is_lost() {
         let given =
             [("on-k8s", "yes"), ("disaster-recovery", "yes"), ("start-from-snapshot", "no"), ("cors", "*")];
         let mut options: Options =

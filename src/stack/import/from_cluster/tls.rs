@@ -19,28 +19,28 @@ pub fn tables(
     asks_for_certificates: bool,
     has_long_names: bool,
 ) -> Vec<(&'static str, Vec<Row>)> {
-    let plain =
+    let is_plaintext =
         |name: &str| option(etcd, name).map(|urls| urls.contains("http://") && !urls.contains("https://"));
-    let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(plain);
-    let client = Certificate::of(etcd, pod, "").filter(|_| clients_plain != Some(true));
-    let peer = Certificate::of(etcd, pod, "peer-").filter(|_| peers_plain != Some(true));
+    let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(is_plaintext);
+    let client = Certificate::from_options(etcd, pod, "").filter(|_| clients_plain != Some(true));
+    let peer = Certificate::from_options(etcd, pod, "peer-").filter(|_| peers_plain != Some(true));
     let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
     // Setting a trusted CA is enough to make etcd require client certificates.
     let needs_certificate = asks_for_certificates
         || ["client-cert-auth", "trusted-ca-file"]
             .iter()
             .any(|name| option(etcd, name).is_some_and(|value| value != "false"));
-    let mut of_clients = Vec::new();
+    let mut client_rows = Vec::new();
     if clients_plain == Some(true) {
-        of_clients.push(row(
+        client_rows.push(row(
             "accept_plain",
             "true",
             "clients connect without TLS; remove it once none are left",
         ));
     } else if clients_plain.is_some() && !needs_certificate {
-        of_clients.push(row("mode", quoted("server"), "clients need no certificate"));
+        client_rows.push(row("mode", quoted("server"), "clients need no certificate"));
     }
-    let mode = match () {
+    let peer_tls_off_note = match () {
         () if is_self_signed => {
             Some("members used self-signed certificates; remove it after the first apply")
         }
@@ -49,11 +49,11 @@ pub fn tables(
         }
         () => None,
     };
-    let of_peers = mode.map(|from| row("mode", quoted("off"), from)).into_iter().collect();
+    let peer_rows = peer_tls_off_note.map(|note| row("mode", quoted("off"), note)).into_iter().collect();
     vec![
-        ("tls.client", of_clients),
-        ("tls.peer", of_peers),
-        ("tls.existing", existing(client, peer.filter(|_| !is_self_signed))),
+        ("tls.client", client_rows),
+        ("tls.peer", peer_rows),
+        ("tls.existing", existing_rows(client, peer.filter(|_| !is_self_signed))),
         (
             "tls.existing",
             Vec::from_iter(has_long_names.then(|| row("names_with_domain", "true", "as in its certificate"))),
@@ -72,31 +72,33 @@ struct Certificate {
 impl Certificate {
     /// Finds the certificate that etcd's options refer to. The option prefix is `peer-`, or empty for the
     /// client port.
-    fn of(etcd: &Value, pod: &Value, side: &str) -> Option<Self> {
-        let file = |name: &str| file(etcd, pod, &format!("{side}{name}"));
-        let (secret, cert) =
-            file("cert-file").or_else(|| Some((only_secret(etcd, pod)?, "tls.crt".to_owned())))?;
-        let in_it = |name: &str| file(name).filter(|(its, _)| *its == secret).map(|(_, key)| key);
-        let (ca, key) = (in_it("trusted-ca-file"), in_it("key-file"));
+    fn from_options(etcd: &Value, pod: &Value, option_prefix: &str) -> Option<Self> {
+        let secret_file = |name: &str| secret_file(etcd, pod, &format!("{option_prefix}{name}"));
+        let (secret, cert) = secret_file("cert-file")
+            .or_else(|| Some((only_mounted_secret(etcd, pod)?, "tls.crt".to_owned())))?;
+        let key_in_secret =
+            |name: &str| secret_file(name).filter(|(source, _)| *source == secret).map(|(_, key)| key);
+        let (ca, key) = (key_in_secret("trusted-ca-file"), key_in_secret("key-file"));
         let keys = json!({ "ca": ca.as_deref().unwrap_or("ca.crt"), "cert": cert, "key": key.as_deref().unwrap_or("tls.key") });
-        let trust = file("trusted-ca-file")
-            .filter(|(its, key)| *its != secret && key == "ca.crt")
-            .map(|(its, _)| its);
+        let trust = secret_file("trusted-ca-file")
+            .filter(|(source, key)| *source != secret && key == "ca.crt")
+            .map(|(source, _)| source);
         Some(Certificate { secret, keys, trust })
     }
 }
 
-fn existing(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> {
-    let (mut rows, mut known) = (Vec::new(), json!({ "ca": "ca.crt", "cert": "tls.crt", "key": "tls.key" }));
-    let of_peers = if client.is_some() { "peer_keys" } else { "keys" };
-    for (side, table, certificate) in [("client", "keys", client), ("peer", of_peers, peer)] {
+fn existing_rows(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> {
+    let (mut rows, mut implied_keys) =
+        (Vec::new(), json!({ "ca": "ca.crt", "cert": "tls.crt", "key": "tls.key" }));
+    let peer_table = if client.is_some() { "peer_keys" } else { "keys" };
+    for (side, table, certificate) in [("client", "keys", client), ("peer", peer_table, peer)] {
         let Some(Certificate { secret, keys, trust }) = certificate else { continue };
         rows.push(row(format!("{side}_secret"), quoted(&secret), "as before"));
         rows.extend(
-            trust.map(|it| row(format!("{side}_trust"), quoted(&format!("Secret/{it}")), "as before")),
+            trust.map(|name| row(format!("{side}_trust"), quoted(&format!("Secret/{name}")), "as before")),
         );
-        rows.extend((keys != known).then(|| row(table, inline(&keys), "as the options name them")));
-        known = keys;
+        rows.extend((keys != implied_keys).then(|| row(table, inline(&keys), "as the options name them")));
+        implied_keys = keys;
     }
     rows
 }
@@ -106,40 +108,42 @@ fn existing(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> 
 pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
     let variables = etcd["env"].as_array().into_iter().flatten();
     let mut named = variables.filter(|variable| variable["name"] == "ETCD_ROOT_PASSWORD");
-    let place = match named.find_map(|variable| variable.pointer("/valueFrom/secretKeyRef")) {
-        Some(place) => format!("{}/{}", place["name"].as_str()?, place["key"].as_str()?),
+    let reference = match named.find_map(|variable| variable.pointer("/valueFrom/secretKeyRef")) {
+        Some(reference) => format!("{}/{}", reference["name"].as_str()?, reference["key"].as_str()?),
         None => {
-            let (secret, key) = file(etcd, pod, "root-password-file")?;
+            let (secret, key) = secret_file(etcd, pod, "root-password-file")?;
             format!("{secret}/{key}")
         }
     };
-    Some(row("root_password", quoted(&place), "remove it once the cluster is adopted"))
+    Some(row("root_password", quoted(&reference), "remove it once the cluster is adopted"))
 }
 
 /// Resolves the file path in option `name` to a Secret's name and a key in that Secret.
-fn file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
+fn secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
     let path = option(etcd, name)?;
-    let below = |mount| {
+    let with_relative_path = |mount| {
         Some((mount, path.strip_prefix(Value::get(mount, "mountPath")?.as_str()?)?.trim_start_matches('/')))
     };
-    let (mount, rest) = items(&etcd["volumeMounts"]).filter_map(below).min_by_key(|(_, rest)| rest.len())?;
-    let (secret, source) = secret(pod, mount)?;
-    let place = mount["subPath"].as_str().filter(|_| rest.is_empty()).unwrap_or(rest);
-    let renamed =
-        items(&source["items"]).find(|item| item["path"] == place).and_then(|item| item["key"].as_str());
-    Some((secret, renamed.or(place.rsplit('/').next())?.to_owned()))
+    let (mount, rest) =
+        items(&etcd["volumeMounts"]).filter_map(with_relative_path).min_by_key(|(_, rest)| rest.len())?;
+    let (secret, source) = mounted_secret(pod, mount)?;
+    let path_in_volume = mount["subPath"].as_str().filter(|_| rest.is_empty()).unwrap_or(rest);
+    let renamed = items(&source["items"])
+        .find(|item| item["path"] == path_in_volume)
+        .and_then(|item| item["key"].as_str());
+    Some((secret, renamed.or(path_in_volume.rsplit('/').next())?.to_owned()))
 }
 
 /// Guesses the certificate's Secret when etcd's options are not visible, as when a script in the image sets
 /// them. Returns `None` unless the container mounts exactly one Secret.
-fn only_secret(etcd: &Value, pod: &Value) -> Option<String> {
-    let mut all = items(&etcd["volumeMounts"]).filter_map(|mount| secret(pod, mount));
-    let (only, _) = all.next().filter(|_| option(etcd, "listen-client-urls").is_none())?;
-    all.next().is_none().then_some(only)
+fn only_mounted_secret(etcd: &Value, pod: &Value) -> Option<String> {
+    let mut secrets = items(&etcd["volumeMounts"]).filter_map(|mount| mounted_secret(pod, mount));
+    let (only, _) = secrets.next().filter(|_| option(etcd, "listen-client-urls").is_none())?;
+    secrets.next().is_none().then_some(only)
 }
 
 /// Returns the name of the Secret behind a volume mount, and the volume source that refers to it.
-fn secret<'a>(pod: &'a Value, mount: &Value) -> Option<(String, &'a Value)> {
+fn mounted_secret<'a>(pod: &'a Value, mount: &Value) -> Option<(String, &'a Value)> {
     let volume = items(&pod["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
     let sources = &volume["projected"]["sources"];
     let source = if sources[0].is_object() && sources[1].is_null() {

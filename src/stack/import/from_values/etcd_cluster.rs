@@ -4,9 +4,9 @@ use serde_json::Value;
 
 use super::{
     Chart, image,
-    pods::{no_limit, shared_nodes, volume},
+    pods::{allow_shared_nodes, keep_memory_unlimited, use_volume_storage},
     transfer::Transfer,
-    typed::{same, text},
+    typed::{text, unchanged},
 };
 use crate::value::shell::quoted;
 
@@ -14,26 +14,33 @@ pub const CHART: Chart = Chart {
     name: "etcd-cluster",
     keys: &[
         // The Service name takes precedence, because clients connect to it.
-        ("service.name", "stack.name", same),
-        ("fullnameOverride", "stack.name", same),
-        ("nameOverride", "stack.name", same),
-        ("replicaCount", "cluster.members", same),
-        ("clusterDomain", "cluster.domain", same),
-        ("image.imagePullPolicy", "image.pull_policy", same),
-        ("service.clientPort", "ports.client", same),
-        ("service.serverPort", "ports.peer", same),
-        ("service.type", "service.type", same),
-        ("tls.client.extraDnsNames", "tls.client.extra_dns_names", same),
-        ("tls.client.extraIpAddresses", "tls.client.extra_ip_addresses", same),
-        ("tls.certValidityDuration", "tls.validity.leaf_days", same),
-        ("nodeSelector", "placement.node_selector", same),
-        ("tolerations", "placement.tolerations", same),
+        ("service.name", "stack.name", unchanged),
+        ("fullnameOverride", "stack.name", unchanged),
+        ("nameOverride", "stack.name", unchanged),
+        ("replicaCount", "cluster.members", unchanged),
+        ("clusterDomain", "cluster.domain", unchanged),
+        ("image.imagePullPolicy", "image.pull_policy", unchanged),
+        ("service.clientPort", "ports.client", unchanged),
+        ("service.serverPort", "ports.peer", unchanged),
+        ("service.type", "service.type", unchanged),
+        ("tls.client.extraDnsNames", "tls.client.extra_dns_names", unchanged),
+        ("tls.client.extraIpAddresses", "tls.client.extra_ip_addresses", unchanged),
+        ("tls.certValidityDuration", "tls.validity.leaf_days", unchanged),
+        ("nodeSelector", "placement.node_selector", unchanged),
+        ("tolerations", "placement.tolerations", unchanged),
     ],
-    others: &[image, no_limit, authority, names, shared_nodes, fixed],
-    no_place: &[],
+    converters: &[
+        image,
+        keep_memory_unlimited,
+        custom_ca,
+        extra_sans,
+        allow_shared_nodes,
+        hard_coded_settings,
+    ],
+    unsupported: &[],
     renamed: &[],
     retired: &[],
-    marks: &["service.serverPort", "tls.certValidityDuration"],
+    etcd_specific: &["service.serverPort", "tls.certValidityDuration"],
     default_label: "the chart's default",
     defaults: "
         replicaCount: 3
@@ -58,7 +65,7 @@ fn image(values: &mut Transfer) {
 }
 
 /// Carries over a custom CA as a reference to a Secret, so that its private key stays out of the stack file.
-fn authority(values: &mut Transfer) {
+fn custom_ca(values: &mut Transfer) {
     let (certificate, key) = (values.take("tls.ca.cert"), values.take("tls.ca.key"));
     match (certificate, key) {
         (Some(_), Some(_)) => {
@@ -69,16 +76,16 @@ fn authority(values: &mut Transfer) {
                 quoted(&secret)
             );
             values.set("tls.ca.secret", secret, "tls.ca.cert, tls.ca.key", "create this Secret first");
-            values.leave("tls.ca.cert, tls.ca.key", &format!("put them into a Secret with {create}"));
+            values.leave_out("tls.ca.cert, tls.ca.key", &format!("put them into a Secret with {create}"));
         }
         (None, None) => {}
-        _ => values.leave("tls.ca", "has no effect unless both `cert` and `key` are set"),
+        _ => values.leave_out("tls.ca", "has no effect unless both `cert` and `key` are set"),
     }
 }
 
 /// Adds the extra SANs to both the server and the peer certificate, because the chart uses one certificate
 /// for both.
-fn names(values: &mut Transfer) {
+fn extra_sans(values: &mut Transfer) {
     let mut dns_names = values.take("tls.server.extraDnsNames");
     // The default, `*.io`, is not the name of any member.
     let domain = values.take_changed("baseDomain");
@@ -99,7 +106,7 @@ fn names(values: &mut Transfer) {
 }
 
 /// Carries over the settings that the chart hard-codes.
-fn fixed(values: &mut Transfer) {
+fn hard_coded_settings(values: &mut Transfer) {
     values.set("ports.metrics", 9963, "", "as in the chart");
-    volume(values, "");
+    use_volume_storage(values, "");
 }

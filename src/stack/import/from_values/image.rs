@@ -5,7 +5,7 @@ use crate::{stack::DEFAULT_REPOSITORY, value::version::Version};
 
 /// Registries that get no new images:
 /// <https://kubernetes.io/blog/2023/03/10/image-registry-redirect/>.
-const FROZEN: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
+const FROZEN_REGISTRIES: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
 
 /// Sets the image and etcd version. `from` holds the values paths of the repository and the tag.
 ///
@@ -15,12 +15,12 @@ const FROZEN: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
 pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
     let (tag, digest) = tag.split_once('@').unwrap_or((tag, ""));
     if !digest.is_empty() {
-        values.leave(from[1], "only its tag is carried over, not its digest");
+        values.leave_out(from[1], "only its tag is carried over, not its digest");
     }
-    let is_frozen = FROZEN.iter().any(|registry| repository.starts_with(registry));
-    let is_own = !is_frozen && ![DEFAULT_REPOSITORY, ""].contains(&repository);
-    let of_tag = Version::of_tag(tag).filter(|version| version.supported());
-    if let Some(version) = of_tag.filter(|version| is_own && !version.lacks_probes()) {
+    let is_frozen = FROZEN_REGISTRIES.iter().any(|registry| repository.starts_with(registry));
+    let is_custom = !is_frozen && ![DEFAULT_REPOSITORY, ""].contains(&repository);
+    let tag_version = Version::of_tag(tag).filter(|version| version.supported());
+    if let Some(version) = tag_version.filter(|version| is_custom && !version.lacks_probes()) {
         values.version = version;
         values.set("image.repository", repository, from[0], "");
         return values.set("image.tag", tag, from[1], "");
@@ -31,7 +31,7 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
     let version = values.version.to_string();
     if is_frozen {
         values.set("image.repository", DEFAULT_REPOSITORY, from[0], "the old registry gets no new images");
-    } else if is_own {
+    } else if is_custom {
         values.set("image.repository", repository, from[0], &format!("it needs the tag v{version}"));
     }
     if !tag.is_empty() {

@@ -2,34 +2,47 @@
 
 use super::{
     Chart, image,
-    pods::{affinity, memory, no_limit, safeguards, shared_nodes, variables, volume},
+    pods::{
+        affinity, allow_shared_nodes, keep_memory_unlimited, report_safeguards, use_memory_storage,
+        use_volume_storage, variables,
+    },
     tls::{clients, peers},
     transfer::Transfer,
-    typed::{class, limits, same, text},
+    typed::{limits, storage_class, text, unchanged},
 };
 
 pub const CHART: Chart = Chart {
     name: "incubator/etcd",
     keys: &[
-        ("fullnameOverride", "stack.name", same),
-        ("nameOverride", "stack.name", same),
-        ("replicas", "cluster.members", same),
-        ("image.pullPolicy", "image.pull_policy", same),
-        ("persistentVolume.storage", "storage.size", same),
-        ("persistentVolume.storageClass", "storage.class", class),
+        ("fullnameOverride", "stack.name", unchanged),
+        ("nameOverride", "stack.name", unchanged),
+        ("replicas", "cluster.members", unchanged),
+        ("image.pullPolicy", "image.pull_policy", unchanged),
+        ("persistentVolume.storage", "storage.size", unchanged),
+        ("persistentVolume.storageClass", "storage.class", storage_class),
         // The next three paths come from the chart's README. Its templates use different names.
-        ("storage", "storage.size", same),
-        ("storageClass", "storage.class", class),
-        ("peerPorts", "ports.peer", same),
-        ("resources.requests", "resources.requests", same),
+        ("storage", "storage.size", unchanged),
+        ("storageClass", "storage.class", storage_class),
+        ("peerPorts", "ports.peer", unchanged),
+        ("resources.requests", "resources.requests", unchanged),
         ("resources.limits", "resources.limits", limits),
-        ("clientPort", "ports.client", same),
-        ("peerPort", "ports.peer", same),
-        ("nodeSelector", "placement.node_selector", same),
-        ("tolerations", "placement.tolerations", same),
+        ("clientPort", "ports.client", unchanged),
+        ("peerPort", "ports.peer", unchanged),
+        ("nodeSelector", "placement.node_selector", unchanged),
+        ("tolerations", "placement.tolerations", unchanged),
     ],
-    others: &[image, no_limit, storage, clients, peers, affinity, shared_nodes, options, safeguards],
-    no_place: &[
+    converters: &[
+        image,
+        keep_memory_unlimited,
+        storage,
+        clients,
+        peers,
+        affinity,
+        allow_shared_nodes,
+        options,
+        report_safeguards,
+    ],
+    unsupported: &[
         (&["component"], "the chart does not use it either"),
         (&["Name"], "choose the name with --name"),
     ],
@@ -51,7 +64,7 @@ pub const CHART: Chart = Chart {
         ("Tolerations", "tolerations"),
     ],
     retired: &[],
-    marks: &["peerPort", "PeerPort", "memoryMode", "auth.peer", "auth.client.secureTransport"],
+    etcd_specific: &["peerPort", "PeerPort", "memoryMode", "auth.peer", "auth.client.secureTransport"],
     default_label: "the chart's default",
     defaults: "
         replicas: 3
@@ -85,10 +98,12 @@ fn storage(values: &mut Transfer) {
         (values.take_switch("persistentVolume.enabled"), values.take_switch("memoryMode"));
     match (has_volume, in_memory) {
         (true, false) => {}
-        (true, true) => values.leave("memoryMode", "has no effect while `persistentVolume.enabled` is true"),
-        (false, true) => memory(values, "memoryMode"),
+        (true, true) => {
+            values.leave_out("memoryMode", "has no effect while `persistentVolume.enabled` is true")
+        }
+        (false, true) => use_memory_storage(values, "memoryMode"),
         // Before chart version 0.4, members always had a volume.
         (false, false) if values.has_older_paths() => {}
-        (false, false) => volume(values, "persistentVolume.enabled"),
+        (false, false) => use_volume_storage(values, "persistentVolume.enabled"),
     }
 }

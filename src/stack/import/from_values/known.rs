@@ -9,7 +9,7 @@ use super::{
 };
 
 /// The set of values that a chart accepts.
-pub struct Known<'c> {
+pub struct KnownValues<'c> {
     /// The chart that accepts these values.
     pub chart: &'c Chart,
     /// The paths of the values. A path covers everything below it.
@@ -37,11 +37,11 @@ impl Keys<'_> {
     }
 }
 
-impl<'c> Known<'c> {
+impl<'c> KnownValues<'c> {
     /// Collects every path that the chart's definition maps, ignores or has a default for.
     pub fn of(chart: &'c Chart) -> Self {
         let named = (chart.keys.iter().map(|(path, ..)| path))
-            .chain(chart.no_place.iter().flat_map(|(paths, _)| *paths))
+            .chain(chart.unsupported.iter().flat_map(|(paths, _)| *paths))
             .chain(chart.renamed.iter().map(|(older, _)| older))
             .chain(chart.retired);
         let paths = named.map(|path| (*path).to_owned()).chain(chart.default_values().paths());
@@ -50,41 +50,43 @@ impl<'c> Known<'c> {
 
     /// Splits a table's keys into known and unknown ones.
     pub fn keys<'v>(&self, table: &'v Value) -> Keys<'v> {
-        let says_something = |(name, value): &(&String, &Value)| {
+        let is_significant = |(name, value): &(&String, &Value)| {
             !is_empty(value) && !holds_anchors(name) && *name != "global" && !is_switch(name, value)
         };
-        let names = table.as_object().into_iter().flatten().filter(says_something);
-        let (known, unknown) = names.map(|(name, _)| name.as_str()).partition(|name| self.has(table, name));
+        let names = table.as_object().into_iter().flatten().filter(is_significant);
+        let (known, unknown) =
+            names.map(|(name, _)| name.as_str()).partition(|name| self.accepts_key(table, name));
         Keys { known, unknown }
     }
 
     /// Returns true if the table has no unknown keys, has etcd-specific values, or has a value that can be
     /// carried over. Importing any other table would only produce the chart's defaults.
-    pub fn has_evidence(&self, table: &Value) -> bool {
+    pub fn is_importable(&self, table: &Value) -> bool {
         let keys = self.keys(table);
         let is_dropped = |leaf: &str| {
-            self.chart.no_place.iter().flat_map(|(paths, _)| *paths).any(|path| is_within(leaf, path))
+            self.chart.unsupported.iter().flat_map(|(paths, _)| *paths).any(|path| is_within(leaf, path))
         };
         let is_carried = |leaf: String| {
             self.chart.keys.iter().any(|(path, ..)| is_within(&leaf, path))
                 || !is_dropped(&leaf) && self.paths.iter().any(|path| is_within(&leaf, path))
         };
         // Every chart has `resources` and `image`, so they only count if at least half of the keys are known.
-        let telling = keys
+        let significant = keys
             .known
             .iter()
             .filter(|name| keys.known.len() >= keys.unknown.len() || !["resources", "image"].contains(name));
         keys.unknown.is_empty()
-            || self.is_marked(table)
-            || telling.flat_map(|name| leaves(name, &table[name])).any(is_carried)
+            || self.is_etcd_specific(table)
+            || significant.flat_map(|name| leaves(name, &table[name])).any(is_carried)
     }
 
     /// Returns true if the chart accepts the key `name` of `table`, or anything below that key.
-    pub fn has(&self, table: &Value, name: &str) -> bool {
+    pub fn accepts_key(&self, table: &Value, name: &str) -> bool {
         // `etcd` is usually a parent chart's key for the subchart. Treating it as one of the etcd chart's own
         // values needs more evidence.
         if name == "etcd" {
-            return self.has_only_retired(table, name) && (self.is_marked(table) || self.is_older(table));
+            return self.has_only_retired(table, name)
+                && (self.is_etcd_specific(table) || self.has_old_member_count(table));
         }
         let is_known =
             |leaf: &String| self.paths.iter().any(|path| is_within(leaf, path) || is_within(path, leaf));
@@ -97,50 +99,54 @@ impl<'c> Known<'c> {
     }
 
     /// Returns true if the table has an etcd-specific value, or both a member count and an etcd image.
-    pub fn is_marked(&self, table: &Value) -> bool {
-        self.chart.marks.iter().any(|path| at(table, path).is_some())
-            || self.has_members(table) && image(table).is_some_and(|image| image.contains("etcd"))
+    pub fn is_etcd_specific(&self, table: &Value) -> bool {
+        self.chart.etcd_specific.iter().any(|path| at(table, path).is_some())
+            || self.has_member_count(table) && image(table).is_some_and(|image| image.contains("etcd"))
     }
 
     /// Returns true if the table sets the member count.
-    pub fn has_members(&self, table: &Value) -> bool {
-        members(self.chart).any(|path| at(table, path).is_some()) || self.is_older(table)
+    pub fn has_member_count(&self, table: &Value) -> bool {
+        member_count_paths(self.chart).any(|path| at(table, path).is_some())
+            || self.has_old_member_count(table)
     }
 
     /// Returns true if the table sets the member count at a path from an older chart version.
-    fn is_older(&self, table: &Value) -> bool {
-        let mut older =
-            self.chart.renamed.iter().filter(|(_, newer)| members(self.chart).any(|path| path == *newer));
+    fn has_old_member_count(&self, table: &Value) -> bool {
+        let mut older = self
+            .chart
+            .renamed
+            .iter()
+            .filter(|(_, newer)| member_count_paths(self.chart).any(|path| path == *newer));
         older.any(|(path, _)| at(table, path).is_some())
     }
 
     /// Returns the key that sets the table's member count, if only other charts use that key.
-    pub fn other_count(&self, table: &Value) -> Option<&'static str> {
-        let mut all = CHARTS.into_iter().flat_map(members);
-        all.find(|path| at(table, path).is_some()).filter(|_| !self.has_members(table))
+    pub fn other_chart_count_key(&self, table: &Value) -> Option<&'static str> {
+        let mut all = CHARTS.into_iter().flat_map(member_count_paths);
+        all.find(|path| at(table, path).is_some()).filter(|_| !self.has_member_count(table))
     }
 
     /// Returns the path of a member count nested under an unknown key. Only applies to tables that have
     /// mostly unknown keys and no member count of their own.
-    pub fn nested_count(&self, table: &Value) -> Option<String> {
+    pub fn nested_count_key(&self, table: &Value) -> Option<String> {
         let keys = self.keys(table);
         let is_count = |leaf: &String| {
-            CHARTS.into_iter().flat_map(members).any(|count| leaf.ends_with(&format!(".{count}")))
+            CHARTS.into_iter().flat_map(member_count_paths).any(|count| leaf.ends_with(&format!(".{count}")))
         };
         // Skip keys that merely wrap this chart's values.
         let is_foreign = |name: &&&str| !self.has_values_below(&table[**name]);
         let nested =
             keys.unknown.iter().filter(is_foreign).flat_map(|name| leaves(name, &table[name])).find(is_count);
-        nested.filter(|_| !keys.are_mostly_known() && !self.has_members(table))
+        nested.filter(|_| !keys.are_mostly_known() && !self.has_member_count(table))
     }
 
     fn has_values_below(&self, table: &Value) -> bool {
         let mut inner = table.as_object().into_iter().flat_map(|fields| fields.values());
-        self.has_members(table) || inner.any(|value| self.has_values_below(value))
+        self.has_member_count(table) || inner.any(|value| self.has_values_below(value))
     }
 }
 
-fn members(chart: &Chart) -> impl Iterator<Item = &'static str> {
+fn member_count_paths(chart: &Chart) -> impl Iterator<Item = &'static str> {
     chart.keys.iter().filter(|(_, key, _)| *key == "cluster.members").map(|(path, ..)| *path)
 }
 

@@ -5,28 +5,36 @@ use serde_json::json;
 
 use super::{
     Chart, image,
-    pods::{no_limit, safeguards, shared_nodes},
-    tls::PLAIN,
+    pods::{allow_shared_nodes, keep_memory_unlimited, report_safeguards},
+    tls::PLAINTEXT_NOTE,
     transfer::Transfer,
-    typed::{same, text},
+    typed::{text, unchanged},
 };
 
 pub const CHART: Chart = Chart {
     name: "kubernetes-etcd-cluster",
     keys: &[
-        ("servicename", "stack.name", same),
-        ("namespace", "stack.namespace", same),
-        ("replicas", "cluster.members", same),
-        ("storage.datasize", "storage.size", same),
-        ("storage.disktype", "storage.class", same),
-        ("cron.defragschedule", "maintenance.defragment", same),
-        ("cron.commandtimeout", "maintenance.timeout", same),
+        ("servicename", "stack.name", unchanged),
+        ("namespace", "stack.namespace", unchanged),
+        ("replicas", "cluster.members", unchanged),
+        ("storage.datasize", "storage.size", unchanged),
+        ("storage.disktype", "storage.class", unchanged),
+        ("cron.defragschedule", "maintenance.defragment", unchanged),
+        ("cron.commandtimeout", "maintenance.timeout", unchanged),
     ],
-    others: &[preamble, image, no_limit, nodes, options, fixed, safeguards],
-    no_place: &[],
+    converters: &[
+        preamble,
+        image,
+        keep_memory_unlimited,
+        node_placement,
+        options,
+        hard_coded_settings,
+        report_safeguards,
+    ],
+    unsupported: &[],
     renamed: &[("datasize", "storage.datasize")],
     retired: &[],
-    marks: &["cron.defragschedule", "storage.datasize", "args.quota-backend-bytes"],
+    etcd_specific: &["cron.defragschedule", "storage.datasize", "args.quota-backend-bytes"],
     // The chart has no defaults, because each of its values files is complete.
     default_label: "the chart's default",
     defaults: "{ preamble: '', image: '', affinity_key: '', affinity_selector: '', args: {} }",
@@ -45,24 +53,24 @@ fn image(values: &mut Transfer) {
 
 /// Carries over the node selector. When both values are set, the chart also puts each member on its own node,
 /// which a stack does by default.
-fn nodes(values: &mut Transfer) {
+fn node_placement(values: &mut Transfer) {
     let names = ["affinity_key", "affinity_selector"];
     match names.map(|name| values.take(name)) {
         [Some(key), Some(value)] => {
             let selector = json!({ text(&key): value });
             return values.set("placement.node_selector", selector, &names.join(", "), "");
         }
-        [Some(_), None] => values.leave(names[0], "has no effect without `affinity_selector`"),
-        [None, Some(_)] => values.leave(names[1], "has no effect without `affinity_key`"),
+        [Some(_), None] => values.leave_out(names[0], "has no effect without `affinity_selector`"),
+        [None, Some(_)] => values.leave_out(names[1], "has no effect without `affinity_key`"),
         [None, None] => {}
     }
-    shared_nodes(values);
+    allow_shared_nodes(values);
 }
 
 fn options(values: &mut Transfer) {
     // The chart overrides `args.data-dir` with a later argument.
-    if values.take("args.data-dir").is_some_and(|folder| folder != "/var/run/etcd/default.etcd") {
-        values.leave("args.data-dir", "the chart does not use it either");
+    if values.take("args.data-dir").is_some_and(|directory| directory != "/var/run/etcd/default.etcd") {
+        values.leave_out("args.data-dir", "the chart does not use it either");
     }
     for (name, value) in &values.take_table("args") {
         values.set_option(name, value, &format!("args.{name}"));
@@ -70,7 +78,7 @@ fn options(values: &mut Transfer) {
 }
 
 /// Handles the settings that the chart hard-codes.
-fn fixed(values: &mut Transfer) {
-    values.set("tls.client.accept_plain", true, "", PLAIN);
-    values.leave("annotations for Datadog", "add them to `pod.annotations`; metrics are on port 2381");
+fn hard_coded_settings(values: &mut Transfer) {
+    values.set("tls.client.accept_plain", true, "", PLAINTEXT_NOTE);
+    values.leave_out("annotations for Datadog", "add them to `pod.annotations`; metrics are on port 2381");
 }

@@ -5,12 +5,12 @@ use serde_json::Value;
 use super::{
     UnusableValues,
     path::ValuePath,
-    refusal::{listed, name_the_place},
+    refusal::{join_list, values_path_help},
 };
 use crate::value::{object::items, shell};
 
 /// If `tree` is a Kustomization or a helmfile, returns an error that says where its charts' values are.
-pub fn list_of_releases(tree: &Value) -> Option<UnusableValues> {
+pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
     let (mut files, mut inline) = (Vec::new(), Vec::new());
     for (list, fields) in [
         ("helmCharts", &["valuesFile", "additionalValuesFiles", "valuesInline"][..]),
@@ -19,7 +19,9 @@ pub fn list_of_releases(tree: &Value) -> Option<UnusableValues> {
         for (index, release) in items(&tree[list]).enumerate() {
             for field in fields {
                 let place = format!("{list}[{index}].{field}");
-                let all = items(&release[field]).enumerate().map(|(at, one)| (format!("{place}[{at}]"), one));
+                let all = items(&release[field])
+                    .enumerate()
+                    .map(|(position, item)| (format!("{place}[{position}]"), item));
                 for (place, value) in all.chain([(place.clone(), &release[field])]) {
                     files.extend(value.as_str().map(shell::backquoted));
                     inline.extend(ValuePath::parse(&place).filter(|_| value.is_object()));
@@ -27,11 +29,13 @@ pub fn list_of_releases(tree: &Value) -> Option<UnusableValues> {
             }
         }
     }
-    let in_files =
-        format!("the values are in {}: name that with --from instead", listed(files.iter().cloned(), "and"));
+    let in_files = format!(
+        "the values are in {}: name that with --from instead",
+        join_list(files.iter().cloned(), "and")
+    );
     let help = match (files.is_empty(), inline.is_empty()) {
         (true, true) => return None,
-        (true, false) => name_the_place(&inline, ""),
+        (true, false) => values_path_help(&inline, ""),
         (false, true) => in_files,
         (false, false) => {
             "run `helm get values RELEASE`, which merges its files and its inline values".to_owned()

@@ -5,20 +5,22 @@ use serde_json::Value;
 use super::{UnusableValues, ValuesFile, resources, yaml};
 
 /// An etcd configuration file is recognised by having at least one of these options.
-const OPTIONS: [&str; 5] =
+const CONFIG_FILE_OPTIONS: [&str; 5] =
     ["data-dir", "initial-cluster", "listen-client-urls", "listen-peer-urls", "advertise-client-urls"];
 
 /// Returns an error if the file is an etcd operator's resource, a Compose file, or etcd's own configuration
 /// or environment.
 pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
     let what = match yaml::parse(&file.text) {
-        Ok(read) => {
-            let documents: Vec<Value> = read.documents.into_iter().flat_map(resources::unpacked).collect();
-            let has_release =
-                |one: &Value| resources::installations(one, &[]).is_ok_and(|all| !all.is_empty());
-            documents.iter().find_map(describe).filter(|_| !documents.iter().any(has_release))?
+        Ok(parsed) => {
+            let documents: Vec<Value> =
+                parsed.documents.into_iter().flat_map(resources::flatten_list).collect();
+            let has_release = |document: &Value| {
+                resources::installations(document, &[]).is_ok_and(|releases| !releases.is_empty())
+            };
+            documents.iter().find_map(describe_document).filter(|_| !documents.iter().any(has_release))?
         }
-        Err(_) if file.text.lines().any(is_variable) => "the environment of an etcd member",
+        Err(_) if file.text.lines().any(is_etcd_variable) => "the environment of an etcd member",
         Err(_) => return None,
     };
     let help = "write a stack file with `etcdctl-stack init`, and bring the data in with `--move-in`, as docs/moving.md \
@@ -29,14 +31,17 @@ pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
     })
 }
 
-fn describe(document: &Value) -> Option<&'static str> {
+fn describe_document(document: &Value) -> Option<&'static str> {
     if resources::is_object(document) {
         return document["kind"].as_str()?.starts_with("Etcd").then_some("the resource of an etcd operator");
     }
     if is_compose(document) {
         return Some("a Compose file");
     }
-    OPTIONS.iter().any(|option| document.get(option).is_some()).then_some("etcd's own configuration")
+    CONFIG_FILE_OPTIONS
+        .iter()
+        .any(|option| document.get(option).is_some())
+        .then_some("etcd's own configuration")
 }
 
 /// <https://compose-spec.github.io/compose-spec/spec.html>
@@ -49,6 +54,6 @@ fn is_compose(document: &Value) -> bool {
         && document["services"].as_object().is_some_and(|services| services.values().any(is_service))
 }
 
-fn is_variable(line: &str) -> bool {
+fn is_etcd_variable(line: &str) -> bool {
     line.trim_start_matches("export ").split_once('=').is_some_and(|(name, _)| name.starts_with("ETCD_"))
 }

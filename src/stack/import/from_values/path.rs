@@ -18,23 +18,23 @@ enum Step {
 }
 
 /// Limits that keep a short path from building a huge tree.
-const MOST_STEPS: usize = 30;
-const MOST_ITEMS: usize = 1000;
+const MAX_STEPS: usize = 30;
+const MAX_LIST_ITEMS: usize = 1000;
 
 impl ValuePath {
     /// Parses a path. Returns `None` if it is malformed or exceeds the limits.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.strip_prefix('.').unwrap_or(text);
         let mut steps = Vec::new();
-        for part in split(text, '.').iter().filter(|_| !text.is_empty()) {
+        for part in split_unescaped(text, '.').iter().filter(|_| !text.is_empty()) {
             let mut pieces = part.split('[');
             steps.push(Step::Key(pieces.next().filter(|key| !key.is_empty())?.to_owned()));
             for index in pieces {
-                let index = index.strip_suffix(']')?.parse().ok().filter(|index| *index < MOST_ITEMS)?;
+                let index = index.strip_suffix(']')?.parse().ok().filter(|index| *index < MAX_LIST_ITEMS)?;
                 steps.push(Step::Index(index));
             }
         }
-        (steps.len() <= MOST_STEPS).then_some(Self(steps))
+        (steps.len() <= MAX_STEPS).then_some(Self(steps))
     }
 
     /// Builds a path from dot-separated keys, without interpreting escapes or indexes.
@@ -110,16 +110,20 @@ impl fmt::Display for ValuePath {
 }
 
 /// Parses the text after the `=` in `--set` the way Helm does.
-pub fn set_value(text: &str) -> Value {
+pub fn parse_set_value(text: &str) -> Value {
     if let Some(items) = text.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'))
         && !items.starts_with('{')
     {
-        return split(items, ',').iter().filter(|item| !item.is_empty()).map(|item| single(item)).collect();
+        return split_unescaped(items, ',')
+            .iter()
+            .filter(|item| !item.is_empty())
+            .map(|item| parse_scalar(item))
+            .collect();
     }
-    single(&text.replace(r"\,", ","))
+    parse_scalar(&text.replace(r"\,", ","))
 }
 
-fn single(text: &str) -> Value {
+fn parse_scalar(text: &str) -> Value {
     match text.to_lowercase().as_str() {
         "true" => true.into(),
         "false" => false.into(),
@@ -130,7 +134,7 @@ fn single(text: &str) -> Value {
 }
 
 /// Splits `text` at each unescaped separator, and removes the escaping backslashes.
-fn split(text: &str, separator: char) -> Vec<String> {
+fn split_unescaped(text: &str, separator: char) -> Vec<String> {
     let (mut parts, mut part, mut characters) = (Vec::new(), String::new(), text.chars());
     while let Some(character) = characters.next() {
         match character {

@@ -10,30 +10,30 @@ use crate::value::{
 
 /// Leaves memory unlimited, as in the chart, unless limits are already set. The stack's default limit could
 /// get members with a large database OOM-killed.
-pub fn no_limit(values: &mut Transfer) {
+pub fn keep_memory_unlimited(values: &mut Transfer) {
     values.set_missing("resources.limits", json!({ "memory": "none" }), "the chart sets no limit");
 }
 
 /// Gives members a persistent volume although the chart did not, and adds a guard if possible.
-pub fn volume(values: &mut Transfer, from: &str) {
+pub fn use_volume_storage(values: &mut Transfer, from: &str) {
     let note = "without volumes, members lost their data when their pods were deleted";
     values.set("storage.kind", "volume", from, note);
-    if guard(values, &["lost-volume", "lost-node"]) {
+    if add_guard(values, &["lost-volume", "lost-node"]) {
         values.set("guard.skip_snapshot", true, "", "or name a bucket under [backup]");
     }
 }
 
 /// Keeps the members' data in memory, as in the chart, and adds a guard if possible.
-pub fn memory(values: &mut Transfer, from: &str) {
+pub fn use_memory_storage(values: &mut Transfer, from: &str) {
     values.set("storage.kind", "memory", from, "");
-    guard(values, &["lost-pod"]);
+    add_guard(values, &["lost-pod"]);
 }
 
 /// Adds a guard if there are at least three members. Returns true if it did.
 ///
 /// In a chart without volumes, a member that lost its data rejoins automatically. A stack needs a guard for
 /// that.
-fn guard(values: &mut Transfer, repairs: &[&str]) -> bool {
+fn add_guard(values: &mut Transfer, repairs: &[&str]) -> bool {
     let members = values.draft.get("cluster", "members").and_then(|row| row.value.parse::<u8>().ok());
     let has_enough = members.is_some_and(|members| members >= 3);
     if has_enough {
@@ -44,37 +44,37 @@ fn guard(values: &mut Transfer, repairs: &[&str]) -> bool {
 }
 
 /// Lets members share a node if necessary. Used for charts that have no anti-affinity by default.
-pub fn shared_nodes(values: &mut Transfer) {
+pub fn allow_shared_nodes(values: &mut Transfer) {
     if values.draft.get("placement", "affinity").is_none() {
         values.set_missing("placement.nodes", "preferred", "the chart lets members share a node");
     }
 }
 
 /// Reports that a stack has probes and a disruption budget, which the chart lacks.
-pub fn safeguards(values: &mut Transfer) {
-    let ours = "a stack has both; see `[probes]` and `[disruption]`";
-    values.leave("the chart's default (no probes, no disruption budget)", ours);
+pub fn report_safeguards(values: &mut Transfer) {
+    let stack_behaviour = "a stack has both; see `[probes]` and `[disruption]`";
+    values.leave_out("the chart's default (no probes, no disruption budget)", stack_behaviour);
 }
 
 /// Carries over `affinity`.
 pub fn affinity(values: &mut Transfer) {
     let Some(mut affinity) = values.take("affinity") else { return };
-    if let Some(apart) = affinity.get_mut("podAntiAffinity") {
-        select_members(apart, &values.name());
+    if let Some(anti_affinity) = affinity.get_mut("podAntiAffinity") {
+        rewrite_member_selectors(anti_affinity, &values.name());
     }
     values.set("placement.affinity", affinity, "affinity", "");
 }
 
 /// Rewrites anti-affinity selectors to use the stack's label, because the new pods lack the chart's labels.
-fn select_members(rule: &mut Value, stack: &str) {
+fn rewrite_member_selectors(rule: &mut Value, stack: &str) {
     let is_about_members =
         |selector: &str| selector.contains("etcd") || selector.contains(&format!("{stack:?}"));
     match rule {
-        Value::Array(items) => items.iter_mut().for_each(|item| select_members(item, stack)),
+        Value::Array(items) => items.iter_mut().for_each(|item| rewrite_member_selectors(item, stack)),
         Value::Object(fields) => {
             for (name, value) in fields {
                 if name != "labelSelector" {
-                    select_members(value, stack);
+                    rewrite_member_selectors(value, stack);
                 } else if is_about_members(&value.to_string()) {
                     *value = json!({ "matchLabels": { STACK_LABEL: stack } });
                 }
@@ -85,15 +85,15 @@ fn select_members(rule: &mut Value, stack: &str) {
 }
 
 /// A variable is assumed to hold a secret if its name contains one of these strings.
-const SECRET: [&str; 5] = ["PASSWORD", "SECRET", "TOKEN", "CREDENTIAL", "_KEY"];
+const SECRET_NAME_PARTS: [&str; 5] = ["PASSWORD", "SECRET", "TOKEN", "CREDENTIAL", "_KEY"];
 
 /// Carries over a list of environment variables. Those that etcd reads become etcd options.
 pub fn variables(values: &mut Transfer, path: &str) {
     let Some(variables) = values.take(path) else { return };
-    let Value::Array(variables) = variables else { return values.leave(path, WRONG_FORM) };
+    let Value::Array(variables) = variables else { return values.leave_out(path, WRONG_FORM) };
     for variable in variables {
         let Some(name) = variable["name"].as_str().map(str::to_owned) else {
-            values.leave(path, "one of its variables has no name");
+            values.leave_out(path, "one of its variables has no name");
             continue;
         };
         let from = format!("{path}.{name}");
@@ -101,10 +101,10 @@ pub fn variables(values: &mut Transfer, path: &str) {
         let is_known = flag.as_ref().is_some_and(|flag| flag_known(values.version, flag) != Known::No);
         match (variable.get("value"), flag) {
             (None, _) => {
-                values.leave(&from, "only plain values are possible; mount it with `pod.extra_volumes`")
+                values.leave_out(&from, "only plain values are possible; mount it with `pod.extra_volumes`")
             }
-            _ if !is_known && SECRET.iter().any(|part| name.contains(part)) => {
-                values.leave(&from, "a stack file holds no secrets; mount it with `pod.extra_volumes`");
+            _ if !is_known && SECRET_NAME_PARTS.iter().any(|part| name.contains(part)) => {
+                values.leave_out(&from, "a stack file holds no secrets; mount it with `pod.extra_volumes`");
             }
             (Some(value), Some(flag)) => values.set_option(&flag, value, &from),
             (Some(value), None) => values.set(&format!("etcd.extra_env.{name}"), value.clone(), &from, ""),

@@ -6,7 +6,7 @@
 use serde_json::{Map, Value};
 
 use super::{
-    NOT_VALUES, UnusableValues, ValuesFile,
+    NOT_VALUES_HELP, UnusableValues, ValuesFile,
     resources::{self, InFile, Resource, may_be_same},
     values::merge,
     yaml,
@@ -36,18 +36,18 @@ pub struct Release {
 pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
     let (mut documents, mut notes) = (Vec::new(), Vec::new());
     for (file, ValuesFile { name, text }) in files.iter().enumerate() {
-        let yaml = yaml::parse(text).map_err(|reason| unusable(name, reason))?;
-        notes.extend(yaml.repeats_at.map(|line| {
+        let yaml = yaml::parse(text).map_err(|reason| file_error(name, reason))?;
+        notes.extend(yaml.duplicate_key_line.map(|line| {
             format!("Line {line} of {name} repeats a key. As in Helm, only its last value counts.")
         }));
         if yaml.documents.iter().filter(|document| !resources::is_object(document)).count() > 1 {
             notes
                 .push(format!("{name} has several documents with values. Later ones override earlier ones."));
         }
-        let unpacked = yaml.documents.into_iter().flat_map(resources::unpacked);
+        let unpacked = yaml.documents.into_iter().flat_map(resources::flatten_list);
         documents.extend(unpacked.map(|content| InFile { file, content }));
     }
-    let mut parts = parts(files, &documents)?;
+    let mut parts = collect_parts(files, &documents)?;
     let is_other_object = parts.is_empty() && !documents.is_empty();
     if is_other_object {
         parts.extend(documents.into_iter().map(|InFile { file, content }| {
@@ -55,12 +55,13 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
             InFile { file, content: Resource { values: vec![content], ..resource } }
         }));
     }
-    let mut releases: Vec<Release> = groups(&parts).iter().map(|group| merged(files, group)).collect();
+    let mut releases: Vec<Release> =
+        group_by_release(&parts).iter().map(|group| merge_release(files, group)).collect();
     let names: Vec<String> = releases.iter().map(|release| release.id.clone()).collect();
     for (index, release) in releases.iter_mut().enumerate() {
-        let namesakes = |names: &[String]| names.iter().filter(|name| **name == release.id).count();
-        if namesakes(&names) > 1 {
-            release.id = format!("{}:{}", release.id, namesakes(&names[..=index]));
+        let count_same_name = |names: &[String]| names.iter().filter(|name| **name == release.id).count();
+        if count_same_name(&names) > 1 {
+            release.id = format!("{}:{}", release.id, count_same_name(&names[..=index]));
         }
         release.is_other_object = is_other_object;
         release.notes.extend(notes.iter().cloned());
@@ -68,17 +69,20 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
     Ok(releases)
 }
 
-fn unusable(file: &str, reason: String) -> UnusableValues {
-    UnusableValues { file: Some(file.to_owned()), ..UnusableValues::new(reason, NOT_VALUES) }
+fn file_error(file: &str, reason: String) -> UnusableValues {
+    UnusableValues { file: Some(file.to_owned()), ..UnusableValues::new(reason, NOT_VALUES_HELP) }
 }
 
 /// Returns the resources and plain documents that hold values, from lowest to highest precedence.
-fn parts(files: &[ValuesFile], documents: &[InFile<Value>]) -> Result<Vec<InFile<Resource>>, UnusableValues> {
+fn collect_parts(
+    files: &[ValuesFile],
+    documents: &[InFile<Value>],
+) -> Result<Vec<InFile<Resource>>, UnusableValues> {
     let read = |in_object: &dyn Fn(&Value) -> Result<Vec<Resource>, String>| {
         let mut parts = Vec::new();
         for InFile { file, content } in documents {
             let found = if resources::is_object(content) {
-                in_object(content).map_err(|reason| unusable(&files[*file].name, reason))?
+                in_object(content).map_err(|reason| file_error(&files[*file].name, reason))?
             } else {
                 vec![Resource { values: vec![content.clone()], ..Resource::default() }]
             };
@@ -104,36 +108,38 @@ fn is_override(part: &InFile<Resource>) -> bool {
 }
 
 /// Groups the parts by release, keeping their order. Plain values are added to every group.
-fn groups(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
-    let (plain, resources): (Vec<usize>, Vec<usize>) = (0..parts.len()).partition(|at| is_plain(&parts[*at]));
+fn group_by_release(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
+    let (plain, resources): (Vec<usize>, Vec<usize>) =
+        (0..parts.len()).partition(|index| is_plain(&parts[*index]));
     let mut groups: Vec<Vec<usize>> = Vec::new();
-    for at in resources {
-        let is_its = |group: &&mut Vec<usize>| group.iter().all(|other| extends(&parts[at], &parts[*other]));
-        match groups.iter_mut().find(is_its) {
-            Some(group) => group.push(at),
-            None => groups.push(vec![at]),
+    for index in resources {
+        let is_same_release =
+            |group: &&mut Vec<usize>| group.iter().all(|other| extends(&parts[index], &parts[*other]));
+        match groups.iter_mut().find(is_same_release) {
+            Some(group) => group.push(index),
+            None => groups.push(vec![index]),
         }
     }
     groups.resize(groups.len().max(1), Vec::new());
     let with_plain = |mut group: Vec<usize>| {
         group.extend(&plain);
         group.sort_unstable();
-        group.into_iter().map(|at| &parts[at]).collect()
+        group.into_iter().map(|index| &parts[index]).collect()
     };
     groups.into_iter().map(with_plain).collect()
 }
 
 /// Returns true if `later` patches or overrides the release that `earlier` describes.
 fn extends(later: &InFile<Resource>, earlier: &InFile<Resource>) -> bool {
-    let (one, other) = (&later.content, &earlier.content);
-    let is_patch = one.kind == other.kind && later.file != earlier.file;
-    (is_patch || is_override(later) && other.kind == "HelmChart")
-        && (one.name == other.name && one.source == other.source)
-        && may_be_same(&one.namespace, &other.namespace)
-        && may_be_same(&one.chart, &other.chart)
+    let (patch, base) = (&later.content, &earlier.content);
+    let is_patch = patch.kind == base.kind && later.file != earlier.file;
+    (is_patch || is_override(later) && base.kind == "HelmChart")
+        && (patch.name == base.name && patch.source == base.source)
+        && may_be_same(&patch.namespace, &base.namespace)
+        && may_be_same(&patch.chart, &base.chart)
 }
 
-fn merged(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Release {
+fn merge_release(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Release {
     let parts = || group.iter().map(|part| &part.content);
     let mut values = Value::from(Map::new());
     parts().flat_map(|part| &part.values).for_each(|later| merge(&mut values, later.clone()));
@@ -142,7 +148,8 @@ fn merged(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Release {
     let id = resource.map(|resource| resource.name.clone()).unwrap_or_default();
     let chart = parts().map(|part| &part.chart).find(|chart| !chart.is_empty()).unwrap_or(&id).clone();
     let is_used = |(file, _): &(usize, &ValuesFile)| {
-        group.is_empty() || group.iter().any(|part| part.file == *file || part.content.uses.contains(file))
+        group.is_empty()
+            || group.iter().any(|part| part.file == *file || part.content.referenced_files.contains(file))
     };
     let (used, unused): (Vec<_>, Vec<_>) = files.iter().enumerate().partition(is_used);
     let mut notes: Vec<String> = parts().flat_map(|part| part.notes.clone()).collect();

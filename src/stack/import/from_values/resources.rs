@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use super::{
-    path::{ValuePath, set_value},
+    path::{ValuePath, parse_set_value},
     typed::{is_on, text},
     values::{at, is_empty},
     yaml::embedded,
@@ -37,7 +37,7 @@ pub struct Resource {
     /// Individual values, as passed to `--set`. They override `values`.
     pub settings: Vec<(ValuePath, Value)>,
     /// The indexes of the files that contain objects which this resource refers to.
-    pub uses: Vec<usize>,
+    pub referenced_files: Vec<usize>,
     /// The files and objects that hold more values, but were not read.
     pub unread: Vec<String>,
     /// Notes for the user.
@@ -48,7 +48,7 @@ impl Resource {
     /// Creates a resource with the object's kind, namespace and name, and no values.
     pub fn of(object: &Value) -> Self {
         let [kind, namespace, name] =
-            ["kind", "metadata.namespace", "metadata.name"].map(|path| word(object, &[path]));
+            ["kind", "metadata.namespace", "metadata.name"].map(|path| first_text(object, &[path]));
         Self { kind, namespace, name, ..Self::default() }
     }
 
@@ -66,11 +66,11 @@ impl Resource {
     fn set(&mut self, name: &str, value: &Value) -> Result<(), String> {
         let path = ValuePath::parse(name).filter(|path| path.depth() > 0);
         let path = path.ok_or_else(|| format!("{} is not the path of a value", shell::backquoted(name)))?;
-        self.settings.push((path, value.as_str().map_or_else(|| value.clone(), set_value)));
+        self.settings.push((path, value.as_str().map_or_else(|| value.clone(), parse_set_value)));
         Ok(())
     }
 
-    fn skip_files<'v>(&mut self, names: impl Iterator<Item = &'v Value>, field: &str) {
+    fn record_unread_files<'v>(&mut self, names: impl Iterator<Item = &'v Value>, field: &str) {
         self.unread.extend(names.map(|name| format!("{} (`{field}`)", shell::backquoted(&text(name)))));
     }
 }
@@ -82,11 +82,11 @@ pub fn is_object(document: &Value) -> bool {
 }
 
 /// Returns the items of a Kubernetes list, or the document itself if it is not a list.
-pub fn unpacked(mut document: Value) -> Vec<Value> {
+pub fn flatten_list(mut document: Value) -> Vec<Value> {
     let is_list = document["kind"].as_str().is_some_and(|kind| kind.ends_with("List"));
     match document.get_mut("items") {
         Some(Value::Array(items)) if is_list => {
-            items.drain(..).filter(is_object).flat_map(unpacked).collect()
+            items.drain(..).filter(is_object).flat_map(flatten_list).collect()
         }
         _ => vec![document],
     }
@@ -98,12 +98,12 @@ pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resour
     let (resource, spec) = (Resource::of(object), &object["spec"]);
     let name = resource.describe();
     // Flux has a HelmChart too, but it only fetches the chart.
-    let is_flux = word(object, &["apiVersion"]).contains("fluxcd.io");
+    let is_flux = first_text(object, &["apiVersion"]).contains("fluxcd.io");
     let found = match resource.kind.as_str() {
-        "HelmRelease" => flux(resource, spec, all).map(|one| vec![one]),
-        "Application" => argo_cd(&resource, spec),
-        "ApplicationSet" => argo_cd(&resource, &spec["template"]["spec"]),
-        "HelmChart" | "HelmChartConfig" if !is_flux => k3s(resource, spec).map(|one| vec![one]),
+        "HelmRelease" => read_flux(resource, spec, all).map(|release| vec![release]),
+        "Application" => read_argo_cd(&resource, spec),
+        "ApplicationSet" => read_argo_cd(&resource, &spec["template"]["spec"]),
+        "HelmChart" | "HelmChartConfig" if !is_flux => read_k3s(resource, spec).map(|release| vec![release]),
         _ => Ok(Vec::new()),
     };
     found.map_err(|reason| format!("{name}: {reason}"))
@@ -112,31 +112,33 @@ pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resour
 /// Reads the `values.yaml` key of a standalone ConfigMap. Returns `None` for any other object.
 pub fn config_map(object: &Value) -> Result<Option<Resource>, String> {
     let mut resource = Resource::of(object);
-    if resource.kind != "ConfigMap" || !object["data"][USUAL_KEY].is_string() {
+    if resource.kind != "ConfigMap" || !object["data"][DEFAULT_VALUES_KEY].is_string() {
         return Ok(None);
     }
-    resource.read(&object["data"], USUAL_KEY).map_err(|why| format!("{}: {why}", resource.describe()))?;
+    resource
+        .read(&object["data"], DEFAULT_VALUES_KEY)
+        .map_err(|why| format!("{}: {why}", resource.describe()))?;
     Ok(Some(resource))
 }
 
-const USUAL_KEY: &str = "values.yaml";
+const DEFAULT_VALUES_KEY: &str = "values.yaml";
 
 /// <https://fluxcd.io/flux/components/helm/helmreleases/#values>
-fn flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Result<Resource, String> {
-    let source = referred(&spec["chartRef"], &release, all);
-    release.uses.extend(source.map(|source| source.file));
+fn read_flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Result<Resource, String> {
+    let source = resolve_reference(&spec["chartRef"], &release, all);
+    release.referenced_files.extend(source.map(|source| source.file));
     release.chart = match source {
-        Some(source) => word(&source.content, &["spec.url", "spec.chart"]),
-        None => word(spec, &["chart.spec.chart", "chartRef.name", "chart.name", "chart.path"]),
+        Some(source) => first_text(&source.content, &["spec.url", "spec.chart"]),
+        None => first_text(spec, &["chart.spec.chart", "chartRef.name", "chart.name", "chart.path"]),
     };
-    release.skip_files(items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
-    release.skip_files(at(spec, "chart.spec.valuesFile").into_iter(), "valuesFile");
+    release.record_unread_files(items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
+    release.record_unread_files(at(spec, "chart.spec.valuesFile").into_iter(), "valuesFile");
     for reference in items(&spec["valuesFrom"]) {
-        let (kind, name) = (word(reference, &["kind"]), word(reference, &["name"]));
-        let key = reference["valuesKey"].as_str().unwrap_or(USUAL_KEY);
+        let (kind, name) = (first_text(reference, &["kind"]), first_text(reference, &["name"]));
+        let key = reference["valuesKey"].as_str().unwrap_or(DEFAULT_VALUES_KEY);
         // Secrets are never read, because their contents must not end up in a stack file.
-        let object = referred(reference, &release, all).filter(|_| kind == "ConfigMap");
-        release.uses.extend(object.map(|object| object.file));
+        let object = resolve_reference(reference, &release, all).filter(|_| kind == "ConfigMap");
+        release.referenced_files.extend(object.map(|object| object.file));
         let values = object.and_then(|object| object.content["data"].get(key));
         match (values, reference["targetPath"].as_str()) {
             (Some(value), Some(path)) => release.set(path, value)?,
@@ -153,8 +155,12 @@ fn flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Result<Re
 }
 
 /// Finds the object that `reference` names by `kind` and `name`. The last match wins.
-fn referred<'a>(reference: &Value, from: &Resource, all: &'a [InFile<Value>]) -> Option<&'a InFile<Value>> {
-    let [kind, name] = ["kind", "name"].map(|field| word(reference, &[field]));
+fn resolve_reference<'a>(
+    reference: &Value,
+    from: &Resource,
+    all: &'a [InFile<Value>],
+) -> Option<&'a InFile<Value>> {
+    let [kind, name] = ["kind", "name"].map(|field| first_text(reference, &[field]));
     let namespace = reference["namespace"].as_str().unwrap_or(&from.namespace);
     all.iter().rfind(|object| {
         let other = Resource::of(&object.content);
@@ -166,7 +172,7 @@ fn referred<'a>(reference: &Value, from: &Resource, all: &'a [InFile<Value>]) ->
 }
 
 /// <https://argo-cd.readthedocs.io/en/stable/user-guide/helm/#helm-value-precedence>
-fn argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String> {
+fn read_argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String> {
     // With `sources`, Argo CD ignores `source`.
     let sources = at(spec, "sources").or(at(spec, "source"));
     let mut sources: Vec<(usize, &Value)> = sources.into_iter().flat_map(items).enumerate().collect();
@@ -177,18 +183,18 @@ fn argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String
     let read = |(index, source): (usize, &Value)| {
         let mut release = Resource { source: index, ..application.clone() };
         let is_at_root = source["path"] == ".";
-        release.chart = word(source, &["chart", if is_at_root { "repoURL" } else { "path" }]);
+        release.chart = first_text(source, &["chart", if is_at_root { "repoURL" } else { "path" }]);
         if !is_chart(source) {
-            release.skip_files(at(source, "path").into_iter(), "path");
+            release.record_unread_files(at(source, "path").into_iter(), "path");
         }
-        argo_cd_values(release, &source["helm"])
+        read_argo_cd_values(release, &source["helm"])
     };
     sources.into_iter().map(read).collect()
 }
 
-fn argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, String> {
-    release.skip_files(items(&helm["valueFiles"]), "valueFiles");
-    release.skip_files(items(&helm["fileParameters"]).map(|file| &file["path"]), "fileParameters");
+fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, String> {
+    release.record_unread_files(items(&helm["valueFiles"]), "valueFiles");
+    release.record_unread_files(items(&helm["fileParameters"]).map(|file| &file["path"]), "fileParameters");
     // Argo CD does not merge `valuesObject` with `values`.
     let has_object = !helm["valuesObject"].is_null();
     release.read(helm, if has_object { "valuesObject" } else { "values" })?;
@@ -205,11 +211,11 @@ fn argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, Strin
 }
 
 /// <https://docs.k3s.io/add-ons/helm>
-fn k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
-    chart.chart = word(spec, &["chart"]);
+fn read_k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
+    chart.chart = first_text(spec, &["chart"]);
     chart.read(spec, "valuesContent")?;
     chart.read(spec, "values")?;
-    let secrets = items(&spec["valuesSecrets"]).map(|secret| word(secret, &["name"]));
+    let secrets = items(&spec["valuesSecrets"]).map(|secret| first_text(secret, &["name"]));
     chart.unread.extend(secrets.map(|name| format!("Secret `{name}` (`valuesSecrets`)")));
     for (name, value) in embedded(&spec["set"], "set")?.as_object().into_iter().flatten() {
         chart.set(name, value)?;
@@ -219,12 +225,12 @@ fn k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
 
 /// Returns true if the names are equal or either is empty, since a patch omits the fields that it does not
 /// change.
-pub fn may_be_same(one: &str, other: &str) -> bool {
-    one == other || one.is_empty() || other.is_empty()
+pub fn may_be_same(left: &str, right: &str) -> bool {
+    left == right || left.is_empty() || right.is_empty()
 }
 
 /// Returns the first of `paths` that is set, as text that is safe to print. Empty if none is set.
-fn word(table: &Value, paths: &[&str]) -> String {
+fn first_text(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
     value.map(|value| shell::inert(&text(value))).unwrap_or_default()
 }

@@ -4,11 +4,11 @@ use serde_json::{Map, Value};
 
 use super::{
     Chart, UnusableValues, ValuesChoice, ValuesFile,
-    known::Known,
+    known::KnownValues,
     lists,
     path::ValuePath,
-    place::{self, Doubt, Why},
-    refusal::{self, ADD_DEFAULTS, ADD_THEM, listed},
+    place::{self, Rejection, SearchFailure},
+    refusal::{self, PARENT_DEFAULTS_HELP, UNREAD_VALUES_HELP, join_list},
     releases::{self, Release},
     switched_off,
     values::{Values, at, is_empty},
@@ -36,46 +36,49 @@ pub fn find(
     files: &[ValuesFile],
     choice: &ValuesChoice,
 ) -> Result<EtcdValues, UnusableValues> {
-    let (known, all) = (Known::of(chart), releases::all(files)?);
-    let releases = named(&all, choice.resource.as_deref())?;
-    let is_top = choice.path.as_deref().is_none_or(|typed| typed == ".");
+    let (known, all) = (KnownValues::of(chart), releases::all(files)?);
+    let releases = filter_by_name(&all, choice.resource.as_deref())?;
+    let is_top = choice.path.as_deref().is_none_or(|path_argument| path_argument == ".");
     if let ([only], true) = (releases.as_slice(), is_top) {
-        lists::list_of_releases(&only.values).map_or(Ok(()), Err)?;
+        lists::release_list_error(&only.values).map_or(Ok(()), Err)?;
     }
     let (release, path) = match &choice.path {
-        Some(typed) => at_path(&known, &releases, typed)?,
+        Some(path_argument) => release_with_path(&known, &releases, path_argument)?,
         None => search(&known, &releases)?,
     };
     let table = yaml::embedded(path.get(&release.values).unwrap_or(&Value::Null), &path.to_string())
-        .map_err(|reason| UnusableValues::new(reason, name_the_place(&known, release)))?;
-    if let Some(why) = place::other_chart(&known, &release.values, &path) {
-        let doubt = Doubt::Nowhere { why: Why::OtherEtcd(path, why), guesses: Vec::new() };
-        return Err(refusal::of_doubt(&known, release, &doubt, ""));
+        .map_err(|reason| UnusableValues::new(reason, values_path_help(&known, release)))?;
+    if let Some(why) = place::other_chart_evidence(&known, &release.values, &path) {
+        let failure =
+            SearchFailure::NotFound { why: Rejection::OtherEtcdChart(path, why), guesses: Vec::new() };
+        return Err(refusal::search_error(&known, release, &failure, ""));
     }
-    if !known.has_evidence(&table) {
-        let reason =
-            format!("nothing would be carried over: {}", refusal::hardly_known(&known, release, &path));
-        return Err(UnusableValues::new(reason, name_the_place(&known, release)));
+    if !known.is_importable(&table) {
+        let reason = format!(
+            "nothing would be carried over: {}",
+            refusal::describe_unknown_keys(&known, release, &path)
+        );
+        return Err(UnusableValues::new(reason, values_path_help(&known, release)));
     }
     let resource = release.resource.iter().map(|resource| format!(" of {resource}")).collect::<String>();
-    let in_files = listed(release.files.iter().cloned(), "and");
+    let in_files = join_list(release.files.iter().cloned(), "and");
     Ok(EtcdValues {
         place: format!("The values were found {}{resource} in {in_files}.", path.describe()),
         is_obvious: files.len() == 1 && release.resource.is_none() && path.depth() == 0,
         has_parent: path.depth() > 0,
-        notes: notes(&known, release, &path, &table),
-        values: as_subchart(chart, &release.values, &path, table),
+        notes: collect_notes(&known, release, &path, &table),
+        values: subchart_values(chart, &release.values, &path, table),
     })
 }
 
 /// Returns the releases that match `--values-of`, or all releases if it was not given.
-fn named<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r Release>, UnusableValues> {
+fn filter_by_name<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r Release>, UnusableValues> {
     let all: Vec<&Release> = all.iter().collect();
     let Some(name) = name else { return Ok(all) };
-    let is_it = |release: &&Release| {
+    let has_name = |release: &&Release| {
         release.id == name || release.id.rsplit_once(':').is_some_and(|(shared, _)| shared == name)
     };
-    let found: Vec<&Release> = all.iter().copied().filter(is_it).collect();
+    let found: Vec<&Release> = all.iter().copied().filter(has_name).collect();
     let reason = format!("no resource is named {}", shell::backquoted(name));
     match found.is_empty() {
         false => Ok(found),
@@ -87,21 +90,21 @@ fn named<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r Release>,
 }
 
 /// Parses `--values-path`, and returns the only release that has a value at that path.
-fn at_path<'r>(
-    known: &Known,
+fn release_with_path<'r>(
+    known: &KnownValues,
     releases: &[&'r Release],
-    typed: &str,
+    path_argument: &str,
 ) -> Result<(&'r Release, ValuePath), UnusableValues> {
-    let Some(path) = ValuePath::parse(typed) else {
+    let Some(path) = ValuePath::parse(path_argument) else {
         let help = "write keys with dots between them, such as `milvus.etcd`, or `.` for the top level";
-        return Err(UnusableValues::new(format!("{} is not a path", shell::backquoted(typed)), help));
+        return Err(UnusableValues::new(format!("{} is not a path", shell::backquoted(path_argument)), help));
     };
-    let with_it: Vec<&Release> =
-        releases.iter().copied().filter(|one| path.get(&one.values).is_some()).collect();
+    let matching: Vec<&Release> =
+        releases.iter().copied().filter(|release| path.get(&release.values).is_some()).collect();
     let missing = format!("the values have no `{path}`");
-    match (with_it.as_slice(), releases) {
+    match (matching.as_slice(), releases) {
         ([only], _) => Ok((only, path)),
-        ([], [only]) => Err(UnusableValues::new(missing, name_the_place(known, only))),
+        ([], [only]) => Err(UnusableValues::new(missing, values_path_help(known, only))),
         ([], _) => Err(UnusableValues::new(missing, "remove --values-path to have them searched")),
         (several, _) => {
             let reason = format!("{} releases have values {}", several.len(), path.describe());
@@ -111,43 +114,51 @@ fn at_path<'r>(
 }
 
 /// Returns advice to pass `--values-path`, suggesting the paths that a search finds.
-fn name_the_place(known: &Known, release: &Release) -> String {
-    refusal::name_the_place(&guesses(known, release), "")
+fn values_path_help(known: &KnownValues, release: &Release) -> String {
+    refusal::values_path_help(&suggested_paths(known, release), "")
 }
 
-fn guesses(known: &Known, release: &Release) -> Vec<ValuePath> {
+fn suggested_paths(known: &KnownValues, release: &Release) -> Vec<ValuePath> {
     match place::find(known, &release.values, &release.chart) {
-        Ok(place) if place.get(&release.values).is_some_and(|table| !known.has_evidence(table)) => Vec::new(),
+        Ok(place) if place.get(&release.values).is_some_and(|table| !known.is_importable(table)) => {
+            Vec::new()
+        }
         Ok(place) => vec![place],
-        Err(Doubt::Several(guesses) | Doubt::Nowhere { guesses, .. }) => guesses,
-        Err(Doubt::SwitchedOff { place, .. }) => place.into_iter().collect(),
+        Err(SearchFailure::Ambiguous(guesses) | SearchFailure::NotFound { guesses, .. }) => guesses,
+        Err(SearchFailure::SwitchedOff { place, .. }) => place.into_iter().collect(),
     }
 }
 
 /// Returns the only release that runs etcd, and the path of etcd's values in it.
-fn search<'r>(known: &Known, releases: &[&'r Release]) -> Result<(&'r Release, ValuePath), UnusableValues> {
+fn search<'r>(
+    known: &KnownValues,
+    releases: &[&'r Release],
+) -> Result<(&'r Release, ValuePath), UnusableValues> {
     if let Some(first) = releases.first().filter(|first| first.is_other_object) {
-        return Err(other_objects(known, first, releases));
+        return Err(unrecognised_objects_error(known, first, releases));
     }
-    let mut found: Vec<_> =
-        releases.iter().map(|one| (*one, place::find(known, &one.values, &one.chart))).collect();
-    let likelihood = |place: &Result<ValuePath, Doubt>| match place {
-        Ok(_) | Err(Doubt::Several(_)) => 2,
-        Err(Doubt::SwitchedOff { .. }) => 1,
-        Err(Doubt::Nowhere { .. }) => 0,
+    let mut found: Vec<_> = releases
+        .iter()
+        .map(|release| (*release, place::find(known, &release.values, &release.chart)))
+        .collect();
+    let likelihood = |place: &Result<ValuePath, SearchFailure>| match place {
+        Ok(_) | Err(SearchFailure::Ambiguous(_)) => 2,
+        Err(SearchFailure::SwitchedOff { .. }) => 1,
+        Err(SearchFailure::NotFound { .. }) => 0,
     };
     let best = found.iter().map(|(_, place)| likelihood(place)).max().unwrap_or(0);
     found.retain(|(_, place)| likelihood(place) == best);
     match found.as_slice() {
         [(release, Ok(_))] if is_empty(&release.values) && !release.unread.is_empty() => {
             let resource = release.resource.as_deref().unwrap_or_default();
-            let reason = format!("{resource} has no values of its own. {}", refusal::unread(release));
-            Err(UnusableValues::new(reason, ADD_THEM))
+            let reason =
+                format!("{resource} has no values of its own. {}", refusal::describe_unread(release));
+            Err(UnusableValues::new(reason, UNREAD_VALUES_HELP))
         }
         [(release, Ok(path))] => Ok((release, path.clone())),
-        [(release, Err(doubt))] => {
+        [(release, Err(failure))] => {
             let flag = format!("--values-of {} ", shell::quoted(&release.id));
-            Err(refusal::of_doubt(known, release, doubt, if releases.len() > 1 { &flag } else { "" }))
+            Err(refusal::search_error(known, release, failure, if releases.len() > 1 { &flag } else { "" }))
         }
         several => {
             let what = ["no values that are clearly etcd's", "etcd switched off", "values for etcd"][best];
@@ -159,11 +170,11 @@ fn search<'r>(known: &Known, releases: &[&'r Release]) -> Result<(&'r Release, V
 
 /// Builds the error for files that only contain unrecognised objects. These may still hold values, but the
 /// user has to say where.
-fn other_objects(known: &Known, first: &Release, all: &[&Release]) -> UnusableValues {
-    let objects = listed(all.iter().filter_map(|object| object.resource.clone()), "and");
+fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Release]) -> UnusableValues {
+    let objects = join_list(all.iter().filter_map(|object| object.resource.clone()), "and");
     let help = match all.iter().any(|object| object.values["kind"] == "StatefulSet") {
         true => "to adopt a running cluster, use `--from NAMESPACE/NAME` without --chart".to_owned(),
-        false if all.len() == 1 => format!("if it holds values, {}", name_the_place(known, first)),
+        false if all.len() == 1 => format!("if it holds values, {}", values_path_help(known, first)),
         false => {
             "if one holds values, name it with --values-of, and their place with --values-path".to_owned()
         }
@@ -174,11 +185,13 @@ fn other_objects(known: &Known, first: &Release, all: &[&Release]) -> UnusableVa
     )
 }
 
-fn notes(known: &Known, release: &Release, path: &ValuePath, table: &Value) -> Vec<String> {
+fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table: &Value) -> Vec<String> {
     let (mut notes, keys) = (release.notes.clone(), known.keys(table));
     if !release.unread.is_empty() {
-        notes
-            .push(format!("{}. If any are for etcd and missing here, {ADD_THEM}.", refusal::unread(release)));
+        notes.push(format!(
+            "{}. If any are for etcd and missing here, {UNREAD_VALUES_HELP}.",
+            refusal::describe_unread(release)
+        ));
     }
     if let Some(cause) = switched_off::cause(&release.values, path) {
         notes.push(format!("In these values, etcd is switched off: {cause}."));
@@ -190,14 +203,14 @@ fn notes(known: &Known, release: &Release, path: &ValuePath, table: &Value) -> V
     }
     if path.depth() > 0 && (!release.is_other_object || path.parents().any(|parent| parent.name() == "etcd"))
     {
-        if !known.has_members(table) {
+        if !known.has_member_count(table) {
             notes.push(format!(
                 "The number of members is not set there, so it is the default of {}.",
                 known.chart.name
             ));
         }
         notes.push(format!(
-            "A parent chart may have its own defaults for etcd. If they are missing here, {ADD_DEFAULTS}."
+            "A parent chart may have its own defaults for etcd. If they are missing here, {PARENT_DEFAULTS_HELP}."
         ));
     }
     notes
@@ -206,7 +219,7 @@ fn notes(known: &Known, release: &Release, path: &ValuePath, table: &Value) -> V
 /// Returns the values that a subchart receives: its own table, plus its parents' `global` values.
 ///
 /// Only globals that the chart reads are copied, and the outermost parent wins.
-fn as_subchart(chart: &Chart, tree: &Value, path: &ValuePath, mut table: Value) -> Values {
+fn subchart_values(chart: &Chart, tree: &Value, path: &ValuePath, mut table: Value) -> Values {
     let drop_conditions =
         |table: &mut Map<String, Value>| table.retain(|name, value| !switched_off::is_switch(name, value));
     table.as_object_mut().into_iter().for_each(drop_conditions);

@@ -4,41 +4,44 @@ use serde_json::Value;
 
 use super::{
     path::ValuePath,
-    typed::switch,
+    typed::parse_bool,
     values::{at, is_empty},
 };
 
 /// Keys that parent charts commonly use as a subchart's `condition`.
-const SWITCHES: [&str; 5] = ["enabled", "enable", "deploy", "deployChart", "install"];
+const CONDITION_KEYS: [&str; 5] = ["enabled", "enable", "deploy", "deployChart", "install"];
 
 /// Returns true if a value enables or disables a chart. A table with such a name holds ordinary values.
 pub fn is_switch(name: &str, value: &Value) -> bool {
-    SWITCHES.contains(&name) && !value.is_object()
+    CONDITION_KEYS.contains(&name) && !value.is_object()
 }
 
 /// Describes the value that disables the chart at `path`, as in "`etcd.enabled` is false". Returns `None` if
 /// nothing disables it.
 pub fn cause(tree: &Value, path: &ValuePath) -> Option<String> {
-    let own = path.get(tree)?;
-    let is_on = SWITCHES.iter().any(|name| switch(&own[name]) == Some(true));
+    let chart_values = path.get(tree)?;
+    let is_explicitly_enabled =
+        CONDITION_KEYS.iter().any(|name| parse_bool(&chart_values[name]) == Some(true));
     let tables = || [path.clone()].into_iter().chain(path.parents());
-    let conditions = tables().flat_map(|table| SWITCHES.map(|name| table.join(name)));
+    let conditions = tables().flat_map(|table| CONDITION_KEYS.map(|name| table.join(name)));
     let tags = tables().map(|table| ValuePath::of_keys("tags").join(table.name()));
-    let global = SWITCHES.map(|name| ValuePath::of_keys("global").join(path.name()).join(name));
-    let elsewhere = path.parents().flat_map(|parent| namesakes(tree, &ValuePath::default(), parent.name()));
+    let global = CONDITION_KEYS.map(|name| ValuePath::of_keys("global").join(path.name()).join(name));
+    let elsewhere =
+        path.parents().flat_map(|parent| conditions_named(tree, &ValuePath::default(), parent.name()));
     let mut conditions = conditions.chain(tags).chain(global).chain(elsewhere);
-    let off = conditions.find(|condition| condition.get(tree).and_then(switch) == Some(false));
-    off.map(|condition| format!("`{condition}` is false"))
-        .or_else(|| tables().take(2).find_map(|table| external(tree, &table, is_on)))
+    let off = conditions.find(|condition| condition.get(tree).and_then(parse_bool) == Some(false));
+    off.map(|condition| format!("`{condition}` is false")).or_else(|| {
+        tables().take(2).find_map(|table| external_etcd_cause(tree, &table, is_explicitly_enabled))
+    })
 }
 
 /// Returns the `enabled` path of every table called `name`. A parent chart may keep a subchart's condition
 /// anywhere, as in `engines.replicated.mayastor.enabled`.
-fn namesakes(table: &Value, path: &ValuePath, name: &str) -> Vec<ValuePath> {
+fn conditions_named(table: &Value, path: &ValuePath, name: &str) -> Vec<ValuePath> {
     let tables = table.as_object().into_iter().flatten().filter(|(_, value)| value.is_object());
     let inside = |(key, value): (&String, &Value)| {
         let path = path.join(key);
-        if key == name { vec![path.join("enabled")] } else { namesakes(value, &path, name) }
+        if key == name { vec![path.join("enabled")] } else { conditions_named(value, &path, name) }
     };
     tables.flat_map(inside).collect()
 }
@@ -47,7 +50,7 @@ fn namesakes(table: &Value, path: &ValuePath, name: &str) -> Vec<ValuePath> {
 ///
 /// An address alone is ignored if etcd is explicitly enabled. Some parent charts have a default address under
 /// `externalEtcd`, and only use it when etcd is disabled.
-fn external(tree: &Value, table: &ValuePath, is_on: bool) -> Option<String> {
+fn external_etcd_cause(tree: &Value, table: &ValuePath, is_explicitly_enabled: bool) -> Option<String> {
     let is_external = |name: &str| {
         let name = format!("{}{name}", table.name()).to_lowercase();
         name.contains("external") && name.contains("etcd")
@@ -55,10 +58,12 @@ fn external(tree: &Value, table: &ValuePath, is_on: bool) -> Option<String> {
     let fields = table.get(tree)?.as_object()?;
     fields.iter().filter(|(name, _)| is_external(name)).find_map(|(name, value)| {
         let path = table.join(name);
-        match (switch(value), at(value, "enabled").and_then(switch)) {
+        match (parse_bool(value), at(value, "enabled").and_then(parse_bool)) {
             (Some(true), _) => Some(format!("`{path}` is true")),
             (_, Some(true)) => Some(format!("`{path}.enabled` is true")),
-            (None, None) if !is_on && has_address(value) => Some(format!("`{path}` names another cluster")),
+            (None, None) if !is_explicitly_enabled && has_address(value) => {
+                Some(format!("`{path}` names another cluster"))
+            }
             _ => None,
         }
     })

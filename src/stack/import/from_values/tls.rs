@@ -5,53 +5,54 @@ use serde_json::{Value, json};
 use super::{transfer::Transfer, typed::text};
 
 /// The comment for `tls.client.accept_plain`.
-pub const PLAIN: &str = "clients connect without TLS; remove it once none are left";
+pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove it once none are left";
 
 /// Carries over `auth.client`.
 pub fn clients(values: &mut Transfer) {
     let is_secure = values.take_switch("auth.client.secureTransport");
-    let asks = values.take_switch("auth.client.enableAuthentication");
+    let requires_certificate = values.take_switch("auth.client.enableAuthentication");
     // Certificates from the stack's own CA replace self-signed ones.
     values.take("auth.client.useAutoTLS");
-    match (is_secure, asks) {
+    match (is_secure, requires_certificate) {
         (true, true) => {}
         (true, false) => {
             let from = "auth.client.enableAuthentication";
             values.set("tls.client.mode", "server", from, "clients need no certificate");
         }
         (false, _) => {
-            values.set("tls.client.accept_plain", true, "auth.client.secureTransport", PLAIN);
-            if asks {
-                useless(values, "auth.client.enableAuthentication", "auth.client.secureTransport");
+            values.set("tls.client.accept_plain", true, "auth.client.secureTransport", PLAINTEXT_NOTE);
+            if requires_certificate {
+                report_no_effect(values, "auth.client.enableAuthentication", "auth.client.secureTransport");
             }
         }
     }
-    existing(values, "client", is_secure);
+    existing_certificates(values, "client", is_secure);
 }
 
 /// Carries over `auth.peer`. A stack's default of mutual TLS with its own CA covers both `useAutoTLS` and
 /// `enableAuthentication`.
 pub fn peers(values: &mut Transfer) {
     let is_secure = values.take_switch("auth.peer.secureTransport");
-    let wants =
+    let tls_features =
         ["useAutoTLS", "enableAuthentication"].map(|name| values.take_switch(&format!("auth.peer.{name}")));
-    if !is_secure && wants == [false, false] {
+    if !is_secure && tls_features == [false, false] {
         let from = "auth.peer.secureTransport";
         values.set("tls.peer.mode", "off", from, "remove it for TLS between members");
     }
-    existing(values, "peer", is_secure);
+    existing_certificates(values, "peer", is_secure);
 }
 
 /// Carries over `existingSecret` for `side`, which is `client` or `peer`. Returns true if the Secret is in
 /// use.
-pub fn existing(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
+pub fn existing_certificates(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
     let path = |name: &str| format!("auth.{side}.{name}");
     let secret = values.take(&path("existingSecret"));
     let files = [("caFilename", "ca.crt"), ("certFilename", "cert.pem"), ("certKeyFilename", "key.pem")];
-    let files = files.map(|(name, usual)| values.take(&path(name)).map_or(usual.into(), |file| text(&file)));
+    let files =
+        files.map(|(name, default)| values.take(&path(name)).map_or(default.into(), |file| text(&file)));
     let Some(secret) = secret else { return false };
     if !is_secure {
-        useless(values, &path("existingSecret"), &path("secureTransport"));
+        report_no_effect(values, &path("existingSecret"), &path("secureTransport"));
         return false;
     }
     let [ca, cert, key] = files;
@@ -67,6 +68,6 @@ pub fn existing(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
     true
 }
 
-fn useless(values: &mut Transfer, path: &str, needs: &str) {
-    values.leave(path, &format!("has no effect without `{needs}`"));
+fn report_no_effect(values: &mut Transfer, path: &str, needs: &str) {
+    values.leave_out(path, &format!("has no effect without `{needs}`"));
 }

@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 
 use super::{
     Chart,
-    typed::{Convert, is_default, is_on, switch, text, typed},
+    typed::{Convert, coerce_for_key, is_default, is_on, parse_bool, text},
     values::{Values, is_within},
 };
 use crate::{
@@ -33,14 +33,14 @@ pub struct Transfer {
     renamed: Vec<(&'static str, &'static str)>,
 }
 
-const TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
+const UNRENDERED_TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
 
 /// The reason reported for a value of the wrong type, such as a string where the chart expects a list.
 pub const WRONG_FORM: &str = "it does not have the form that the chart expects";
 
 /// Defaults in which a stack differs from every chart, as (table, key, chart's behaviour, stack's behaviour).
 /// Each is reported unless the stack file sets the key.
-const DIFFERENT: [(&str, &str, &str, &str); 4] = [
+const DIFFERENT_DEFAULTS: [(&str, &str, &str, &str); 4] = [
     ("etcd", "auto_compaction", "no compaction", "a stack keeps 1h of history; see `etcd.auto_compaction`"),
     ("etcd", "quota", "a quota of 2Gi", "a stack derives it from `storage.size`; see `etcd.quota`"),
     (
@@ -80,9 +80,8 @@ impl Transfer {
                 self.renamed.push((older, newer));
             }
             Some(present) if text(present) == text(&value) => {}
-            Some(_) => {
-                self.leave(older, &format!("`{}` replaces it in newer releases", self.as_given(newer)))
-            }
+            Some(_) => self
+                .leave_out(older, &format!("`{}` replaces it in newer releases", self.original_path(newer))),
         }
     }
 
@@ -92,22 +91,22 @@ impl Transfer {
     }
 
     /// Returns the path as the user wrote it, before any renaming.
-    fn as_given(&self, path: &str) -> String {
+    fn original_path(&self, path: &str) -> String {
         let older = self.renamed.iter().find(|(_, newer)| *newer == path);
         older.map_or(path, |(older, _)| older).to_owned()
     }
 
     /// The stack's name.
     pub fn name(&self) -> String {
-        self.of_stack("name")
+        self.stack_value("name")
     }
 
     /// The stack's namespace.
     pub fn namespace(&self) -> String {
-        self.of_stack("namespace")
+        self.stack_value("namespace")
     }
 
-    fn of_stack(&self, key: &str) -> String {
+    fn stack_value(&self, key: &str) -> String {
         self.draft.get("stack", key).map(|row| row.value.trim_matches('"').to_owned()).unwrap_or_default()
     }
 
@@ -154,8 +153,8 @@ impl Transfer {
     /// Consumes a boolean. An invalid value is reported, and the chart's default is used instead.
     pub fn take_switch(&mut self, path: &str) -> bool {
         let Some(value) = self.take(path) else { return false };
-        switch(&value).unwrap_or_else(|| {
-            self.leave(path, "it is neither true nor false, so the chart's default was used");
+        parse_bool(&value).unwrap_or_else(|| {
+            self.leave_out(path, "it is neither true nor false, so the chart's default was used");
             self.take(path).is_some_and(|default| is_on(&default))
         })
     }
@@ -164,7 +163,7 @@ impl Transfer {
     pub fn take_table(&mut self, path: &str) -> Map<String, Value> {
         match self.take(path) {
             Some(Value::Object(table)) => return table,
-            Some(_) => self.leave(path, WRONG_FORM),
+            Some(_) => self.leave_out(path, WRONG_FORM),
             None => {}
         }
         Map::new()
@@ -174,7 +173,7 @@ impl Transfer {
     pub fn carry(&mut self, path: &str, key: &str, convert: Convert) {
         match self.take(path).map(convert) {
             Some(Some(value)) => self.set(key, value, path, ""),
-            Some(None) => self.leave(path, WRONG_FORM),
+            Some(None) => self.leave_out(path, WRONG_FORM),
             None => {}
         }
     }
@@ -184,13 +183,13 @@ impl Transfer {
     /// A value that equals the stack's default is omitted unless it has a note.
     pub fn set(&mut self, key: &str, value: impl Into<Value>, from: &str, note: &str) {
         let (table, name) = key.rsplit_once('.').expect("in a table");
-        let value = typed(key, value.into());
+        let value = coerce_for_key(key, value.into());
         if value.to_string().contains("{{") {
-            return self.leave(from, TEMPLATE);
+            return self.leave_out(from, UNRENDERED_TEMPLATE);
         }
         // Always write the member count, because readers look for it first.
-        let is_usual = note.is_empty() && key != "cluster.members" && is_default(key, &value);
-        if is_usual || value.is_null() {
+        let is_redundant = note.is_empty() && key != "cluster.members" && is_default(key, &value);
+        if is_redundant || value.is_null() {
             return;
         }
         let (value, is_defaulted) = (inline(&value), self.defaulted.contains(from));
@@ -198,7 +197,7 @@ impl Transfer {
             Some(present) if present.value == value || is_defaulted => {}
             Some(present) => {
                 let why = format!("`{}` already sets `{key}`", present.from);
-                self.leave(from, &why);
+                self.leave_out(from, &why);
             }
             None => {
                 let notes = [if is_defaulted { self.default_label } else { "" }, note];
@@ -215,10 +214,10 @@ impl Transfer {
     pub fn set_option(&mut self, name: &str, value: &Value, from: &str) {
         let value = text(value);
         if value.contains("{{") {
-            return self.leave(from, TEMPLATE);
+            return self.leave_out(from, UNRENDERED_TEMPLATE);
         }
         if let Some((_, earlier)) = self.options.insert(name.to_owned(), (value, from.to_owned())) {
-            self.leave(&earlier, &format!("`{from}` sets the same option"));
+            self.leave_out(&earlier, &format!("`{from}` sets the same option"));
         }
     }
 
@@ -231,8 +230,8 @@ impl Transfer {
     }
 
     /// Adds a value to the stack file's "Not carried over" list.
-    pub fn leave(&mut self, from: &str, why: &str) {
-        self.draft.left.push(format!("{}: {why}", self.as_given(from)));
+    pub fn leave_out(&mut self, from: &str, why: &str) {
+        self.draft.left.push(format!("{}: {why}", self.original_path(from)));
     }
 
     /// Renders the stack file, listing the unconsumed values as not carried over.
@@ -249,10 +248,10 @@ impl Transfer {
         let (extra, left) = other_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);
         self.draft.left.extend(left);
-        self.list_the_rest(chart, has_parent);
-        for (table, key, theirs, ours) in DIFFERENT {
+        self.report_unconsumed(chart, has_parent);
+        for (table, key, chart_behaviour, stack_behaviour) in DIFFERENT_DEFAULTS {
             if self.draft.get(table, key).is_none() {
-                self.leave(&format!("the chart's default ({theirs})"), ours);
+                self.leave_out(&format!("the chart's default ({chart_behaviour})"), stack_behaviour);
             }
         }
         // Invalid rows are dropped and reported, except for the name and namespace, which a stack requires.
@@ -262,17 +261,17 @@ impl Transfer {
         })
     }
 
-    fn list_the_rest(&mut self, chart: &Chart, has_parent: bool) {
+    fn report_unconsumed(&mut self, chart: &Chart, has_parent: bool) {
         for name in self.given.take_dotted() {
-            self.leave(&name, "the chart ignores a key with dots; write it as nested keys");
+            self.leave_out(&name, "the chart ignores a key with dots; write it as nested keys");
         }
         for path in chart.retired {
             if self.given.take(path).is_some() {
-                self.leave(path, "a value of older releases of the chart, and not needed here");
+                self.leave_out(path, "a value of older releases of the chart, and not needed here");
             }
         }
         let mut rest = self.given.rest(&self.defaults);
-        let tables = chart.no_place.iter();
+        let tables = chart.unsupported.iter();
         for (table, why) in tables.flat_map(|(tables, why)| tables.iter().map(move |table| (table, why))) {
             let below: Vec<String> = rest
                 .extract_if(.., |(path, _)| is_within(path, table))
@@ -282,12 +281,12 @@ impl Transfer {
             match below.as_slice() {
                 [] => {}
                 _ if why.is_empty() => {}
-                [only] => self.leave(only, why),
-                _ => self.leave(table, why),
+                [only] => self.leave_out(only, why),
+                _ => self.leave_out(table, why),
             }
         }
         let parent = if has_parent { "; the parent chart may use it" } else { "" };
         let why = format!("the chart has no such value{parent}");
-        rest.iter().for_each(|(path, _)| self.leave(path, &why));
+        rest.iter().for_each(|(path, _)| self.leave_out(path, &why));
     }
 }

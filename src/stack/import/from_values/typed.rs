@@ -6,27 +6,28 @@ use serde_json::{Value, json};
 use crate::stack::schema::{SCHEMA, resolve};
 
 /// Coerces a value to the type that the schema gives `key`. Returns it unchanged if that is not possible.
-pub fn typed(key: &str, value: Value) -> Value {
-    fitted(key.split('.').fold(&SCHEMA, inside), value)
+pub fn coerce_for_key(key: &str, value: Value) -> Value {
+    coerce(key.split('.').fold(&SCHEMA, property_schema), value)
 }
 
-fn inside<'s>(table: &'s Value, name: &str) -> &'s Value {
+fn property_schema<'s>(table: &'s Value, name: &str) -> &'s Value {
     let table = resolve(table);
     table["properties"].get(name).unwrap_or(&table["additionalProperties"])
 }
 
-fn fitted(schema: &Value, value: Value) -> Value {
+fn coerce(schema: &Value, value: Value) -> Value {
     let schema = resolve(schema);
     match (schema["type"].as_str(), value) {
         (Some("string"), value @ (Value::Number(_) | Value::Bool(_))) => text(&value).into(),
         (Some("integer"), Value::String(text)) => text.parse::<i64>().map_or(text.into(), Value::from),
-        (Some("boolean"), value) => switch(&value).map_or(value, Value::from),
+        (Some("boolean"), value) => parse_bool(&value).map_or(value, Value::from),
         (Some("array"), Value::Array(items)) => {
-            items.into_iter().map(|item| fitted(&schema["items"], item)).collect()
+            items.into_iter().map(|item| coerce(&schema["items"], item)).collect()
         }
         (Some("object"), Value::Object(fields)) => {
-            let fitted = |(name, value)| (String::clone(&name), fitted(inside(schema, &name), value));
-            fields.into_iter().map(fitted).collect()
+            let coerce_field =
+                |(name, value)| (String::clone(&name), coerce(property_schema(schema, &name), value));
+            fields.into_iter().map(coerce_field).collect()
         }
         (_, value) => value,
     }
@@ -34,16 +35,16 @@ fn fitted(schema: &Value, value: Value) -> Value {
 
 /// Returns true if `value` is the schema's default for `key`.
 pub fn is_default(key: &str, value: &Value) -> bool {
-    key.split('.').fold(&*SCHEMA, inside)["default"] == *value
+    key.split('.').fold(&*SCHEMA, property_schema)["default"] == *value
 }
 
 /// Returns true if a value parses as the boolean true.
 pub fn is_on(value: &Value) -> bool {
-    switch(value) == Some(true)
+    parse_bool(value) == Some(true)
 }
 
 /// Parses a boolean, also accepting yes/no, on/off and 1/0.
-pub fn switch(value: &Value) -> Option<bool> {
+pub fn parse_bool(value: &Value) -> Option<bool> {
     if value.is_object() || value.is_array() {
         return None;
     }
@@ -59,12 +60,12 @@ pub fn switch(value: &Value) -> Option<bool> {
 pub type Convert = fn(Value) -> Option<Value>;
 
 /// Returns the value unchanged.
-pub fn same(value: Value) -> Option<Value> {
+pub fn unchanged(value: Value) -> Option<Value> {
     Some(value)
 }
 
 /// Converts a StorageClass name. Charts use `-` to mean no StorageClass.
-pub fn class(value: Value) -> Option<Value> {
+pub fn storage_class(value: Value) -> Option<Value> {
     Some(if value == "-" { "".into() } else { value })
 }
 
@@ -87,11 +88,11 @@ pub fn first(value: Value) -> Option<Value> {
 
 /// Converts a boolean to a `disruption.budget` setting.
 pub fn budget(value: Value) -> Option<Value> {
-    Some(json!(if switch(&value)? { "quorum" } else { "off" }))
+    Some(json!(if parse_bool(&value)? { "quorum" } else { "off" }))
 }
 
 /// Extracts Secret names from a list whose items are strings or `{ name: ... }` tables.
-pub fn names(value: Value) -> Option<Value> {
+pub fn secret_names(value: Value) -> Option<Value> {
     let name = |secret: &Value| secret.get("name").unwrap_or(secret).clone();
     Some(value.as_array()?.iter().map(name).collect())
 }
@@ -111,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_gets_the_type_of_its_key() {
+    fn value_is_coerced_to_the_schema_type_of_its_key() {
         let rows = [
             ("cluster.members", json!("3"), json!(3)),
             ("storage.size", json!(1073741824), json!("1073741824")),
@@ -129,7 +130,7 @@ mod tests {
             ("cluster.members", json!("three"), json!("three")),
         ];
         for (key, given, expected) in rows {
-            assert_eq!(typed(key, given), expected, "{key}");
+            assert_eq!(coerce_for_key(key, given), expected, "{key}");
         }
     }
 }

@@ -23,7 +23,7 @@ impl Values {
 
     /// Returns true if a value is `null` or an empty string, which in Helm also clears the chart's default.
     pub fn is_cleared(&self, path: &str) -> bool {
-        written(&self.0, path).is_some_and(|value| value.is_null() || value == "")
+        lookup(&self.0, path).is_some_and(|value| value.is_null() || value == "")
     }
 
     /// Removes a value, and returns it unless it is empty.
@@ -54,26 +54,28 @@ impl Values {
     }
 
     /// Returns the remaining paths and values, except those that equal their default.
-    pub fn rest(&self, others: &Self) -> Vec<(String, Value)> {
+    pub fn rest(&self, defaults: &Self) -> Vec<(String, Value)> {
         let mut rest = Vec::new();
-        collect("", &self.0, Some(&others.0), &mut rest);
+        collect_changed("", &self.0, Some(&defaults.0), &mut rest);
         rest
     }
 }
 
 /// Returns the value at a path such as `image.tag`, unless it is empty.
 pub fn at<'v>(table: &'v Value, path: &str) -> Option<&'v Value> {
-    written(table, path).filter(|value| !is_empty(value))
+    lookup(table, path).filter(|value| !is_empty(value))
 }
 
-fn written<'v>(table: &'v Value, path: &str) -> Option<&'v Value> {
+fn lookup<'v>(table: &'v Value, path: &str) -> Option<&'v Value> {
     path.split('.').try_fold(table, |table, name| table.get(name))
 }
 
 /// Returns the paths of the leaves of `value`, prefixed with `path`. A list counts as one leaf.
 pub fn leaves(path: &str, value: &Value) -> Vec<String> {
     match value.as_object().filter(|fields| !fields.is_empty()) {
-        Some(fields) => fields.iter().flat_map(|(name, value)| leaves(&joined(path, name), value)).collect(),
+        Some(fields) => {
+            fields.iter().flat_map(|(name, value)| leaves(&join_path(path, name), value)).collect()
+        }
         None => vec![path.to_owned()],
     }
 }
@@ -99,19 +101,24 @@ pub fn is_empty(value: &Value) -> bool {
     }
 }
 
-fn joined(path: &str, name: &str) -> String {
+fn join_path(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
 /// Collects the leaves that differ from their default. Tables with `enabled: false` have no effect and are
 /// skipped.
-fn collect(path: &str, value: &Value, other: Option<&Value>, rest: &mut Vec<(String, Value)>) {
+fn collect_changed(path: &str, value: &Value, default: Option<&Value>, rest: &mut Vec<(String, Value)>) {
     match value {
-        _ if is_empty(value) || Some(value) == other || holds_anchors(path) => {}
+        _ if is_empty(value) || Some(value) == default || holds_anchors(path) => {}
         Value::Object(fields) if fields.get("enabled") == Some(&Value::Bool(false)) => {}
         Value::Object(fields) => {
             for (name, value) in fields {
-                collect(&joined(path, name), value, other.and_then(|other| other.get(name)), rest);
+                collect_changed(
+                    &join_path(path, name),
+                    value,
+                    default.and_then(|default| default.get(name)),
+                    rest,
+                );
             }
         }
         _ => rest.push((path.to_owned(), value.clone())),

@@ -13,36 +13,38 @@ pub struct Yaml {
     /// The non-empty documents. Each is a table.
     pub documents: Vec<Value>,
     /// The line number of the first duplicate key. As in Helm, the last value wins.
-    pub repeats_at: Option<u64>,
+    pub duplicate_key_line: Option<u64>,
 }
 
 /// The headings that `helm get values` prints above the values.
-const TITLES: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
+const HELM_HEADINGS: [&str; 2] = ["USER-SUPPLIED VALUES:", "COMPUTED VALUES:"];
 
 /// Parses all documents in `text`. Fails if the YAML is invalid or a document is not a table.
 pub fn parse(text: &str) -> Result<Yaml, String> {
     let text = text.trim_start_matches('\u{feff}');
-    let text = TITLES.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
+    let text = HELM_HEADINGS.iter().find_map(|title| text.strip_prefix(title)).unwrap_or(text);
     let read = |policy| {
         // Helm reads YAML 1.1, where a `defaultMode` of 0400 is octal.
         let options = serde_saphyr::options! { duplicate_keys: policy, legacy_octal_numbers: true };
         serde_saphyr::from_multiple_with_options::<Value>(text, options)
     };
-    let (documents, repeats_at) = match read(DuplicateKeyPolicy::Error) {
+    let (documents, duplicate_key_line) = match read(DuplicateKeyPolicy::Error) {
         Ok(documents) => (Ok(documents), None),
         Err(error) => (read(DuplicateKeyPolicy::LastWins), error.location().map(|place| place.line())),
     };
     // YAML treats a no-break space as part of a key, so text indented with it can parse without an error.
-    let is_sound = |document: &Value| document.is_object() && !has_odd_key(document);
-    let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_sound));
-    if let Some(cause) = pasted(text).or_else(|| other_language(text)).filter(|_| is_misread) {
+    let is_well_formed = |document: &Value| document.is_object() && !has_invisible_in_key(document);
+    let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_well_formed));
+    if let Some(cause) =
+        find_paste_artifact(text).or_else(|| find_template_syntax(text)).filter(|_| is_misread)
+    {
         return Err(cause);
     }
     // Omit the source snippet, because it could show a password.
     let mut documents = documents.map_err(|error| error.without_snippet().to_string())?;
     documents.retain(|document| !document.is_null());
     let Some(index) = documents.iter().position(|document| !document.is_object()) else {
-        return Ok(Yaml { documents, repeats_at });
+        return Ok(Yaml { documents, duplicate_key_line });
     };
     let which = if documents.len() == 1 { "it".to_owned() } else { format!("document {}", index + 1) };
     let what = if documents[index].is_array() { "a list" } else { "a single value" };
@@ -66,17 +68,19 @@ pub fn embedded(value: &Value, field: &str) -> Result<Value, String> {
     }
 }
 
-fn has_odd_key(value: &Value) -> bool {
-    let is_odd = |name: &str| invisible::all(name).any(invisible::OddCharacter::is_blank);
+fn has_invisible_in_key(value: &Value) -> bool {
+    let has_invisible = |name: &str| invisible::all(name).any(invisible::OddCharacter::is_blank);
     match value {
-        Value::Object(fields) => fields.iter().any(|(name, value)| is_odd(name) || has_odd_key(value)),
-        Value::Array(items) => items.iter().any(has_odd_key),
+        Value::Object(fields) => {
+            fields.iter().any(|(name, value)| has_invisible(name) || has_invisible_in_key(value))
+        }
+        Value::Array(items) => items.iter().any(has_invisible_in_key),
         _ => false,
     }
 }
 
 /// Describes the first copy-and-paste artifact in `text`: a Markdown code fence or an invisible character.
-fn pasted(text: &str) -> Option<String> {
+fn find_paste_artifact(text: &str) -> Option<String> {
     (1..).zip(text.lines()).find_map(|(number, line)| {
         if invisible::is_fence(line) {
             return Some(format!("line {number} is a Markdown code fence; delete it"));
@@ -89,10 +93,10 @@ fn pasted(text: &str) -> Option<String> {
 }
 
 /// Describes the first line that looks like Terraform or an unrendered template.
-fn other_language(text: &str) -> Option<String> {
+fn find_template_syntax(text: &str) -> Option<String> {
     let lines = (1..).zip(text.lines().map(str::trim_start)).filter(|(_, line)| !line.starts_with('#'));
     lines.into_iter().find_map(|(number, line)| {
-        let is_template = [": {{", "- {{"].iter().any(|it| line.contains(it))
+        let is_template = [": {{", "- {{"].iter().any(|marker| line.contains(marker))
             || line.starts_with("{{")
             || line.starts_with("{%");
         let what = match () {

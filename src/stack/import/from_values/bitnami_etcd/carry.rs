@@ -4,10 +4,10 @@ use serde_json::{Map, Value, json};
 
 use crate::stack::import::from_values::{
     image,
-    pods::{affinity, no_limit, variables, volume},
-    tls::{clients, existing},
+    pods::{affinity, keep_memory_unlimited, use_volume_storage, variables},
+    tls::{clients, existing_certificates},
     transfer::{Transfer, WRONG_FORM},
-    typed::{names, same, text},
+    typed::{secret_names, text, unchanged},
 };
 
 /// Derives the etcd version from the image tag. Members cannot run Bitnami's image itself, because it starts
@@ -26,7 +26,7 @@ pub fn version(values: &mut Transfer) {
 
 /// Carries over the cluster domain. Before chart version 4.5, it was part of `service.dnsBase`.
 pub fn domain(values: &mut Transfer) {
-    values.carry("clusterDomain", "cluster.domain", same);
+    values.carry("clusterDomain", "cluster.domain", unchanged);
     values.carry("service.dnsBase", "cluster.domain", |base| Some(text(&base).strip_prefix("svc.")?.into()));
 }
 
@@ -34,13 +34,13 @@ pub fn domain(values: &mut Transfer) {
 pub fn pull_secrets(values: &mut Transfer) {
     let (mut all, mut from) = (Vec::new(), Vec::new());
     for path in ["global.imagePullSecrets", "image.pullSecrets"] {
-        match values.take(path).map(names) {
+        match values.take(path).map(secret_names) {
             Some(Some(Value::Array(mut secrets))) => {
                 secrets.retain(|secret| !all.contains(secret));
                 all.append(&mut secrets);
                 from.push(path);
             }
-            Some(_) => values.leave(path, WRONG_FORM),
+            Some(_) => values.leave_out(path, WRONG_FORM),
             None => {}
         }
     }
@@ -53,9 +53,9 @@ pub fn pull_secrets(values: &mut Transfer) {
 pub fn defragment(values: &mut Transfer) {
     let schedule = "defrag.cronjob.schedule";
     if values.take_switch("defrag.enabled") {
-        values.carry(schedule, "maintenance.defragment", same);
+        values.carry(schedule, "maintenance.defragment", unchanged);
     } else if values.take_changed(schedule).is_some() {
-        values.leave(schedule, "has no effect without `defrag.enabled`");
+        values.leave_out(schedule, "has no effect without `defrag.enabled`");
     }
 }
 
@@ -63,21 +63,21 @@ pub fn defragment(values: &mut Transfer) {
 ///
 /// Without explicit resources, the chart applies a preset with low limits, so the stack's default is used
 /// instead. If no preset applies, the members stay unlimited.
-pub fn memory(values: &mut Transfer) {
+pub fn memory_limit(values: &mut Transfer) {
     let has_amounts = ["requests", "limits"].iter().any(|key| values.draft.get("resources", key).is_some());
     match values.take("resourcesPreset").filter(|preset| !has_amounts && preset != "none") {
         Some(_) if values.is_defaulted("resourcesPreset") => {}
         Some(_) => {
-            values.leave("resourcesPreset", "a stack sets its own limit for memory; see `[resources]`")
+            values.leave_out("resourcesPreset", "a stack sets its own limit for memory; see `[resources]`")
         }
-        None => no_limit(values),
+        None => keep_memory_unlimited(values),
     }
 }
 
 /// Carries over `persistence.enabled` and the PVC retention policy.
 pub fn storage(values: &mut Transfer) {
     if !values.take_switch("persistence.enabled") {
-        volume(values, "persistence.enabled");
+        use_volume_storage(values, "persistence.enabled");
     }
     let path = |name: &str| format!("persistentVolumeClaimRetentionPolicy.{name}");
     let has_policy = values.take_switch(&path("enabled"));
@@ -89,14 +89,14 @@ pub fn storage(values: &mut Transfer) {
 }
 
 /// Carries over the user and the group, unless the chart leaves them to the image or the platform.
-pub fn ids(values: &mut Transfer) {
+pub fn user_and_group(values: &mut Transfer) {
     let adapt = "global.compatibility.openshift.adaptSecurityContext";
     let is_left_to_platform = values.take(adapt).is_some_and(|adapt| adapt == "force");
     if is_left_to_platform {
         values.set("pod.platform_ids", true, adapt, "");
     }
     // Before chart version 6.0, one flag enabled both security contexts.
-    let has_any =
+    let contexts_enabled =
         !values.is_given("securityContext.enabled") || values.take_switch("securityContext.enabled");
     let contexts = [
         ("containerSecurityContext", "runAsUser", "pod.run_as_user"),
@@ -104,11 +104,11 @@ pub fn ids(values: &mut Transfer) {
     ];
     for (context, name, key) in contexts {
         let (switch, path) = (format!("{context}.enabled"), format!("{context}.{name}"));
-        let is_set = values.take_switch(&switch) && has_any && !values.is_cleared(&path);
+        let is_set = values.take_switch(&switch) && contexts_enabled && !values.is_cleared(&path);
         if is_set && !is_left_to_platform {
-            values.carry(&path, key, same);
+            values.carry(&path, key, unchanged);
         } else if values.take(&path).is_some() && !is_left_to_platform {
-            values.leave(
+            values.leave_out(
                 &path,
                 &format!("switched off, but a stack sets `{key}` unless `pod.platform_ids` is true"),
             );
@@ -129,32 +129,32 @@ pub fn service_account(values: &mut Transfer) {
 /// Returns the path of the value that enables password authentication, or `None` if it is disabled.
 ///
 /// Chart versions before 6.13 only have `auth.rbac.enabled`. Later ones also accept `auth.rbac.create`.
-fn has_password(values: &mut Transfer) -> Option<&'static str> {
+fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
     let (older, newer) = ("auth.rbac.enabled", "auth.rbac.create");
     let is_older = values.is_given(older) && !values.is_given(newer);
-    let [by_older, by_newer] = [older, newer].map(|path| values.take_switch(path));
-    if is_older && !by_older && by_newer {
+    let [older_enabled, newer_enabled] = [older, newer].map(|path| values.take_switch(path));
+    if is_older && !older_enabled && newer_enabled {
         values.notes.push(format!(
             "`{older}` is false, so clients need no password. Releases from 6.13 on still ask for one \
              unless `{newer}` is false, too."
         ));
     }
-    if by_newer && !is_older { Some(newer) } else { by_older.then_some(older) }
+    if newer_enabled && !is_older { Some(newer) } else { older_enabled.then_some(older) }
 }
 
 /// Carries over client authentication.
 ///
 /// By default, the chart's clients log in as `root` with a password. A stack reserves `root` for this tool,
 /// so clients get their own user with a certificate.
-pub fn access(values: &mut Transfer) {
-    let Some(from) = has_password(values) else { return clients(values) };
+pub fn client_auth(values: &mut Transfer) {
+    let Some(from) = take_password_switch(values) else { return clients(values) };
     let is_secure = values.take_switch("auth.client.secureTransport");
     for part in ["enableAuthentication", "useAutoTLS"] {
         values.take(&format!("auth.client.{part}"));
     }
-    if existing(values, "client", is_secure) {
+    if existing_certificates(values, "client", is_secure) {
         let why = "set `tls.existing.operator_secret` to a certificate for `root`, then add `[auth]`";
-        return values.leave(from, why);
+        return values.leave_out(from, why);
     }
     let note = "clients need this certificate instead of the password of `root`";
     values.set("tls.users", json!([{ "name": "app" }]), from, note);
@@ -173,7 +173,7 @@ pub fn placement(values: &mut Transfer) {
         None if is_cleared => values.set("placement.nodes", "off", path, ""),
         None => values.set("placement.nodes", "preferred", path, "`soft` is the chart's default"),
         Some("hard") => values.set("placement.nodes", "required", path, ""),
-        Some(_) => values.leave(path, "it is neither `soft` nor `hard`; set `placement.nodes`"),
+        Some(_) => values.leave_out(path, "it is neither `soft` nor `hard`; set `placement.nodes`"),
     }
 }
 
@@ -199,7 +199,7 @@ pub fn options(values: &mut Transfer) {
 pub fn metrics_port(values: &mut Transfer) {
     let path = "containerPorts.metrics";
     if values.take_switch("metrics.useSeparateEndpoint") {
-        values.carry(path, "ports.metrics", same);
+        values.carry(path, "ports.metrics", unchanged);
     } else if let Some(port) = values.take_changed(path) {
         values.set("ports.metrics", port, path, "");
     }
@@ -209,34 +209,36 @@ pub fn metrics_port(values: &mut Transfer) {
 /// annotations, as the chart does.
 pub fn annotations(values: &mut Transfer) {
     let port = values.draft.get("ports", "metrics").map_or("2381", |row| &row.value).to_owned();
-    let [mut of_pods, of_metrics, of_service] =
+    let [mut pod_annotations, metrics_annotations, service_annotations] =
         ["podAnnotations", "metrics.podAnnotations", "service.annotations"]
             .map(|path| values.take_table(path));
-    let mut from = if of_pods.is_empty() { Vec::new() } else { vec!["podAnnotations"] };
+    let mut from = if pod_annotations.is_empty() { Vec::new() } else { vec!["podAnnotations"] };
     if values.take_switch("metrics.enabled") {
-        of_pods.extend(of_metrics);
-        of_pods.insert("prometheus.io/scrape".to_owned(), "true".into());
-        of_pods.insert("prometheus.io/port".to_owned(), port.as_str().into());
+        pod_annotations.extend(metrics_annotations);
+        pod_annotations.insert("prometheus.io/scrape".to_owned(), "true".into());
+        pod_annotations.insert("prometheus.io/port".to_owned(), port.as_str().into());
         from.push("metrics.enabled");
     }
     let from = from.join(", ");
-    let all =
-        [("pod.annotations", of_pods, &*from), ("service.annotations", of_service, "service.annotations")];
+    let all = [
+        ("pod.annotations", pod_annotations, &*from),
+        ("service.annotations", service_annotations, "service.annotations"),
+    ];
     for (key, annotations, from) in all.into_iter().filter(|(_, annotations, _)| !annotations.is_empty()) {
-        let note = stale_scrape(values, &annotations, &port);
+        let note = stale_scrape_note(values, &annotations, &port);
         values.set(key, annotations, from, &note);
     }
 }
 
 /// Returns a note about scrape annotations that still refer to an old port, or an empty string if there are
 /// none. The chart serves metrics on the client port, whereas a stack uses a separate port.
-fn stale_scrape(values: &Transfer, annotations: &Map<String, Value>, port: &str) -> String {
+fn stale_scrape_note(values: &Transfer, annotations: &Map<String, Value>, port: &str) -> String {
     const WORDS: [&str; 4] = ["metric", "scrape", "prometheus", "datadog"];
     let old_ports = ["2379", "9090", values.draft.get("ports", "client").map_or("2379", |row| &row.value)];
     let is_stale = |(name, value): &(&String, &Value)| {
-        let (both, value) = (format!("{name} {value}").to_lowercase(), text(value));
+        let (annotation, value) = (format!("{name} {value}").to_lowercase(), text(value));
         let mut numbers = value.split(|character: char| !character.is_ascii_digit());
-        WORDS.iter().any(|word| both.contains(word))
+        WORDS.iter().any(|word| annotation.contains(word))
             && numbers.any(|number| number != port && old_ports.contains(&number))
     };
     let stale: Vec<String> =
@@ -274,12 +276,12 @@ pub fn network(values: &mut Transfer) {
 /// Carries over scheduled snapshots. A PVC created by the chart is not reused, because it is deleted with the
 /// Helm release.
 pub fn snapshots(values: &mut Transfer) {
-    let claim = "disasterRecovery.pvc.existingClaim";
+    let pvc_path = "disasterRecovery.pvc.existingClaim";
     if !values.take_switch("disasterRecovery.enabled") {
         return;
     }
-    match values.take(claim).filter(|name| name != "") {
-        Some(name) => values.set("backup.claim", name, claim, ""),
+    match values.take(pvc_path).filter(|name| name != "") {
+        Some(name) => values.set("backup.claim", name, pvc_path, ""),
         None => values.set(
             "backup.claim",
             format!("{}-backups", values.name()),
@@ -288,6 +290,6 @@ pub fn snapshots(values: &mut Transfer) {
         ),
     }
     values.set("backup.image", "etcdctl-stack", "", "name your registry; `etcdctl-stack image` writes it");
-    values.carry("disasterRecovery.cronjob.schedule", "backup.schedule", same);
-    values.carry("disasterRecovery.cronjob.snapshotHistoryLimit", "backup.keep", same);
+    values.carry("disasterRecovery.cronjob.schedule", "backup.schedule", unchanged);
+    values.carry("disasterRecovery.cronjob.snapshotHistoryLimit", "backup.keep", unchanged);
 }
