@@ -57,7 +57,7 @@ impl Source<'_> {
         let reported = async |found: &Object| {
             let reported = result(found).and_then(|json| serde_json::from_str::<Reported>(json).ok());
             let missing_report =
-                || Error::NotStored(format!("{} did not say what it has stored", pod.key.name));
+                || Error::NotStored(format!("{} did not report which snapshot it stored", pod.key.name));
             reported.and_then(|reported| reported.stored).map(Some).ok_or_else(missing_report)
         };
         let task = Task::Save { is_proven: saving.is_proven };

@@ -40,9 +40,9 @@ pub enum Failure {
     ProofNotWritten { file: PathBuf, reason: io::Error },
     #[error("cannot write to `{SHARED}`: {0}")]
     NotShared(io::Error),
-    #[error("cannot read what was saved: {0}")]
+    #[error("cannot read the details of the saved snapshot: {0}")]
     NotHandedOver(io::Error),
-    #[error("the copy cannot be read: {0}")]
+    #[error("the restored cluster cannot be read: {0}")]
     CopyUnread(etcd::Error),
 }
 
@@ -64,14 +64,14 @@ impl Failure {
             }
             Failure::NotProven(error, file) => (error, Some(file_kept_message(file))),
             Failure::Differs(_) => {
-                return Some("check the members with `status`, then save another one".to_owned());
+                return Some("check the members with `status`, then save another snapshot".to_owned());
             }
             Failure::Damaged(_) => return Some("`etcdctl-stack backups FILE` lists the others".to_owned()),
             Failure::Store(error) => return error.help(),
             _ => return None,
         };
         let cause_help = match error {
-            Error::Evicted(..) => "this says nothing about the snapshot: try again",
+            Error::Evicted(..) => "an eviction does not mean that the snapshot is damaged; try again",
             _ if error.is_disk_request_rejected() => {
                 "a drill needs twice the snapshot's size: ask for a LimitRange or quota that allows that"
             }

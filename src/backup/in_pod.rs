@@ -99,7 +99,7 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
     let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) =
         (&stored.location, read_handover()?)
     else {
-        return unproven("the member did not tell its hash");
+        return unproven("the member did not report its hash");
     };
     fs::remove_file(Path::new(SHARED).join(SNAPSHOT)).map_err(Failure::NotShared)?;
     match store.with_log(async |log| log.prove(new, hash, Path::new(SHARED)).await).await? {

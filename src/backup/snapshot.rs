@@ -160,7 +160,7 @@ impl Error {
             Error::Exists(_) => "try again in a second, or choose another folder with --snapshot-dir",
             Error::Folder { .. } => "choose another folder with --snapshot-dir",
             Error::File { .. } if self.is_damage() => "choose another snapshot",
-            Error::File { .. } => "run this where the file is",
+            Error::File { .. } => "run this command on the machine that has the file",
             Error::Another(_) => "name a copy of it with `--restore SNAPSHOT`",
         }
     }

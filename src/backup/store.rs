@@ -145,8 +145,8 @@ impl Error {
                 Some(format!("name one instead: {}", each.reduce(|joined, choice| format!("{joined}. Or {choice}"))?))
             }
             Error::NoBucket => Some(
-                "`backup.continuous` writes one. Without it, name a snapshot; or a revision with `--prefix`, which \
-                 `etcdctl-stack changes` finds"
+                "`backup.continuous` enables the change log. Without it, name a snapshot, or use `--prefix` with a \
+                 revision from `etcdctl-stack changes`"
                     .to_owned(),
             ),
             Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
@@ -271,7 +271,8 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
     let renamed = || {
         Error::Address(
             base.to_string(),
-            "is not named as this tool names snapshots, so it has no change log".to_owned(),
+            "does not follow this tool's naming scheme for snapshots, so its change log cannot be found"
+                .to_owned(),
         )
     };
     let (log, _) = Log::beside(&bucket, base).ok_or_else(renamed)?;
@@ -288,7 +289,7 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
     match Box::pin(store.list_in_passing()).await {
         Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
         Err(why) => Ok(Some(format!(
-            "the change log may have this revision of another cluster, but was not read: {why}"
+            "the change log was not read, so it is unknown whether another cluster also has this revision: {why}"
         ))),
     }
 }
@@ -558,7 +559,7 @@ impl<'a> Store<'a> {
             let is_pvc = self.settings.is_some_and(|backup| backup.bucket.claim().is_some());
             let has_pods = self.settings.is_some_and(|backup| backup.pods().is_some());
             let why = if is_pvc { "it is a PVC" } else { "no variable has credentials for it" };
-            let how = if has_pods { "lets a pod look" } else { "also tries this machine's identity" };
+            let how = if has_pods { "reads it through a pod" } else { "also tries this machine's identity" };
             return Err(format!("{why}; `etcdctl-stack backups FILE` {how}"));
         }
         let listed = tokio::time::timeout(
@@ -580,7 +581,10 @@ impl<'a> Store<'a> {
             _ => Ok(()),
         });
         if let Err(error) = deleted {
-            say(&format!("`{}` is still here as well: {error}", file.display()));
+            say(&format!(
+                "`{}` was uploaded, but the local files could not be deleted: {error}",
+                file.display()
+            ));
         }
         Ok(Location::Bucket(stored))
     }

@@ -85,7 +85,7 @@ impl<'a> Streamer<'a> {
     ) -> Result<Self, String> {
         bucket
             .can_read_back(below)
-            .map_err(|error| format!("nothing could be restored from the log: {error}"))?;
+            .map_err(|error| format!("the change log would not be restorable: {error}"))?;
         let spool = Spool::open(&place.folder.join("segments"))
             .map_err(|error| disk_error_message(place.folder, &error))?;
         let log = Log::of(bucket, below, place.namespace, place.stack);
@@ -153,11 +153,13 @@ impl<'a> Streamer<'a> {
         let mut failure = None;
         loop {
             match self.upload_next().await {
-                Ok(true) if failure.take().is_some() => (self.say)("The bucket takes segments again"),
+                Ok(true) if failure.take().is_some() => {
+                    (self.say)("Segments are being uploaded to the bucket again")
+                }
                 Ok(true) => {}
                 Ok(false) => self.segment_closed.notified().await,
                 Err(error) => {
-                    let text = format!("Segments wait on disk: {error}");
+                    let text = format!("Segments are kept on disk until they can be uploaded: {error}");
                     if failure.replace(text).is_none() {
                         (self.say)(failure.as_deref().unwrap_or_default());
                     }

@@ -27,9 +27,10 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
-const FENCE_NOTE: &str = "this snapshot has the fence of a move, an alarm CORRUPT, so the run will stop once the first member \
-                      runs. Make sure that the source of that move is stopped for good. Then run `etcdctl-stack connect \
-                      FILE -- etcdctl alarm disarm`, and apply again";
+const FENCE_NOTE: &str = "this snapshot has the fence of a move (a CORRUPT alarm that blocks writes), so the run \
+                          will stop once the first member starts. Make sure that the source cluster of that \
+                          move is permanently stopped. Then run \
+                          `etcdctl-stack connect FILE -- etcdctl alarm disarm`, and apply again";
 
 /// Locates a stack's snapshots and restore points.
 pub struct Finder<'a> {
@@ -57,7 +58,7 @@ pub enum Error {
     File { path: PathBuf, error: io::Error },
     #[error("{0}")]
     NoLatest(String),
-    #[error("a file has neither times nor a change log")]
+    #[error("a local snapshot has no timestamps or change log, so only a revision can follow `@`")]
     NoLogInFile,
     #[error("{0}")]
     NotInFile(String),
@@ -187,8 +188,10 @@ impl<'a> Finder<'a> {
         let plain = foreign::as_snapshot(file, &folder, self.allows_bare)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain != file {
-            self.notes
-                .push(format!("`{named}` is now the snapshot `{}`, which stays there", plain.display()));
+            self.notes.push(format!(
+                "`{named}` was converted to the snapshot `{}`, which will be kept",
+                plain.display()
+            ));
         }
         Ok(Location::Local(plain))
     }
@@ -206,7 +209,7 @@ impl<'a> Finder<'a> {
             judge.left_out_by(&latest.path).into_iter().filter(|backup| point.is_none() && backup.is_log());
         for KnownSnapshot { revision, path, .. } in newer_logs {
             self.notes.push(format!(
-                "the change log has more, up to revision {revision}: `--restore {path}` restores that"
+                "the change log has newer writes, up to revision {revision}; use `--restore {path}` to include them"
             ));
         }
         Ok(Location::named(&latest.path)?)

@@ -51,7 +51,7 @@ fn credentials_help(cloud: Cloud) -> String {
     let (usual, others) = match cloud {
         Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
         Cloud::Claim => {
-            return "check `backup.image`, and that the PVC exists in the stack's namespace, has that file, and is open to the members' user".to_owned();
+            return "check `backup.image`, and that the PVC exists in the stack's namespace, contains the file, and is accessible to the user that the members run as".to_owned();
         }
         Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
         Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),

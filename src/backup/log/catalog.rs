@@ -139,7 +139,7 @@ impl Catalog {
             .find_map(|snapshot| snapshot.unreadable.as_deref());
         let doubt = match &heads[..] {
             [only] if is_given_up && Some(only) != judge.source.as_ref() => {
-                Some("other data was chosen since the newest one")
+                Some("different data was chosen after the newest snapshot was saved")
             }
             [_, _, ..] => Some("none has the writes of all others"),
             _ => None,
@@ -279,7 +279,8 @@ impl Catalog {
             (Some(before), Some(after)) => format!("the nearest points are {before}, and {after}"),
             (Some(only), None) | (None, Some(only)) => format!("the nearest point is {only}"),
             (None, None) => {
-                "`backup.continuous` writes one. Without it, name a snapshot, or `latest`".to_owned()
+                "`backup.continuous` enables the change log. Without it, name a snapshot, or `latest`"
+                    .to_owned()
             }
         };
         Error::NoSuchPoint { what, help }

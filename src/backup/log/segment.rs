@@ -163,7 +163,7 @@ impl Segment {
             && revisions.iter().all(|(_, changes)| !changes.is_empty())
             && revisions.last().is_none_or(|(_, changes)| fingerprint(changes) == end.fingerprint);
         if !is_complete || (Id(end.cluster_id), end.first, end.last) != (cluster, name.first, name.last) {
-            return Err("it does not have the revisions that its name says".to_owned());
+            return Err("its revisions do not match its name".to_owned());
         }
         Ok(Segment { revisions, leases, end })
     }

@@ -87,8 +87,8 @@ impl Detour {
     pub fn warning(&self) -> Option<String> {
         (!self.local_only.is_empty()).then(|| {
             format!(
-                "the snapshot is not in the bucket, but only on this machine, in {}: {}. Copy it if this machine is not \
-                 kept. `--strict-snapshot` stops such a run before it deletes or replaces data",
+                "the snapshot is not in the bucket, but only on this machine, in {}: {}. Copy it elsewhere if this \
+                 machine is temporary. `--strict-snapshot` stops such a run before it deletes or replaces data",
                 self.local_only.join(" and "),
                 self.reasons()
             )

@@ -122,7 +122,10 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
             reason: why,
         });
     }
-    report(Update::Note(format!("no pod can read {}, so this machine tries: {why}", backup.bucket)));
+    report(Update::Note(format!(
+        "no pod can read {}, so this machine tries to read it directly: {why}",
+        backup.bucket
+    )));
     state.is_direct = Some(true);
     Ok(None)
 }
@@ -184,13 +187,13 @@ impl Pods {
             }
         }
         Err(format!(
-            "{MAX_RELAY_PODS} other commands have such a pod; try again in {} s",
+            "{MAX_RELAY_PODS} other commands already have a pod for reading backups; try again in {} s",
             START_TIMEOUT.as_secs()
         ))
     }
 
     async fn start(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {
-        let token = hex(&pki::password().ok_or("there are no random numbers")?);
+        let token = hex(&pki::password().ok_or("cannot generate a random token")?);
         let pod = self.create(backup, &sha256(&token.as_str().into())).await?;
         let relay = Relay { dial: tunnel::dial(&self.reader, pod.key.clone(), PROGRESS_PORT), token };
         state.running = Some(RelayPod {

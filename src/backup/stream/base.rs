@@ -43,7 +43,7 @@ impl Streamer<'_> {
                     Ok(())
                 }
                 Ok(_) if recent.len() >= MAX_SNAPSHOTS_PER_WINDOW => Err(format!(
-                    "the cluster has already sent {MAX_SNAPSHOTS_PER_WINDOW} within {} s",
+                    "the cluster has already sent {MAX_SNAPSHOTS_PER_WINDOW} snapshots within {} s",
                     RATE_LIMIT_WINDOW.as_secs()
                 )),
                 Ok(_) => self
@@ -89,7 +89,7 @@ impl Streamer<'_> {
             Ok::<_, bucket::Error>(())
         };
         while let Err(error) = store().await {
-            (self.say)(&format!("A snapshot waits on disk: {error}"));
+            (self.say)(&format!("A snapshot is kept on disk until it can be uploaded: {error}"));
             sleep(RETRY_DELAY).await;
         }
         (self.say)(&format!("Stored {address}"));

@@ -137,7 +137,7 @@ impl Streamer<'_> {
                 pending_reads.pop_front_if(|read| read.revision <= self.last_spooled_revision())
             {
                 if read.cluster_id != cluster_id {
-                    return Err(Interruption::Member(format!("{address} is of another cluster now")));
+                    return Err(Interruption::Member(format!("{address} now belongs to another cluster")));
                 }
                 if let Some(position) = &mut self.spool.borrow_mut().position {
                     position.end.complete = read.sent_at;

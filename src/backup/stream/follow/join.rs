@@ -104,7 +104,7 @@ impl Streamer<'_> {
             }
         }
         let (origin, why) = match (why, &parents[..]) {
-            (None, _) => (Origin::First, format!("cluster {cluster_id} has none yet")),
+            (None, _) => (Origin::First, format!("cluster {cluster_id} has no timeline yet")),
             (Some(why), [parent]) => (Origin::Gap(parent.to_string()), why),
             (Some(why), _) => (Origin::Branch, why),
         };
@@ -225,5 +225,5 @@ async fn start_watch(client: &Client, revision: i64) -> Result<Begun, Interrupti
     };
     timeout(WATCH_START_TIMEOUT, begun)
         .await
-        .map_err(|_| Interruption::Member("its watch does not begin".to_owned()))?
+        .map_err(|_| Interruption::Member("the watch on the member did not start in time".to_owned()))?
 }
