@@ -153,8 +153,12 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: b
     draft.add("resources", resource_rows(etcd));
     draft.add("ports", port_rows(etcd, theirs.peer_service.as_ref()));
     draft.add("service", service_rows(theirs.client_service.as_ref()));
-    let has_volumes = theirs.stateful_set.claim_template().is_some();
-    for (name, rows) in tls::tables(etcd, pod, has_volumes, theirs.asks_for_certificates, has_long_names) {
+    let facts = tls::ClusterFacts {
+        has_volumes: theirs.stateful_set.claim_template().is_some(),
+        asks_for_certificates: theirs.asks_for_certificates,
+        has_long_names,
+    };
+    for (name, rows) in tls::tables(etcd, pod, facts) {
         draft.add(name, rows);
     }
     draft.add("placement", placement_rows(theirs, pod));
@@ -336,9 +340,10 @@ fn pin_etcd_defaults(options: &mut Options, is_certain: impl Fn(&str) -> bool) {
     for (name, default) in [("quota-backend-bytes", "2147483648"), ("auto-compaction-retention", "0")] {
         // For both options, 0 selects the default.
         if options.get(name).is_none_or(|(value, _)| value == "0") {
-            let from = match is_certain(name) {
-                true => "etcd's default, which it ran with",
-                false => "etcd's default; check what it really runs with",
+            let from = if is_certain(name) {
+                "etcd's default, which it ran with"
+            } else {
+                "etcd's default; check what it really runs with"
             };
             options.insert(name.to_owned(), (default.to_owned(), from.to_owned()));
         }

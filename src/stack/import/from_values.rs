@@ -158,14 +158,18 @@ pub fn from_values_files(
     choice: &ValuesChoice,
     names: StackNames,
 ) -> Result<FromValues, UnusableValues> {
-    files.iter().find_map(not_values::refusal).map_or(Ok(()), Err)?;
+    if let Some(error) = files.iter().find_map(not_values::refusal) {
+        return Err(error);
+    }
     let source::EtcdValues { values, place, is_obvious, has_parent, mut notes } =
         source::find(chart, files, choice)?;
     let mut transfer = Transfer::new(chart, values);
     let StackNames { name, namespace, default_name } = names;
     for (key, value, flag) in [("stack.name", name, "--name"), ("stack.namespace", namespace, "--namespace")]
     {
-        value.into_iter().for_each(|value| transfer.set(key, value, flag, ""));
+        if let Some(value) = value {
+            transfer.set(key, value, flag, "");
+        }
     }
     for (path, key, convert) in chart.keys {
         transfer.carry(path, key, *convert);
@@ -180,5 +184,9 @@ pub fn from_values_files(
     let text = transfer.finish(chart, has_parent);
     let help = "choose other names with --name and --namespace";
     let text = text.map_err(|reason| UnusableValues::new(reason, help))?;
-    Ok(FromValues { text, notes: notes.split_off(usize::from(is_obvious)) })
+    if is_obvious {
+        // The first note says where the values were found.
+        notes.remove(0);
+    }
+    Ok(FromValues { text, notes })
 }

@@ -106,7 +106,7 @@ pub fn describe_secret_option(name: String) -> String {
 pub fn wal_on_other_volume(etcd: &Value, pvc_template: Option<&str>) -> Vec<String> {
     let why = "--wal-dir: the cluster cannot be adopted while its write-ahead log is on another volume";
     let is_on_data_volume = pvc_template.and_then(|pvc_template| log_folder(etcd, pvc_template)).is_some();
-    separate_log(etcd).filter(|_| !is_on_data_volume).map(|_| why.to_owned()).into_iter().collect()
+    if separate_log(etcd).is_some() && !is_on_data_volume { vec![why.to_owned()] } else { Vec::new() }
 }
 
 #[cfg(test)]

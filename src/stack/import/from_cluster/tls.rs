@@ -10,20 +10,25 @@ use crate::{
     },
 };
 
+/// Facts about the cluster that its pod template does not show.
+pub struct ClusterFacts {
+    /// Whether the StatefulSet has a PVC template.
+    pub has_volumes: bool,
+    /// Whether the members were observed to request client certificates.
+    pub asks_for_certificates: bool,
+    /// Whether the server certificate only covers pod host names that end in the cluster domain.
+    pub has_long_names: bool,
+}
+
 /// Builds the `[tls.*]` tables. The existing certificates are kept, because a new CA would lock out every
 /// client.
-pub fn tables(
-    etcd: &Value,
-    pod: &Value,
-    has_volumes: bool,
-    asks_for_certificates: bool,
-    has_long_names: bool,
-) -> Vec<(&'static str, Vec<Row>)> {
+pub fn tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static str, Vec<Row>)> {
+    let ClusterFacts { has_volumes, asks_for_certificates, has_long_names } = facts;
     let is_plaintext =
         |name: &str| option(etcd, name).map(|urls| urls.contains("http://") && !urls.contains("https://"));
     let [clients_plain, peers_plain] = ["listen-client-urls", "listen-peer-urls"].map(is_plaintext);
-    let client = Certificate::from_options(etcd, pod, "").filter(|_| clients_plain != Some(true));
-    let peer = Certificate::from_options(etcd, pod, "peer-").filter(|_| peers_plain != Some(true));
+    let client = if clients_plain == Some(true) { None } else { Certificate::from_options(etcd, pod, "") };
+    let peer = if peers_plain == Some(true) { None } else { Certificate::from_options(etcd, pod, "peer-") };
     let is_self_signed = has_self_signed_peers(etcd) && peers_plain != Some(true);
     // Setting a trusted CA is enough to make etcd require client certificates.
     let needs_certificate = asks_for_certificates
@@ -40,20 +45,18 @@ pub fn tables(
     } else if clients_plain.is_some() && !needs_certificate {
         client_rows.push(row("mode", quoted("server"), "clients need no certificate"));
     }
-    let peer_tls_off_note = match () {
-        () if is_self_signed => {
-            Some("members used self-signed certificates; remove it after the first apply")
-        }
-        () if peers_plain == Some(true) && !has_volumes => {
-            Some("until every member has a volume; remove it then")
-        }
-        () => None,
+    let peer_tls_off_note = if is_self_signed {
+        Some("members used self-signed certificates; remove it after the first apply")
+    } else if peers_plain == Some(true) && !has_volumes {
+        Some("until every member has a volume; remove it then")
+    } else {
+        None
     };
     let peer_rows = peer_tls_off_note.map(|note| row("mode", quoted("off"), note)).into_iter().collect();
     vec![
         ("tls.client", client_rows),
         ("tls.peer", peer_rows),
-        ("tls.existing", existing_rows(client, peer.filter(|_| !is_self_signed))),
+        ("tls.existing", existing_rows(client, if is_self_signed { None } else { peer })),
         (
             "tls.existing",
             Vec::from_iter(has_long_names.then(|| row("names_with_domain", "true", "as in its certificate"))),
@@ -78,7 +81,8 @@ impl Certificate {
             .or_else(|| Some((only_mounted_secret(etcd, pod)?, "tls.crt".to_owned())))?;
         let key_in_secret =
             |name: &str| secret_file(name).filter(|(source, _)| *source == secret).map(|(_, key)| key);
-        let (ca, key) = (key_in_secret("trusted-ca-file"), key_in_secret("key-file"));
+        let ca = key_in_secret("trusted-ca-file");
+        let key = key_in_secret("key-file");
         let keys = json!({ "ca": ca.as_deref().unwrap_or("ca.crt"), "cert": cert, "key": key.as_deref().unwrap_or("tls.key") });
         let trust = secret_file("trusted-ca-file")
             .filter(|(source, key)| *source != secret && key == "ca.crt")
@@ -88,8 +92,8 @@ impl Certificate {
 }
 
 fn existing_rows(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> {
-    let (mut rows, mut implied_keys) =
-        (Vec::new(), json!({ "ca": "ca.crt", "cert": "tls.crt", "key": "tls.key" }));
+    let mut rows = Vec::new();
+    let mut implied_keys = json!({ "ca": "ca.crt", "cert": "tls.crt", "key": "tls.key" });
     let peer_table = if client.is_some() { "peer_keys" } else { "keys" };
     for (side, table, certificate) in [("client", "keys", client), ("peer", peer_table, peer)] {
         let Some(Certificate { secret, keys, trust }) = certificate else { continue };
@@ -127,7 +131,7 @@ fn secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)
     let (mount, rest) =
         items(&etcd["volumeMounts"]).filter_map(with_relative_path).min_by_key(|(_, rest)| rest.len())?;
     let (secret, source) = mounted_secret(pod, mount)?;
-    let path_in_volume = mount["subPath"].as_str().filter(|_| rest.is_empty()).unwrap_or(rest);
+    let path_in_volume = if rest.is_empty() { mount["subPath"].as_str().unwrap_or(rest) } else { rest };
     let renamed = items(&source["items"])
         .find(|item| item["path"] == path_in_volume)
         .and_then(|item| item["key"].as_str());
@@ -138,7 +142,10 @@ fn secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)
 /// them. Returns `None` unless the container mounts exactly one Secret.
 fn only_mounted_secret(etcd: &Value, pod: &Value) -> Option<String> {
     let mut secrets = items(&etcd["volumeMounts"]).filter_map(|mount| mounted_secret(pod, mount));
-    let (only, _) = secrets.next().filter(|_| option(etcd, "listen-client-urls").is_none())?;
+    let (only, _) = secrets.next()?;
+    if option(etcd, "listen-client-urls").is_some() {
+        return None;
+    }
     secrets.next().is_none().then_some(only)
 }
 

@@ -66,7 +66,8 @@ fn image(values: &mut Transfer) {
 
 /// Carries over a custom CA as a reference to a Secret, so that its private key stays out of the stack file.
 fn custom_ca(values: &mut Transfer) {
-    let (certificate, key) = (values.take("tls.ca.cert"), values.take("tls.ca.key"));
+    let certificate = values.take("tls.ca.cert");
+    let key = values.take("tls.ca.key");
     match (certificate, key) {
         (Some(_), Some(_)) => {
             let secret = format!("{}-ca", values.name());
@@ -91,7 +92,9 @@ fn extra_sans(values: &mut Transfer) {
     let domain = values.take_changed("baseDomain");
     if let Some(domain) = domain {
         let names = dns_names.get_or_insert_with(|| Value::Array(Vec::new()));
-        names.as_array_mut().into_iter().for_each(|names| names.push(domain.clone()));
+        if let Some(names) = names.as_array_mut() {
+            names.push(domain);
+        }
     }
     let addresses = values.take("tls.server.extraIpAddresses");
     for side in ["server", "peer"] {

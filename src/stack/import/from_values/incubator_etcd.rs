@@ -94,8 +94,8 @@ fn image(values: &mut Transfer) {
 /// Chooses the storage kind. Members get a volume unless `memoryMode` explicitly asks for memory, because the
 /// chart's default of keeping data in the pod loses it when the pod is deleted.
 fn storage(values: &mut Transfer) {
-    let (has_volume, in_memory) =
-        (values.take_switch("persistentVolume.enabled"), values.take_switch("memoryMode"));
+    let has_volume = values.take_switch("persistentVolume.enabled");
+    let in_memory = values.take_switch("memoryMode");
     match (has_volume, in_memory) {
         (true, false) => {}
         (true, true) => {

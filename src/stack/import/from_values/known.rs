@@ -123,7 +123,8 @@ impl<'c> KnownValues<'c> {
     /// Returns the key that sets the table's member count, if only other charts use that key.
     pub fn other_chart_count_key(&self, table: &Value) -> Option<&'static str> {
         let mut all = CHARTS.into_iter().flat_map(member_count_paths);
-        all.find(|path| at(table, path).is_some()).filter(|_| !self.has_member_count(table))
+        let path = all.find(|path| at(table, path).is_some())?;
+        if self.has_member_count(table) { None } else { Some(path) }
     }
 
     /// Returns the path of a member count nested under an unknown key. Only applies to tables that have
@@ -137,7 +138,7 @@ impl<'c> KnownValues<'c> {
         let is_foreign = |name: &&&str| !self.has_values_below(&table[**name]);
         let nested =
             keys.unknown.iter().filter(is_foreign).flat_map(|name| leaves(name, &table[name])).find(is_count);
-        nested.filter(|_| !keys.are_mostly_known() && !self.has_member_count(table))
+        if keys.are_mostly_known() || self.has_member_count(table) { None } else { nested }
     }
 
     fn has_values_below(&self, table: &Value) -> bool {

@@ -11,7 +11,8 @@ use crate::value::{object::items, shell};
 
 /// If `tree` is a Kustomization or a helmfile, returns an error that says where its charts' values are.
 pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
-    let (mut files, mut inline) = (Vec::new(), Vec::new());
+    let mut files = Vec::new();
+    let mut inline = Vec::new();
     for (list, fields) in [
         ("helmCharts", &["valuesFile", "additionalValuesFiles", "valuesInline"][..]),
         ("releases", &["values"]),
@@ -24,7 +25,9 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
                     .map(|(position, item)| (format!("{place}[{position}]"), item));
                 for (place, value) in all.chain([(place.clone(), &release[field])]) {
                     files.extend(value.as_str().map(shell::backquoted));
-                    inline.extend(ValuePath::parse(&place).filter(|_| value.is_object()));
+                    if value.is_object() {
+                        inline.extend(ValuePath::parse(&place));
+                    }
                 }
             }
         }

@@ -18,7 +18,11 @@ pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
             let has_release = |document: &Value| {
                 resources::installations(document, &[]).is_ok_and(|releases| !releases.is_empty())
             };
-            documents.iter().find_map(describe_document).filter(|_| !documents.iter().any(has_release))?
+            let description = documents.iter().find_map(describe_document)?;
+            if documents.iter().any(has_release) {
+                return None;
+            }
+            description
         }
         Err(_) if file.text.lines().any(is_etcd_variable) => "the environment of an etcd member",
         Err(_) => return None,

@@ -25,8 +25,11 @@ impl ValuePath {
     /// Parses a path. Returns `None` if it is malformed or exceeds the limits.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.strip_prefix('.').unwrap_or(text);
+        if text.is_empty() {
+            return Some(Self::default());
+        }
         let mut steps = Vec::new();
-        for part in split_unescaped(text, '.').iter().filter(|_| !text.is_empty()) {
+        for part in split_unescaped(text, '.') {
             let mut pieces = part.split('[');
             steps.push(Step::Key(pieces.next().filter(|key| !key.is_empty())?.to_owned()));
             for index in pieces {
@@ -135,7 +138,9 @@ fn parse_scalar(text: &str) -> Value {
 
 /// Splits `text` at each unescaped separator, and removes the escaping backslashes.
 fn split_unescaped(text: &str, separator: char) -> Vec<String> {
-    let (mut parts, mut part, mut characters) = (Vec::new(), String::new(), text.chars());
+    let mut parts = Vec::new();
+    let mut part = String::new();
+    let mut characters = text.chars();
     while let Some(character) = characters.next() {
         match character {
             '\\' => part.extend(characters.next()),

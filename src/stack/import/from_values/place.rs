@@ -98,7 +98,9 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         })
     });
     [path.clone()].into_iter().chain(enclosing).find_map(|path| {
-        let (table, place, chart) = (path.get(tree)?, path.describe(), known.chart.name);
+        let table = path.get(tree)?;
+        let place = path.describe();
+        let chart = known.chart.name;
         if let Some(key) = other_chart_count_key(known, &path, table) {
             return Some(format!("`{key}` sets the number of members {place}, but not in {chart}"));
         }
@@ -106,7 +108,9 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
             |name: &&str| ["tls", "storage", "persistence"].contains(name) && table[*name].is_object();
         let is_etcd = known.is_etcd_specific(table)
             || (path.depth() == 0 || is_etcd_name(path.name())) && known.has_member_count(table);
-        if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential).filter(|_| is_etcd) {
+        if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential)
+            && is_etcd
+        {
             return Some(format!("`{name}` is a table {place}, but {chart} has none of its keys"));
         }
         let has_options = |name: &&str| {
@@ -114,12 +118,10 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
                 && known.is_etcd_specific(&table[*name])
                 && !known.has_member_count(&table[*name])
         };
-        let name = known
-            .keys(table)
-            .unknown
-            .into_iter()
-            .find(has_options)
-            .filter(|_| known.is_etcd_specific(table))?;
+        let name = known.keys(table).unknown.into_iter().find(has_options)?;
+        if !known.is_etcd_specific(table) {
+            return None;
+        }
         Some(format!("{} has options of etcd {place}, but not in {chart}", shell::backquoted(name)))
     })
 }
@@ -127,7 +129,7 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
 /// Returns the key that sets the member count the way a different chart does. Nested keys are only considered
 /// if the table is named after etcd.
 fn other_chart_count_key(known: &KnownValues, path: &ValuePath, table: &Value) -> Option<String> {
-    let nested = || known.nested_count_key(table).filter(|_| is_etcd_name(path.name()));
+    let nested = || if is_etcd_name(path.name()) { known.nested_count_key(table) } else { None };
     known.other_chart_count_key(table).map(str::to_owned).or_else(nested).map(|key| shell::inert(&key))
 }
 
@@ -147,11 +149,11 @@ fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<Va
     let places = || candidates.iter().copied().filter(|section| section.is_etcd(known));
     match places().filter(|section| disabled_by(section).is_none()).collect::<Vec<_>>().as_slice() {
         [only] => Ok(only.path.clone()),
-        [] => Err(
-            match places()
+        [] => {
+            let disabled = places()
                 .chain(candidates.iter().copied())
-                .find_map(|section| Some((disabled_by(section)?, section)))
-            {
+                .find_map(|section| Some((disabled_by(section)?, section)));
+            Err(match disabled {
                 Some((cause, section)) => {
                     SearchFailure::SwitchedOff { cause, place: Some(section.path.clone()) }
                 }
@@ -159,8 +161,8 @@ fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<Va
                     why: Rejection::MostlyUnknownKeys(candidates[0].path.clone()),
                     guesses: suggested_paths(known, &candidates, &sections),
                 },
-            },
-        ),
+            })
+        }
         several => Err(SearchFailure::Ambiguous(paths(several))),
     }
 }
@@ -173,7 +175,8 @@ fn suggested_paths(known: &KnownValues, candidates: &[&Section], all: &[Section]
     };
     let inside: Vec<&Section> =
         all.iter().filter(is_inside).filter(|section| section.could_be_alias(known)).collect();
-    if inside.is_empty() { candidates } else { &inside }.iter().map(|section| section.path.clone()).collect()
+    let suggested = if inside.is_empty() { candidates } else { inside.as_slice() };
+    suggested.iter().map(|section| section.path.clone()).collect()
 }
 
 /// Returns true if the top level could hold etcd's values, even though there are nested candidates.
@@ -192,7 +195,8 @@ fn try_top_level(
     chart: &str,
     sections: &[Section],
 ) -> Result<ValuePath, SearchFailure> {
-    let (top, keys) = (ValuePath::default(), known.keys(tree));
+    let top = ValuePath::default();
+    let keys = known.keys(tree);
     let has_values = !keys.known.is_empty();
     if let Some(cause) = switched_off::cause(tree, &top) {
         let is_about_etcd = cause.to_lowercase().contains("etcd");
@@ -230,14 +234,16 @@ fn collect_sections<'v>(
     path: &ValuePath,
     is_chart_value: bool,
 ) -> Vec<Section<'v>> {
-    let (mut outer, mut inner) = (Vec::new(), Vec::new());
+    let mut outer = Vec::new();
+    let mut inner = Vec::new();
     for (name, value) in table.as_object().into_iter().flatten() {
         let is_table = match name.as_str() {
             "etcd" => (value.is_object() || value.is_null()) && !known.accepts_key(table, name),
             _ => value.is_object(),
         };
         if is_table && name != "global" && !holds_anchors(name) {
-            let (path, is_chart_value) = (path.join(name), is_chart_value || known.accepts_key(table, name));
+            let path = path.join(name);
+            let is_chart_value = is_chart_value || known.accepts_key(table, name);
             inner.extend(collect_sections(known, value, &path, is_chart_value));
             outer.push(Section { path, table: value, is_chart_value });
         }
@@ -261,10 +267,11 @@ impl Section<'_> {
     /// charts add their own, such as the key prefix that they use in etcd.
     fn is_etcd(&self, known: &KnownValues) -> bool {
         let keys = known.keys(self.table);
-        let fits = match keys.is_empty() {
+        let fits = if keys.is_empty() {
             // At deeper levels, `etcd: {enabled: true}` is more likely an application's option.
-            true => self.path.name() == "etcd" && self.path.depth() <= 2,
-            false => 2 * keys.known.len() >= keys.unknown.len() || known.has_member_count(self.table),
+            self.path.name() == "etcd" && self.path.depth() <= 2
+        } else {
+            2 * keys.known.len() >= keys.unknown.len() || known.has_member_count(self.table)
         };
         let is_etcd_specific = known.is_etcd_specific(self.table) && !is_etcd_companion(self.path.name());
         if self.is_named_after_etcd() { fits || is_etcd_specific } else { fits && is_etcd_specific }

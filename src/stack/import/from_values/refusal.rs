@@ -101,7 +101,8 @@ fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -
 
 /// Explains that the chart accepts few or none of the keys at `path`.
 pub fn describe_unknown_keys(known: &KnownValues, release: &Release, path: &ValuePath) -> String {
-    let (chart, place) = (known.chart.name, path.describe());
+    let chart = known.chart.name;
+    let place = path.describe();
     let Some(keys) = path.get(&release.values).map(|table| known.keys(table)).filter(|keys| !keys.is_empty())
     else {
         return format!("there are no values {place}");
@@ -143,8 +144,10 @@ fn suggest_path_flags(places: &[ValuePath], flags: &str) -> String {
 pub fn choose_release(reason: String, releases: &[&Release]) -> UnusableValues {
     let suggestion = |release: &&Release| {
         let flag = format!("`--values-of {}`", shell::quoted(&release.id));
-        let resource = release.resource.as_ref().filter(|_| release.id.contains(':'));
-        resource.map_or(flag.clone(), |resource| format!("{flag} ({resource})"))
+        match &release.resource {
+            Some(resource) if release.id.contains(':') => format!("{flag} ({resource})"),
+            _ => flag,
+        }
     };
     UnusableValues::new(
         reason,

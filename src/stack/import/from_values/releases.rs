@@ -34,7 +34,8 @@ pub struct Release {
 
 /// Returns the releases that `files` describe. The result is never empty.
 pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
-    let (mut documents, mut notes) = (Vec::new(), Vec::new());
+    let mut documents = Vec::new();
+    let mut notes = Vec::new();
     for (file, ValuesFile { name, text }) in files.iter().enumerate() {
         let yaml = yaml::parse(text).map_err(|reason| file_error(name, reason))?;
         notes.extend(yaml.duplicate_key_line.map(|line| {
@@ -131,7 +132,8 @@ fn group_by_release(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
 
 /// Returns true if `later` patches or overrides the release that `earlier` describes.
 fn extends(later: &InFile<Resource>, earlier: &InFile<Resource>) -> bool {
-    let (patch, base) = (&later.content, &earlier.content);
+    let patch = &later.content;
+    let base = &earlier.content;
     let is_patch = patch.kind == base.kind && later.file != earlier.file;
     (is_patch || is_override(later) && base.kind == "HelmChart")
         && (patch.name == base.name && patch.source == base.source)

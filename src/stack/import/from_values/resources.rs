@@ -95,7 +95,8 @@ pub fn flatten_list(mut document: Value) -> Vec<Value> {
 /// Returns the chart installations that an object describes. References to other objects are resolved in
 /// `all`.
 pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, String> {
-    let (resource, spec) = (Resource::of(object), &object["spec"]);
+    let resource = Resource::of(object);
+    let spec = &object["spec"];
     let name = resource.describe();
     // Flux has a HelmChart too, but it only fetches the chart.
     let is_flux = first_text(object, &["apiVersion"]).contains("fluxcd.io");
@@ -134,10 +135,11 @@ fn read_flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Resu
     release.record_unread_files(items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
     release.record_unread_files(at(spec, "chart.spec.valuesFile").into_iter(), "valuesFile");
     for reference in items(&spec["valuesFrom"]) {
-        let (kind, name) = (first_text(reference, &["kind"]), first_text(reference, &["name"]));
+        let kind = first_text(reference, &["kind"]);
+        let name = first_text(reference, &["name"]);
         let key = reference["valuesKey"].as_str().unwrap_or(DEFAULT_VALUES_KEY);
         // Secrets are never read, because their contents must not end up in a stack file.
-        let object = resolve_reference(reference, &release, all).filter(|_| kind == "ConfigMap");
+        let object = if kind == "ConfigMap" { resolve_reference(reference, &release, all) } else { None };
         release.referenced_files.extend(object.map(|object| object.file));
         let values = object.and_then(|object| object.content["data"].get(key));
         match (values, reference["targetPath"].as_str()) {
@@ -203,7 +205,9 @@ fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, 
     }
     for parameter in items(&helm["parameters"]) {
         release.set(parameter["name"].as_str().unwrap_or_default(), &parameter["value"])?;
-        if let Some((_, value)) = release.settings.last_mut().filter(|_| is_on(&parameter["forceString"])) {
+        if let Some((_, value)) = release.settings.last_mut()
+            && is_on(&parameter["forceString"])
+        {
             *value = parameter["value"].clone();
         }
     }

@@ -1,6 +1,6 @@
 //! Finds etcd's values in the given files, by choosing a release and then a path within its values.
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::{
     Chart, UnusableValues, ValuesChoice, ValuesFile,
@@ -36,11 +36,15 @@ pub fn find(
     files: &[ValuesFile],
     choice: &ValuesChoice,
 ) -> Result<EtcdValues, UnusableValues> {
-    let (known, all) = (KnownValues::of(chart), releases::all(files)?);
+    let known = KnownValues::of(chart);
+    let all = releases::all(files)?;
     let releases = filter_by_name(&all, choice.resource.as_deref())?;
     let is_top = choice.path.as_deref().is_none_or(|path_argument| path_argument == ".");
-    if let ([only], true) = (releases.as_slice(), is_top) {
-        lists::release_list_error(&only.values).map_or(Ok(()), Err)?;
+    if let [only] = releases.as_slice()
+        && is_top
+        && let Some(error) = lists::release_list_error(&only.values)
+    {
+        return Err(error);
     }
     let (release, path) = match &choice.path {
         Some(path_argument) => release_with_path(&known, &releases, path_argument)?,
@@ -80,12 +84,12 @@ fn filter_by_name<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r 
     };
     let found: Vec<&Release> = all.iter().copied().filter(has_name).collect();
     let reason = format!("no resource is named {}", shell::backquoted(name));
-    match found.is_empty() {
-        false => Ok(found),
-        true if all.iter().all(|release| release.resource.is_none()) => {
-            Err(UnusableValues::new(reason, "remove --values-of"))
-        }
-        true => Err(refusal::choose_release(reason, &all)),
+    if !found.is_empty() {
+        Ok(found)
+    } else if all.iter().all(|release| release.resource.is_none()) {
+        Err(UnusableValues::new(reason, "remove --values-of"))
+    } else {
+        Err(refusal::choose_release(reason, &all))
     }
 }
 
@@ -129,6 +133,14 @@ fn suggested_paths(known: &KnownValues, release: &Release) -> Vec<ValuePath> {
     }
 }
 
+/// How well a release matches the search for etcd's values, from worst to best.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Likelihood {
+    NotFound,
+    SwitchedOff,
+    Found,
+}
+
 /// Returns the only release that runs etcd, and the path of etcd's values in it.
 fn search<'r>(
     known: &KnownValues,
@@ -142,11 +154,11 @@ fn search<'r>(
         .map(|release| (*release, place::find(known, &release.values, &release.chart)))
         .collect();
     let likelihood = |place: &Result<ValuePath, SearchFailure>| match place {
-        Ok(_) | Err(SearchFailure::Ambiguous(_)) => 2,
-        Err(SearchFailure::SwitchedOff { .. }) => 1,
-        Err(SearchFailure::NotFound { .. }) => 0,
+        Ok(_) | Err(SearchFailure::Ambiguous(_)) => Likelihood::Found,
+        Err(SearchFailure::SwitchedOff { .. }) => Likelihood::SwitchedOff,
+        Err(SearchFailure::NotFound { .. }) => Likelihood::NotFound,
     };
-    let best = found.iter().map(|(_, place)| likelihood(place)).max().unwrap_or(0);
+    let best = found.iter().map(|(_, place)| likelihood(place)).max().unwrap_or(Likelihood::NotFound);
     found.retain(|(_, place)| likelihood(place) == best);
     match found.as_slice() {
         [(release, Ok(_))] if is_empty(&release.values) && !release.unread.is_empty() => {
@@ -161,7 +173,11 @@ fn search<'r>(
             Err(refusal::search_error(known, release, failure, if releases.len() > 1 { &flag } else { "" }))
         }
         several => {
-            let what = ["no values that are clearly etcd's", "etcd switched off", "values for etcd"][best];
+            let what = match best {
+                Likelihood::NotFound => "no values that are clearly etcd's",
+                Likelihood::SwitchedOff => "etcd switched off",
+                Likelihood::Found => "values for etcd",
+            };
             let several: Vec<&Release> = several.iter().map(|(release, _)| *release).collect();
             Err(refusal::choose_release(format!("{} releases have {what}", several.len()), &several))
         }
@@ -172,12 +188,12 @@ fn search<'r>(
 /// user has to say where.
 fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Release]) -> UnusableValues {
     let objects = join_list(all.iter().filter_map(|object| object.resource.clone()), "and");
-    let help = match all.iter().any(|object| object.values["kind"] == "StatefulSet") {
-        true => "to adopt a running cluster, use `--from NAMESPACE/NAME` without --chart".to_owned(),
-        false if all.len() == 1 => format!("if it holds values, {}", values_path_help(known, first)),
-        false => {
-            "if one holds values, name it with --values-of, and their place with --values-path".to_owned()
-        }
+    let help = if all.iter().any(|object| object.values["kind"] == "StatefulSet") {
+        "to adopt a running cluster, use `--from NAMESPACE/NAME` without --chart".to_owned()
+    } else if all.len() == 1 {
+        format!("if it holds values, {}", values_path_help(known, first))
+    } else {
+        "if one holds values, name it with --values-of, and their place with --values-path".to_owned()
     };
     UnusableValues::new(
         format!("it has no values, HelmRelease, Application or HelmChart, only {objects}"),
@@ -186,7 +202,8 @@ fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Rele
 }
 
 fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table: &Value) -> Vec<String> {
-    let (mut notes, keys) = (release.notes.clone(), known.keys(table));
+    let mut notes = release.notes.clone();
+    let keys = known.keys(table);
     if !release.unread.is_empty() {
         notes.push(format!(
             "{}. If any are for etcd and missing here, {UNREAD_VALUES_HELP}.",
@@ -220,14 +237,16 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
 ///
 /// Only globals that the chart reads are copied, and the outermost parent wins.
 fn subchart_values(chart: &Chart, tree: &Value, path: &ValuePath, mut table: Value) -> Values {
-    let drop_conditions =
-        |table: &mut Map<String, Value>| table.retain(|name, value| !switched_off::is_switch(name, value));
-    table.as_object_mut().into_iter().for_each(drop_conditions);
+    if let Some(fields) = table.as_object_mut() {
+        fields.retain(|name, value| !switched_off::is_switch(name, value));
+    }
     let mut values = Values::new(table);
     let globals = chart.default_values().paths();
     for parent in path.parents().filter_map(|parent| parent.get(tree)) {
         for global in globals.iter().filter(|path| path.starts_with("global.")) {
-            at(parent, global).into_iter().for_each(|value| values.put(global, value.clone()));
+            if let Some(value) = at(parent, global) {
+                values.put(global, value.clone());
+            }
         }
     }
     values

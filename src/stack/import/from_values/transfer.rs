@@ -192,7 +192,8 @@ impl Transfer {
         if is_redundant || value.is_null() {
             return;
         }
-        let (value, is_defaulted) = (inline(&value), self.defaulted.contains(from));
+        let value = inline(&value);
+        let is_defaulted = self.defaulted.contains(from);
         match self.draft.get(table, name) {
             Some(present) if present.value == value || is_defaulted => {}
             Some(present) => {

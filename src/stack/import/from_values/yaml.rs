@@ -35,8 +35,8 @@ pub fn parse(text: &str) -> Result<Yaml, String> {
     // YAML treats a no-break space as part of a key, so text indented with it can parse without an error.
     let is_well_formed = |document: &Value| document.is_object() && !has_invisible_in_key(document);
     let is_misread = !documents.as_ref().is_ok_and(|documents| documents.iter().all(is_well_formed));
-    if let Some(cause) =
-        find_paste_artifact(text).or_else(|| find_template_syntax(text)).filter(|_| is_misread)
+    if let Some(cause) = find_paste_artifact(text).or_else(|| find_template_syntax(text))
+        && is_misread
     {
         return Err(cause);
     }
@@ -99,10 +99,12 @@ fn find_template_syntax(text: &str) -> Option<String> {
         let is_template = [": {{", "- {{"].iter().any(|marker| line.contains(marker))
             || line.starts_with("{{")
             || line.starts_with("{%");
-        let what = match () {
-            () if line.starts_with("resource \"") => "is Terraform, which is not read",
-            () if is_template => "has a template that was not rendered",
-            () => return None,
+        let what = if line.starts_with("resource \"") {
+            "is Terraform, which is not read"
+        } else if is_template {
+            "has a template that was not rendered"
+        } else {
+            return None;
         };
         Some(format!("line {number} {what}; use the output of `helm get values RELEASE`"))
     })

@@ -32,7 +32,8 @@ pub fn domain(values: &mut Transfer) {
 
 /// Merges the global and the per-image pull secrets, as the chart does.
 pub fn pull_secrets(values: &mut Transfer) {
-    let (mut all, mut from) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut from = Vec::new();
     for path in ["global.imagePullSecrets", "image.pullSecrets"] {
         match values.take(path).map(secret_names) {
             Some(Some(Value::Array(mut secrets))) => {
@@ -82,7 +83,9 @@ pub fn storage(values: &mut Transfer) {
     let path = |name: &str| format!("persistentVolumeClaimRetentionPolicy.{name}");
     let has_policy = values.take_switch(&path("enabled"));
     for (when, key) in [("whenScaled", "storage.on_scale_down"), ("whenDeleted", "storage.on_destroy")] {
-        if let Some(policy) = values.take_changed(&path(when)).filter(|_| has_policy) {
+        if let Some(policy) = values.take_changed(&path(when))
+            && has_policy
+        {
             values.set(key, text(&policy).to_lowercase(), &path(when), "");
         }
     }
@@ -103,7 +106,8 @@ pub fn user_and_group(values: &mut Transfer) {
         ("podSecurityContext", "fsGroup", "pod.fs_group"),
     ];
     for (context, name, key) in contexts {
-        let (switch, path) = (format!("{context}.enabled"), format!("{context}.{name}"));
+        let switch = format!("{context}.enabled");
+        let path = format!("{context}.{name}");
         let is_set = values.take_switch(&switch) && contexts_enabled && !values.is_cleared(&path);
         if is_set && !is_left_to_platform {
             values.carry(&path, key, unchanged);
@@ -130,7 +134,8 @@ pub fn service_account(values: &mut Transfer) {
 ///
 /// Chart versions before 6.13 only have `auth.rbac.enabled`. Later ones also accept `auth.rbac.create`.
 fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
-    let (older, newer) = ("auth.rbac.enabled", "auth.rbac.create");
+    let older = "auth.rbac.enabled";
+    let newer = "auth.rbac.create";
     let is_older = values.is_given(older) && !values.is_given(newer);
     let [older_enabled, newer_enabled] = [older, newer].map(|path| values.take_switch(path));
     if is_older && !older_enabled && newer_enabled {
@@ -236,16 +241,18 @@ fn stale_scrape_note(values: &Transfer, annotations: &Map<String, Value>, port: 
     const WORDS: [&str; 4] = ["metric", "scrape", "prometheus", "datadog"];
     let old_ports = ["2379", "9090", values.draft.get("ports", "client").map_or("2379", |row| &row.value)];
     let is_stale = |(name, value): &(&String, &Value)| {
-        let (annotation, value) = (format!("{name} {value}").to_lowercase(), text(value));
+        let annotation = format!("{name} {value}").to_lowercase();
+        let value = text(value);
         let mut numbers = value.split(|character: char| !character.is_ascii_digit());
         WORDS.iter().any(|word| annotation.contains(word))
             && numbers.any(|number| number != port && old_ports.contains(&number))
     };
     let stale: Vec<String> =
         annotations.iter().filter(is_stale).map(|(name, _)| format!("`{name}`")).collect();
-    match stale.is_empty() {
-        true => String::new(),
-        false => format!("metrics are on port {port} now, without TLS; change {}", stale.join(", ")),
+    if stale.is_empty() {
+        String::new()
+    } else {
+        format!("metrics are on port {port} now, without TLS; change {}", stale.join(", "))
     }
 }
 
