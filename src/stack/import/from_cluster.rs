@@ -141,8 +141,11 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: b
         "stack",
         [row("name", quoted(&key.name), "pods are named after it"), row("namespace", quoted(namespace), "")],
     );
-    let version_note =
-        if version == theirs.version { "as it runs" } else { &format!("it runs {}", theirs.version) };
+    let version_note = if version == theirs.version {
+        "as before"
+    } else {
+        &format!("the members currently run {}", theirs.version)
+    };
     let members = theirs.stateful_set.replicas().unwrap_or(1);
     draft.add(
         "cluster",
@@ -279,7 +282,7 @@ fn pod_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
         let all = pod["metadata"][field].as_object().cloned().unwrap_or_default();
         let kept: serde_json::Map<String, Value> =
             all.into_iter().filter(|(name, _)| !is_dropped(name)).collect();
-        (!kept.is_empty()).then(|| row(field, inline(&kept.into()), "others may select by them"))
+        (!kept.is_empty()).then(|| row(field, inline(&kept.into()), "selectors may depend on these labels"))
     };
     // Keep the chart's other labels, because its NetworkPolicy may use them to allow peer traffic.
     let is_managed_label = |name: &str| {
@@ -341,9 +344,9 @@ fn pin_etcd_defaults(options: &mut Options, is_certain: impl Fn(&str) -> bool) {
         // For both options, 0 selects the default.
         if options.get(name).is_none_or(|(value, _)| value == "0") {
             let from = if is_certain(name) {
-                "etcd's default, which it ran with"
+                "etcd's default, which the members currently use"
             } else {
-                "etcd's default; check what it really runs with"
+                "etcd's default; check which value the members actually use"
             };
             options.insert(name.to_owned(), (default.to_owned(), from.to_owned()));
         }
@@ -364,7 +367,7 @@ fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     let directory = claim.and_then(|claim| data_folder(etcd, claim));
     let labels = theirs.selector.iter().map(|(name, value)| (name.clone(), value.clone().into()));
     let labels = Value::Object(labels.collect());
-    let client_note = if theirs.client_service.is_some() { "" } else { "a new one" };
+    let client_note = if theirs.client_service.is_some() { "" } else { "this Service will be created" };
     let mut rows = vec![
         row("peer_service", quoted(service), "part of the members' addresses"),
         row("client_service", quoted(&client), client_note),
@@ -379,7 +382,7 @@ fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
     rows.extend(
         wal_directory.map(|directory| row("wal_dir", quoted(&directory), "--wal-dir, on the same volume")),
     );
-    rows.push(row("labels", inline(&labels), "of all members' pods"));
+    rows.push(row("labels", inline(&labels), "these identify the members' pods"));
     rows.extend(tls::root_password(etcd, &set.body["spec"]["template"]));
     rows
 }

@@ -15,7 +15,7 @@ namespace = "etcd-NAME"
 
 [cluster]
 members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
-# Members refuse volumes without this folder. Keep it unique; it cannot change.
+# Members refuse volumes without this directory. Keep it unique; it cannot change.
 data_folder = "etcd-NAME"
 # version = "3.6.16"          # pin it before you rely on this cluster
 
@@ -36,7 +36,7 @@ data_folder = "etcd-NAME"
 # [[tls.users]]               # a client certificate in Secret NAME-user-app
 # name = "app"
 
-# [guard]                     # a pod that repairs while nobody runs apply
+# [guard]                     # a pod that repairs the cluster automatically
 # image = "etcdctl-stack"     # in your registry; `etcdctl-stack image` writes it
 # repairs = ["certificates", "space"]
 "#;

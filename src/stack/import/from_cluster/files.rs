@@ -39,7 +39,7 @@ pub fn volume_rows(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
     let lists = [("extra_volumes", volumes), ("extra_volume_mounts", mounts)].into_iter();
     lists
         .filter(|(_, entries)| !entries.is_empty())
-        .map(|(key, entries)| row(key, inline(&entries.into()), "an option names a file in it"))
+        .map(|(key, entries)| row(key, inline(&entries.into()), "holds a file that an etcd option refers to"))
         .collect()
 }
 

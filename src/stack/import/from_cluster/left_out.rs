@@ -99,7 +99,7 @@ pub fn take_script_settings(options: &mut Options) -> Vec<String> {
 
 /// Describes an option whose value comes from a Secret, and so must not be written to the stack file.
 pub fn describe_secret_option(name: String) -> String {
-    format!("--{name}: its value comes from a Secret; unless it is secret, copy it here")
+    format!("--{name}: its value comes from a Secret; copy it here if it is not sensitive")
 }
 
 /// Reports a write-ahead log outside the data volume, which members would not find after a restart.

@@ -40,15 +40,15 @@ pub fn tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static s
         client_rows.push(row(
             "accept_plain",
             "true",
-            "clients connect without TLS; remove it once none are left",
+            "clients connect without TLS; remove this line once they all use TLS",
         ));
     } else if clients_plain.is_some() && !needs_certificate {
         client_rows.push(row("mode", quoted("server"), "clients need no certificate"));
     }
     let peer_tls_off_note = if is_self_signed {
-        Some("members used self-signed certificates; remove it after the first apply")
+        Some("members used self-signed certificates; remove this line after the first apply")
     } else if peers_plain == Some(true) && !has_volumes {
-        Some("until every member has a volume; remove it then")
+        Some("remove this line once every member has a volume")
     } else {
         None
     };
@@ -59,7 +59,9 @@ pub fn tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static s
         ("tls.existing", existing_rows(client, if is_self_signed { None } else { peer })),
         (
             "tls.existing",
-            Vec::from_iter(has_long_names.then(|| row("names_with_domain", "true", "as in its certificate"))),
+            Vec::from_iter(has_long_names.then(|| {
+                row("names_with_domain", "true", "the certificate's host names include the cluster domain")
+            })),
         ),
     ]
 }
@@ -101,7 +103,7 @@ fn existing_rows(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<
         rows.extend(
             trust.map(|name| row(format!("{side}_trust"), quoted(&format!("Secret/{name}")), "as before")),
         );
-        rows.extend((keys != implied_keys).then(|| row(table, inline(&keys), "as the options name them")));
+        rows.extend((keys != implied_keys).then(|| row(table, inline(&keys), "taken from etcd's options")));
         implied_keys = keys;
     }
     rows
@@ -119,7 +121,7 @@ pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
             format!("{secret}/{key}")
         }
     };
-    Some(row("root_password", quoted(&reference), "remove it once the cluster is adopted"))
+    Some(row("root_password", quoted(&reference), "remove this line once the cluster is adopted"))
 }
 
 /// Resolves the file path in option `name` to a Secret's name and a key in that Secret.

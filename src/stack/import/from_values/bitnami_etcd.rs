@@ -63,7 +63,7 @@ pub const CHART: Chart = Chart {
         (&["containerSecurityContext", "podSecurityContext", "securityContext"], "members always run without privileges"),
         (&["disasterRecovery"], "see `[backup]`; you create its PVC yourself"),
         (&["extraDeploy"], "create these objects yourself"),
-        (&["serviceAccount"], "a stack does not manage a ServiceAccount; set this on your own"),
+        (&["serviceAccount"], "a stack does not manage a ServiceAccount; set this on a ServiceAccount that you create"),
         (&["extraEnvVarsCM"], "write its variables under `[etcd.extra_env]`"),
         (&["extraEnvVarsSecret"], "a stack file holds no secrets; mount it with `pod.extra_volumes`"),
         (&["global.imageRegistry", "image"], "members run etcd's own image; set `image.repository` to a mirror"),

@@ -33,7 +33,7 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
         }
     }
     let in_files = format!(
-        "the values are in {}: name that with --from instead",
+        "the values are in {}: pass each values file with --from instead",
         join_list(files.iter().cloned(), "and")
     );
     let help = match (files.is_empty(), inline.is_empty()) {

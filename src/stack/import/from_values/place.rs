@@ -122,7 +122,10 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         if !known.is_etcd_specific(table) {
             return None;
         }
-        Some(format!("{} has options of etcd {place}, but not in {chart}", shell::backquoted(name)))
+        Some(format!(
+            "{} has options for etcd {place}, but {chart} does not read them there",
+            shell::backquoted(name)
+        ))
     })
 }
 

@@ -37,7 +37,12 @@ fn add_guard(values: &mut Transfer, repairs: &[&str]) -> bool {
     let members = values.draft.get("cluster", "members").and_then(|row| row.value.parse::<u8>().ok());
     let has_enough = members.is_some_and(|members| members >= 3);
     if has_enough {
-        values.set("guard.image", "etcdctl-stack", "", "name your registry; `etcdctl-stack image` writes it");
+        values.set(
+            "guard.image",
+            "etcdctl-stack",
+            "",
+            "add your registry; `etcdctl-stack image` builds the image",
+        );
         values.set("guard.repairs", json!(repairs), "", "as in the chart, a member without data joins again");
     }
     has_enough

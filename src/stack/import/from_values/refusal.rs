@@ -11,11 +11,11 @@ use crate::value::shell;
 
 /// Advice for values stored outside the given files. They must come first, because inline values override
 /// them.
-pub const UNREAD_VALUES_HELP: &str = "save them to a file, and name it with another --from before this one";
+pub const UNREAD_VALUES_HELP: &str = "save them to a file, and pass it with another --from before this one";
 
 /// Advice on how to include a parent chart's defaults.
 pub const PARENT_DEFAULTS_HELP: &str =
-    "write them to a file with `helm show values`, and name it with the first --from";
+    "write them to a file with `helm show values`, and pass it as the first --from";
 
 /// Advice for values that belong to a different etcd chart.
 const ADOPT_HELP: &str = "to describe the cluster that they run, use `--from NAMESPACE/NAME` without --chart";
@@ -44,7 +44,7 @@ pub fn search_error(
                         suggest_path_flags(std::slice::from_ref(place), flags)
                     )
                 }
-                None => "name their place in this file with --values-path".to_owned(),
+                None => "specify their path in this file with --values-path".to_owned(),
             };
             (
                 format!("etcd is switched off: {cause}"),
@@ -88,7 +88,7 @@ fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -
             // Only print the last segment, because the rest of a URL could contain a password.
             let name = release.chart.rsplit(['/', '@']).find(|part| !part.is_empty()).unwrap_or_default();
             let name = name.split('?').next().unwrap_or_default();
-            format!("no values are clearly etcd's, and the top level belongs to the chart `{name}`")
+            format!("etcd's values were not found, and the top level belongs to the chart `{name}`")
         }
         Rejection::ParentKey(name) => {
             format!("the top level may belong to a parent chart: {chart} has no {}", shell::backquoted(name))
@@ -123,14 +123,16 @@ fn suggest_other_chart(known: &KnownValues, release: &Release, path: &ValuePath)
             && place::find(other, &release.values, &release.chart).is_ok()
     };
     let other = CHARTS.into_iter().map(KnownValues::of).find(fits)?;
-    Some(format!("if the values are for that chart, use `--chart {}`. Otherwise, ", other.chart.name))
+    Some(format!("if the values are for a different chart, try `--chart {}`. Otherwise, ", other.chart.name))
 }
 
 /// Returns advice to pass `--values-path`, suggesting `guesses` if there are any.
 pub fn values_path_help(guesses: &[ValuePath], flags: &str) -> String {
     match guesses {
-        [] => "name the place of etcd's values with --values-path".to_owned(),
-        _ => format!("name the place of etcd's values, perhaps with {}", suggest_path_flags(guesses, flags)),
+        [] => "specify the path of etcd's values with --values-path".to_owned(),
+        _ => {
+            format!("specify the path of etcd's values, perhaps with {}", suggest_path_flags(guesses, flags))
+        }
     }
 }
 

@@ -145,13 +145,13 @@ fn read_flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Resu
         match (values, reference["targetPath"].as_str()) {
             (Some(value), Some(path)) => release.set(path, value)?,
             (Some(values), None) => release.values.push(embedded(values, &format!("{kind}/{name}"))?),
-            (None, _) if name.is_empty() => release.unread.push("what `valuesFrom` names".to_owned()),
+            (None, _) if name.is_empty() => release.unread.push("an entry of `valuesFrom`".to_owned()),
             (None, _) => release.unread.push(format!("{kind} `{name}` (`valuesFrom`)")),
         }
     }
     release.read(spec, "values")?;
     if !is_empty(&spec["postRenderers"]) {
-        release.notes.push("What `postRenderers` change is not carried over.".to_owned());
+        release.notes.push("Changes made by `postRenderers` are not carried over.".to_owned());
     }
     Ok(release)
 }

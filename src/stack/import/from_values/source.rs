@@ -109,7 +109,10 @@ fn release_with_path<'r>(
     match (matching.as_slice(), releases) {
         ([only], _) => Ok((only, path)),
         ([], [only]) => Err(UnusableValues::new(missing, values_path_help(known, only))),
-        ([], _) => Err(UnusableValues::new(missing, "remove --values-path to have them searched")),
+        ([], _) => Err(UnusableValues::new(
+            missing,
+            "remove --values-path to search for etcd's values automatically",
+        )),
         (several, _) => {
             let reason = format!("{} releases have values {}", several.len(), path.describe());
             Err(refusal::choose_release(reason, several))
@@ -174,7 +177,7 @@ fn search<'r>(
         }
         several => {
             let what = match best {
-                Likelihood::NotFound => "no values that are clearly etcd's",
+                Likelihood::NotFound => "no values that clearly belong to etcd",
                 Likelihood::SwitchedOff => "etcd switched off",
                 Likelihood::Found => "values for etcd",
             };
@@ -193,7 +196,8 @@ fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Rele
     } else if all.len() == 1 {
         format!("if it holds values, {}", values_path_help(known, first))
     } else {
-        "if one holds values, name it with --values-of, and their place with --values-path".to_owned()
+        "if one of them holds values, select it with --values-of and specify their path with --values-path"
+            .to_owned()
     };
     UnusableValues::new(
         format!("it has no values, HelmRelease, Application or HelmChart, only {objects}"),
@@ -216,7 +220,9 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
     if keys.is_empty() {
         notes.push("Nothing is set there, so these are the chart's defaults.".to_owned());
     } else if !keys.are_mostly_known() {
-        notes.push("The chart has hardly any of the keys there, so most values are its defaults.".to_owned());
+        notes.push(
+            "The chart recognises few of the keys at that path, so most values are its defaults.".to_owned(),
+        );
     }
     if path.depth() > 0 && (!release.is_other_object || path.parents().any(|parent| parent.name() == "etcd"))
     {

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{transfer::Transfer, typed::text};
 
 /// The comment for `tls.client.accept_plain`.
-pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove it once none are left";
+pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove this line once they all use TLS";
 
 /// Carries over `auth.client`.
 pub fn clients(values: &mut Transfer) {
@@ -37,7 +37,7 @@ pub fn peers(values: &mut Transfer) {
         ["useAutoTLS", "enableAuthentication"].map(|name| values.take_switch(&format!("auth.peer.{name}")));
     if !is_secure && tls_features == [false, false] {
         let from = "auth.peer.secureTransport";
-        values.set("tls.peer.mode", "off", from, "remove it for TLS between members");
+        values.set("tls.peer.mode", "off", from, "remove this line for TLS between members");
     }
     existing_certificates(values, "peer", is_secure);
 }

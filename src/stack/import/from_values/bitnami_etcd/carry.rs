@@ -296,7 +296,12 @@ pub fn snapshots(values: &mut Transfer) {
             "create this PVC",
         ),
     }
-    values.set("backup.image", "etcdctl-stack", "", "name your registry; `etcdctl-stack image` writes it");
+    values.set(
+        "backup.image",
+        "etcdctl-stack",
+        "",
+        "add your registry; `etcdctl-stack image` builds the image",
+    );
     values.carry("disasterRecovery.cronjob.schedule", "backup.schedule", unchanged);
     values.carry("disasterRecovery.cronjob.snapshotHistoryLimit", "backup.keep", unchanged);
 }
