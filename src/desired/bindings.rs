@@ -33,8 +33,13 @@ impl Desired {
 
     /// The users whose applications mount their Secrets in this namespace.
     pub(crate) fn users_in(&self, namespace: &str) -> Vec<&User> {
-        let is_there = |key: &ObjectKey| key.namespace.as_deref() == Some(namespace);
-        self.stack.tls.users.iter().filter(|user| user.mounted.as_ref().is_some_and(is_there)).collect()
+        let is_in_namespace = |key: &ObjectKey| key.namespace.as_deref() == Some(namespace);
+        self.stack
+            .tls
+            .users
+            .iter()
+            .filter(|user| user.mounted.as_ref().is_some_and(is_in_namespace))
+            .collect()
     }
 
     /// Whether a live NetworkPolicy is the one that the stack file describes.
@@ -54,12 +59,12 @@ impl Desired {
         let object = own.unwrap_or_else(|| {
             let mut copy = bare_copy(names, key);
             copy.body["metadata"]["labels"] = json!(self.stack.labels);
-            describe(&mut copy, user);
+            add_user_metadata(&mut copy, user);
             copy
         });
-        let known = self.stack.auth.as_ref().and_then(|auth| auth.users.get(&user.name));
-        let password = known.and_then(|known| {
-            Some(ObjectKey::new(Kind::Secret, &names.namespace, known.password_secret.as_ref()?))
+        let auth_user = self.stack.auth.as_ref().and_then(|auth| auth.users.get(&user.name));
+        let password = auth_user.and_then(|auth_user| {
+            Some(ObjectKey::new(Kind::Secret, &names.namespace, auth_user.password_secret.as_ref()?))
         });
         let values = [
             ("type", "etcd".to_owned()),
@@ -90,18 +95,18 @@ pub(crate) fn named_by(names: &Names, original: &Object) -> Option<Binding> {
 
 /// Annotates a user's certificate Secret with the name of the Secret that the application mounts. If there is no
 /// separate copy, also adds the user's own labels and annotations.
-pub(super) fn mark_original(original: &mut Object, user: &User) {
+pub(super) fn annotate_original(original: &mut Object, user: &User) {
     if let Some(ObjectKey { namespace: Some(namespace), name, .. }) = &user.mounted {
         original.body["metadata"]["annotations"][COPY] = json!(format!("{namespace}/{name}"));
     }
     if user.mounted.as_ref().is_none_or(|key| *key == original.key) {
-        describe(original, user);
+        add_user_metadata(original, user);
     }
 }
 
-fn describe(secret: &mut Object, user: &User) {
-    for (field, all) in [("labels", &user.labels), ("annotations", &user.annotations)] {
-        all.iter().for_each(|(name, value)| secret.body["metadata"][field][name] = json!(value));
+fn add_user_metadata(secret: &mut Object, user: &User) {
+    for (field, entries) in [("labels", &user.labels), ("annotations", &user.annotations)] {
+        entries.iter().for_each(|(name, value)| secret.body["metadata"][field][name] = json!(value));
     }
 }
 

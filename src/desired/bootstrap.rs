@@ -70,16 +70,16 @@ pub(crate) fn set_folder(data: &mut Value, names: &Names, folder: &str) {
 pub(crate) fn log_path(names: &Names, folder: &str) -> String {
     match &names.inherited.wal_dir {
         Some(log) if folder == names.data_folder() => format!("{DATA_MOUNT}/{log}"),
-        _ => usual_log_path(folder),
+        _ => default_wal_path(folder),
     }
 }
 
 /// Returns the WAL path that a live bootstrap ConfigMap sets or implies.
 pub(crate) fn log_path_in(object: &Object) -> Option<String> {
-    object.body["data"][LOG_FOLDER].as_str().map(str::to_owned).or(data_folder(object).map(usual_log_path))
+    object.body["data"][LOG_FOLDER].as_str().map(str::to_owned).or(data_folder(object).map(default_wal_path))
 }
 
-fn usual_log_path(folder: &str) -> String {
+fn default_wal_path(folder: &str) -> String {
     format!("{DATA_MOUNT}/{folder}/member/wal")
 }
 
@@ -105,8 +105,8 @@ impl Window {
             list.split(',').map(|entry| entry.split_once('=')).collect::<Option<_>>()?;
         let members: Vec<usize> =
             entries.iter().map(|(_, url)| names.ordinal_of(url)).collect::<Option<_>>()?;
-        let joins = |ordinal: &&usize| entries.iter().any(|(name, _)| *name == names.member(**ordinal));
-        let ordinal = *members.iter().find(joins)?;
+        let is_joining = |ordinal: &&usize| entries.iter().any(|(name, _)| *name == names.member(**ordinal));
+        let ordinal = *members.iter().find(is_joining)?;
         (state == "existing" && list == join_list(names, ordinal, &members))
             .then_some(Window::Joining { ordinal, members })
     }

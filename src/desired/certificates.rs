@@ -26,25 +26,25 @@ pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
     let existing = &stack.tls.existing;
     let mut all = Vec::new();
     if existing.client.is_none() {
-        let generated = secret(stack, names, names.client_authority(), None, authority(stack, "client"));
+        let generated = secret(stack, names, names.client_authority(), None, ca_request(stack, "client"));
         all.push(SecretRequest { copy_of: names.imported(), ..generated });
     }
     if existing.peer.is_none() {
-        all.push(secret(stack, names, names.peer_authority(), None, authority(stack, "peer")));
+        all.push(secret(stack, names, names.peer_authority(), None, ca_request(stack, "peer")));
     }
     if existing.client.is_none() {
-        all.push(secret(stack, names, names.server_secret(), client.clone(), server(stack, names)));
+        all.push(secret(stack, names, names.server_secret(), client.clone(), server_request(stack, names)));
     }
     if existing.peer.is_none() {
-        all.push(secret(stack, names, names.peer_secret(), peer, peers(stack, names)));
+        all.push(secret(stack, names, names.peer_secret(), peer, peer_request(stack, names)));
     }
     if existing.client.is_none() {
-        all.push(secret(stack, names, names.operator_secret(), client.clone(), user(stack, "root")));
+        all.push(secret(stack, names, names.operator_secret(), client.clone(), user_request(stack, "root")));
     }
-    all.extend(stack.tls.users.iter().map(|wanted| {
-        let request = user(stack, wanted.common_name().unwrap_or_default());
-        let mut secret = secret(stack, names, names.user_secret(wanted), client.clone(), request);
-        super::bindings::mark_original(&mut secret.object, wanted);
+    all.extend(stack.tls.users.iter().map(|user| {
+        let request = user_request(stack, user.common_name().unwrap_or_default());
+        let mut secret = secret(stack, names, names.user_secret(user), client.clone(), request);
+        super::bindings::annotate_original(&mut secret.object, user);
         secret
     }));
     all
@@ -62,9 +62,9 @@ fn secret(
     SecretRequest { object, request, authority, copy_of: None }
 }
 
-fn authority(stack: &Stack, of: &str) -> Request {
+fn ca_request(stack: &Stack, side: &str) -> Request {
     Request {
-        subject: format!("{} {of} authority", stack.name),
+        subject: format!("{} {side} authority", stack.name),
         usage: Usage::Authority,
         dns_names: BTreeSet::new(),
         ip_addresses: BTreeSet::new(),
@@ -72,15 +72,15 @@ fn authority(stack: &Stack, of: &str) -> Request {
     }
 }
 
-fn server(stack: &Stack, names: &Names) -> Request {
-    let mut dns_names: BTreeSet<String> = forms(names, &names.client_service().name).into();
+fn server_request(stack: &Stack, names: &Names) -> Request {
+    let mut dns_names: BTreeSet<String> = service_dns_names(names, &names.client_service().name).into();
     dns_names.insert("localhost".to_owned());
     dns_names.extend(wildcards(names));
     // Clients of an adopted cluster may also connect through the headless Service.
     if !names.inherited.is_nothing() {
         let service = names.peer_service().name;
-        dns_names.extend(forms(names, &service));
-        dns_names.extend(forms(names, &format!("*.{service}")));
+        dns_names.extend(service_dns_names(names, &service));
+        dns_names.extend(service_dns_names(names, &format!("*.{service}")));
     }
     let mut addresses = BTreeSet::from([IpAddr::V4(Ipv4Addr::LOCALHOST), IpAddr::V6(Ipv6Addr::LOCALHOST)]);
     if let Some(advertised) = &stack.service.advertised {
@@ -89,25 +89,25 @@ fn server(stack: &Stack, names: &Names) -> Request {
             None => dns_names.insert(advertised.host.clone()),
         };
     }
-    leaf(stack, "etcd-server", Usage::ServerAndClient, dns_names, addresses, &stack.tls.server)
+    leaf_request(stack, "etcd-server", Usage::ServerAndClient, dns_names, addresses, &stack.tls.server)
 }
 
 /// Requests a peer certificate that lists every ordinal by name. When etcd checks a peer, it resolves exact names
 /// directly. Wildcards need reverse DNS, which is ambiguous if another Service selects the same pods
 /// (`client/pkg/transport/listener_tls.go`).
-fn peers(stack: &Stack, names: &Names) -> Request {
+fn peer_request(stack: &Stack, names: &Names) -> Request {
     let hosts = (0..ORDINALS).map(|ordinal| names.host(ordinal));
     let mut dns_names: BTreeSet<String> =
         hosts.flat_map(|host| [format!("{host}.{}", names.domain), host]).collect();
     dns_names.extend(wildcards(names));
-    leaf(stack, "etcd-peer", Usage::ServerAndClient, dns_names, BTreeSet::new(), &stack.tls.peer)
+    leaf_request(stack, "etcd-peer", Usage::ServerAndClient, dns_names, BTreeSet::new(), &stack.tls.peer)
 }
 
-fn user(stack: &Stack, name: &str) -> Request {
-    leaf(stack, name, Usage::Client, BTreeSet::new(), BTreeSet::new(), &stack.tls.client)
+fn user_request(stack: &Stack, name: &str) -> Request {
+    leaf_request(stack, name, Usage::Client, BTreeSet::new(), BTreeSet::new(), &stack.tls.client)
 }
 
-fn forms(names: &Names, service: &str) -> [String; 4] {
+fn service_dns_names(names: &Names, service: &str) -> [String; 4] {
     let Names { namespace, domain, .. } = names;
     [
         service.to_owned(),
@@ -122,7 +122,7 @@ fn wildcards(names: &Names) -> [String; 2] {
     [format!("{host}.{}", names.domain), host]
 }
 
-fn leaf(
+fn leaf_request(
     stack: &Stack,
     subject: &str,
     usage: Usage,

@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use super::{
     Desired, Names, desired,
     stateful_set::{
-        EDITION_ANNOTATION, GO_MEMORY_LIMIT, allowed_peers, data_folder_limit, limits_peers, skips_addresses,
-        without_address_check,
+        EDITION_ANNOTATION, GO_MEMORY_LIMIT, allowed_peers, data_folder_limit, limits_peers,
+        skip_address_check_argument, skips_addresses,
     },
 };
 use crate::{
@@ -93,13 +93,13 @@ impl NewDefault {
             NewDefault::PeerAddresses => {
                 let is_default = stack.tls.check_peer_addresses.is_none();
                 is_default
-                    && without_address_check(stack).is_some()
+                    && skip_address_check_argument(stack).is_some()
                     && !items(&etcd["args"]).any(skips_addresses)
             }
             NewDefault::NodeDisk => {
                 stack.storage.is_on_node() && data_folder_limit(stack, &template["spec"]).is_some()
             }
-            NewDefault::LogSize => has_usual_log(stack, etcd),
+            NewDefault::LogSize => has_old_wal_defaults(stack, etcd),
             NewDefault::TinyValues => edition >= 1 && has_lower_memory_limit(stack, etcd),
             NewDefault::PeerNames => {
                 allowed_peers(stack, &Names::of(stack)).is_some() && !items(&etcd["args"]).any(limits_peers)
@@ -147,14 +147,15 @@ impl NewDefault {
                 etcd["startupProbe"]["timeoutSeconds"] = json!(5);
             }
             NewDefault::DataFolder => {
-                without_variable(etcd, "DATA_FOLDER");
-                let is_data_dir =
-                    |one: &&mut Value| one.as_str().is_some_and(|one| one.starts_with("--data-dir="));
+                remove_variable(etcd, "DATA_FOLDER");
+                let is_data_dir = |argument: &&mut Value| {
+                    argument.as_str().is_some_and(|argument| argument.starts_with("--data-dir="))
+                };
                 let arguments = etcd["args"].as_array_mut().into_iter().flatten();
                 arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir());
             }
-            NewDefault::PeerAddresses => remove(&mut etcd["args"], skips_addresses),
-            NewDefault::PeerNames => remove(&mut etcd["args"], limits_peers),
+            NewDefault::PeerAddresses => remove_matching(&mut etcd["args"], skips_addresses),
+            NewDefault::PeerNames => remove_matching(&mut etcd["args"], limits_peers),
             NewDefault::NodeDisk => {
                 let volumes = template["spec"]["volumes"].as_array_mut().into_iter().flatten();
                 let data = volumes.filter(|volume| volume["name"] == stack.inherited.claim);
@@ -167,47 +168,49 @@ impl NewDefault {
 
 /// Rebuilds `wanted` with the defaults of the release that created `template`.
 pub fn with_defaults_of(wanted: Desired, template: &Value) -> Desired {
-    let waiting: Vec<NewDefault> =
-        NewDefault::ALL.into_iter().filter(|one| one.is_missing_from(&wanted.stack, template)).collect();
+    let waiting: Vec<NewDefault> = NewDefault::ALL
+        .into_iter()
+        .filter(|change| change.is_missing_from(&wanted.stack, template))
+        .collect();
     if waiting.is_empty() {
         return wanted;
     }
     let mut stack = wanted.stack;
-    waiting.iter().for_each(|one| one.undo_in_stack(&mut stack));
+    waiting.iter().for_each(|change| change.undo_in_stack(&mut stack));
     let mut kept = desired(&stack);
     waiting
         .iter()
-        .for_each(|one| one.undo_in_template(&stack, &mut kept.stateful_set.body["spec"]["template"]));
+        .for_each(|change| change.undo_in_template(&stack, &mut kept.stateful_set.body["spec"]["template"]));
     Desired { pod: kept.pod_of(0), waiting, ..kept }
 }
 
 /// Removes `GOMEMLIMIT` from the etcd container, unless the stack file sets it explicitly.
 pub fn without_go_memory_limit(stack: &Stack, etcd: &mut Value) {
     if !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT) {
-        without_variable(etcd, GO_MEMORY_LIMIT);
+        remove_variable(etcd, GO_MEMORY_LIMIT);
     }
 }
 
-fn without_variable(container: &mut Value, name: &str) {
-    remove(&mut container["env"], |variable| variable["name"] == name);
+fn remove_variable(container: &mut Value, name: &str) {
+    remove_matching(&mut container["env"], |variable| variable["name"] == name);
 }
 
-fn remove(list: &mut Value, is_it: impl Fn(&Value) -> bool) {
+fn remove_matching(list: &mut Value, should_remove: impl Fn(&Value) -> bool) {
     if let Some(items) = list.as_array_mut() {
-        items.retain(|item| !is_it(item));
+        items.retain(|item| !should_remove(item));
     }
 }
 
-fn number(etcd: &Value, name: &str) -> Option<u64> {
+fn numeric_option(etcd: &Value, name: &str) -> Option<u64> {
     option(etcd, name)?.parse().ok()
 }
 
 /// Returns true if the container has etcd's own WAL defaults, and our current defaults differ from them.
-fn has_usual_log(stack: &Stack, etcd: &Value) -> bool {
+fn has_old_wal_defaults(stack: &Stack, etcd: &Value) -> bool {
     let wanted = &stack.etcd;
-    let lacks_files = wanted.log_files.is_some() && number(etcd, "max-wals").is_none();
+    let lacks_files = wanted.log_files.is_some() && numeric_option(etcd, "max-wals").is_none();
     wanted.has_default_snapshot_count
-        && number(etcd, "snapshot-count") == Some(USUAL_SNAPSHOT_COUNT)
+        && numeric_option(etcd, "snapshot-count") == Some(USUAL_SNAPSHOT_COUNT)
         && (wanted.snapshot_count != USUAL_SNAPSHOT_COUNT || lacks_files)
 }
 
@@ -217,7 +220,7 @@ fn has_lower_memory_limit(stack: &Stack, etcd: &Value) -> bool {
     let limit = etcd["resources"]["limits"]["memory"].as_str().and_then(|text| text.parse::<Quantity>().ok());
     let former = |quota| stack.limit_without_tiny_values(quota);
     limit.is_some()
-        && limit == number(etcd, "quota-backend-bytes").and_then(former)
+        && limit == numeric_option(etcd, "quota-backend-bytes").and_then(former)
         && former(stack.etcd.quota).as_ref() < stack.resources.limits.get("memory")
 }
 

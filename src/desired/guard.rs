@@ -14,7 +14,7 @@ mod role;
 mod view;
 
 pub(crate) use deployment::{PORT, SNAPSHOTS, pod_labels};
-pub(super) use deployment::{lasting_pod, serving};
+pub(super) use deployment::{configure_long_running, long_running_pod};
 pub use mandate::approved;
 pub(crate) use role::{Rule, rules_to_repair};
 pub(crate) use view::{VIEW, how_to_grant, repairs_with_a_view};

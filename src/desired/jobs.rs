@@ -22,13 +22,14 @@ pub const SHARED: &str = "/incoming";
 
 /// Every CronJob of a stack.
 pub fn cron_jobs(stack: &Stack, names: &Names) -> Vec<Object> {
-    let defragment = stack.maintenance.as_ref().map(|it| maintenance::defragment(stack, names, it));
-    let backup = stack.backup.as_ref().and_then(|it| backup::save(stack, names, it));
+    let defragment =
+        stack.maintenance.as_ref().map(|settings| maintenance::defragment(stack, names, settings));
+    let backup = stack.backup.as_ref().and_then(|settings| backup::save(stack, names, settings));
     defragment.into_iter().chain(backup).collect()
 }
 
 /// Returns true if the stack has defragmentation or backup pods, which connect to the members.
-pub fn asks_members(stack: &Stack) -> bool {
+pub fn has_client_jobs(stack: &Stack) -> bool {
     stack.maintenance.is_some() || stack.bucket_for_pods().is_some()
 }
 

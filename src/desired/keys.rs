@@ -5,10 +5,10 @@ use crate::value::{field::is_in, object::Kind};
 /// An object kind, a field (including its children), and the stack file keys that can affect the field.
 type Row = (Kind, &'static str, &'static [&'static str]);
 
-const ETCD: &str = "spec.template.spec.containers[etcd]";
+const ETCD_CONTAINER_PATH: &str = "spec.template.spec.containers[etcd]";
 
 /// Fields of one kind, except those of the etcd container.
-const OF_A_KIND: &[Row] = &[
+const FIELDS_BY_KIND: &[Row] = &[
     (Kind::StatefulSet, "spec.replicas", &["cluster.members"]),
     (Kind::StatefulSet, "spec.template.metadata.labels", &["pod.labels"]),
     (Kind::StatefulSet, "spec.template.metadata.annotations", &["pod.annotations"]),
@@ -37,7 +37,7 @@ const OF_A_KIND: &[Row] = &[
 ];
 
 /// Fields of the etcd container, with paths relative to the container.
-const OF_ETCD: &[(&str, &[&str])] = &[
+const ETCD_FIELDS: &[(&str, &[&str])] = &[
     (".image", &["cluster.version", "image.repository", "image.tag", "image.digest"]),
     (".resources.requests.ephemeral-storage", &["resources.requests", "storage.size"]),
     (".resources.requests", &["resources.requests"]),
@@ -56,7 +56,7 @@ const OF_ETCD: &[(&str, &[&str])] = &[
 ];
 
 /// Fields of the volume claim template, with paths relative to the template.
-const OF_CLAIMS: &[(&str, &[&str])] = &[
+const PVC_TEMPLATE_FIELDS: &[(&str, &[&str])] = &[
     ("spec.resources", &["storage.size"]),
     ("spec.storageClassName", &["storage.class"]),
     ("metadata.labels", &["storage.labels"]),
@@ -64,16 +64,17 @@ const OF_CLAIMS: &[(&str, &[&str])] = &[
 ];
 
 /// Fields of every kind.
-const OF_ALL: &[(&str, &[&str])] = &[("metadata.labels", &["stack.labels"])];
+const COMMON_FIELDS: &[(&str, &[&str])] = &[("metadata.labels", &["stack.labels"])];
 
 /// Returns the stack file keys that can affect a field, or an empty slice if they are unknown.
 pub fn keys(kind: Kind, field: &str) -> &'static [&'static str] {
-    let of_etcd = if kind == Kind::StatefulSet { field.strip_prefix(ETCD) } else { None };
-    let in_etcd = of_etcd.and_then(|rest| OF_ETCD.iter().find(|row| is_in(rest, row.0)));
+    let etcd_field = if kind == Kind::StatefulSet { field.strip_prefix(ETCD_CONTAINER_PATH) } else { None };
+    let in_etcd = etcd_field.and_then(|rest| ETCD_FIELDS.iter().find(|row| is_in(rest, row.0)));
     // In an adopted cluster, the volume claim template can have any name.
     let claim = field.strip_prefix("spec.volumeClaimTemplates[").and_then(|rest| rest.split_once("]."));
-    let in_claims = || OF_CLAIMS.iter().find(|row| claim.is_some_and(|(_, rest)| is_in(rest, row.0)));
-    let of_kind = || OF_A_KIND.iter().find(|row| row.0 == kind && is_in(field, row.1)).map(|row| row.2);
-    let of_all = || OF_ALL.iter().find(|row| is_in(field, row.0)).map(|row| row.1);
-    in_etcd.or_else(in_claims).map(|row| row.1).or_else(of_kind).or_else(of_all).unwrap_or_default()
+    let in_claims =
+        || PVC_TEMPLATE_FIELDS.iter().find(|row| claim.is_some_and(|(_, rest)| is_in(rest, row.0)));
+    let by_kind = || FIELDS_BY_KIND.iter().find(|row| row.0 == kind && is_in(field, row.1)).map(|row| row.2);
+    let common = || COMMON_FIELDS.iter().find(|row| is_in(field, row.0)).map(|row| row.1);
+    in_etcd.or_else(in_claims).map(|row| row.1).or_else(by_kind).or_else(common).unwrap_or_default()
 }

@@ -8,7 +8,7 @@ use std::{
 
 use crate::value::object::{Object, items};
 
-type Texts = BTreeMap<String, String>;
+type StringMap = BTreeMap<String, String>;
 
 /// The source addresses of connections that a [`Mesh`] sidecar forwards.
 pub const SIDECAR_ADDRESSES: [IpAddr; 2] =
@@ -59,35 +59,36 @@ impl Mesh {
     /// Returns the mesh whose sidecar the pod's or namespace's labels request. The mesh may not be installed.
     pub fn asked_for(namespace: &Object, pod: &Object) -> Option<&'static Mesh> {
         MESHES.iter().find(|mesh| {
-            let (name, no) = mesh.opt_out;
-            let values = |of| mesh.opt_in.iter().filter_map(move |name| Object::label(of, name));
+            let (name, disabled) = mesh.opt_out;
+            let values = |object| mesh.opt_in.iter().filter_map(move |name| Object::label(object, name));
             let deciding = values(pod).chain(values(namespace)).next();
-            deciding.is_some_and(|value| !says_no(value)) && pod.annotation(name) != Some(no)
+            deciding.is_some_and(|value| !is_disabled(value)) && pod.annotation(name) != Some(disabled)
         })
     }
 
     /// Returns true if the pod's annotations let etcd see the real source address of connections to `port`.
     pub fn shows_callers(&self, pod: &Object, port: u16) -> bool {
-        let lists =
-            |ports: &str| ports.split(',').any(|one| one.trim() == "*" || one.trim().parse() == Ok(port));
-        pod.annotation(self.bypass).is_some_and(lists)
+        let includes_port = |ports: &str| {
+            ports.split(',').any(|entry| entry.trim() == "*" || entry.trim().parse() == Ok(port))
+        };
+        pod.annotation(self.bypass).is_some_and(includes_port)
             || pod
                 .annotation("traffic.sidecar.istio.io/includeInboundPorts")
-                .is_some_and(|ports| !lists(ports))
+                .is_some_and(|ports| !includes_port(ports))
             || pod.annotation("sidecar.istio.io/interceptionMode").is_some_and(|mode| mode != "REDIRECT")
     }
 }
 
 /// Disables sidecar injection for a pod, even if its namespace enables it.
-pub fn opt_out(labels: &mut Texts, annotations: &mut Texts) {
+pub fn opt_out(labels: &mut StringMap, annotations: &mut StringMap) {
     for all in [&mut *labels, &mut *annotations] {
-        all.retain(|name, value| !name.ends_with("/inject") || says_no(value));
+        all.retain(|name, value| !name.ends_with("/inject") || is_disabled(value));
     }
     let owned = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
     labels.extend(MESHES.map(|mesh| owned(mesh.opt_out)));
     annotations.extend(OTHER_OPT_OUTS.map(owned));
 }
 
-fn says_no(value: &str) -> bool {
+fn is_disabled(value: &str) -> bool {
     ["false", "disabled"].contains(&value)
 }

@@ -19,25 +19,25 @@ mod quiet_alerts;
 
 /// Returns the monitoring objects that the stack file enables.
 pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
-    let Monitoring { pod_monitor, rules, labels: given, separate_job_labels, .. } = &stack.monitoring;
+    let Monitoring { pod_monitor, rules, labels: extra_labels, separate_job_labels, .. } = &stack.monitoring;
     let monitor = json!({
         "selector": { "matchLabels": names.selector() },
         "podMetricsEndpoints": [{ "port": "metrics" }],
     });
     let job = |job| separate_job_labels.then_some(job);
-    let of_guard = monitor_of_tool(guard::pod_labels(names), job("stack-guard"));
-    let of_streamer = monitor_of_tool(streamer::pod_labels(names), job("stack-streamer"));
+    let guard_monitor = helper_monitor(guard::pod_labels(names), job("stack-guard"));
+    let streamer_monitor = helper_monitor(streamer::pod_labels(names), job("stack-streamer"));
     let groups = json!({ "groups": [{ "name": "etcd", "rules": alerts(stack, names) }] });
     let all = [
         (*pod_monitor, names.monitoring(Kind::PodMonitor), monitor),
-        (*pod_monitor && stack.guard.is_some(), names.guard(Kind::PodMonitor), of_guard),
-        (*pod_monitor && stack.continuous().is_some(), names.streamer(Kind::PodMonitor), of_streamer),
+        (*pod_monitor && stack.guard.is_some(), names.guard(Kind::PodMonitor), guard_monitor),
+        (*pod_monitor && stack.continuous().is_some(), names.streamer(Kind::PodMonitor), streamer_monitor),
         (*rules, names.monitoring(Kind::PrometheusRule), groups),
     ];
     let wanted = all.into_iter().filter(|(wanted, ..)| *wanted);
     let labelled = wanted.map(|(_, key, spec)| {
         let mut object = labels::object(stack, names, key, json!({ "spec": spec }));
-        for (name, value) in given {
+        for (name, value) in extra_labels {
             object.body["metadata"]["labels"][name] = json!(value);
         }
         object
@@ -51,7 +51,7 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
 /// The operator's default job label is `NAMESPACE/NAME`, and etcd's mixin treats every target that matches
 /// `job=~".*etcd.*"` as a member. A custom `job` must therefore not include the name of the namespace, the stack
 /// or this tool.
-fn monitor_of_tool(labels: impl Serialize, job: Option<&str>) -> Value {
+fn helper_monitor(labels: impl Serialize, job: Option<&str>) -> Value {
     let mut endpoint = json!({ "port": "metrics", "honorLabels": true });
     if let Some(job) = job {
         // The operator's schema would fill in `action`, and the list would then differ from ours.
@@ -65,26 +65,26 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let Names { stack: name, namespace, .. } = names;
     let members = usize::from(stack.members);
     let quorum = quorum(members);
-    let of = format!("namespace=\"{namespace}\",pod=~\"{name}-[0-9]+\"");
-    let slowest = |metric: &str| {
-        format!("histogram_quantile(0.99, sum by (pod, le) (rate({metric}_bucket{{{of}}}[5m])))")
+    let selector = format!("namespace=\"{namespace}\",pod=~\"{name}-[0-9]+\"");
+    let p99 = |metric: &str| {
+        format!("histogram_quantile(0.99, sum by (pod, le) (rate({metric}_bucket{{{selector}}}[5m])))")
     };
-    let alert = |name, severity, lasts, expression, summary: &str| {
-        alert(stack, name, severity, lasts, expression, summary)
+    let alert = |name, severity, duration, expression, summary: &str| {
+        alert(stack, name, severity, duration, expression, summary)
     };
-    let absent = [
+    let availability = [
         alert(
             "EtcdNoQuorum",
             "critical",
             "1m",
-            format!("(count(etcd_server_has_leader{{{of}}} == 1) or vector(0)) < {quorum}"),
+            format!("(count(etcd_server_has_leader{{{selector}}} == 1) or vector(0)) < {quorum}"),
             &format!("fewer than {quorum} members have a leader, so it refuses writes"),
         ),
         alert(
             "EtcdMemberMissing",
             "warning",
             "10m",
-            format!("(count(up{{{of}}} == 1) or vector(0)) < {members}"),
+            format!("(count(up{{{selector}}} == 1) or vector(0)) < {members}"),
             &format!("fewer than {members} members answer"),
         ),
     ];
@@ -94,7 +94,7 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "warning",
             "10m",
             format!(
-                "max by (pod) (etcd_mvcc_db_total_size_in_bytes{{{of}}} / etcd_server_quota_backend_bytes{{{of}}}) > 0.8"
+                "max by (pod) (etcd_mvcc_db_total_size_in_bytes{{{selector}}} / etcd_server_quota_backend_bytes{{{selector}}}) > 0.8"
             ),
             "the database of {{ $labels.pod }} has reached 80% of its quota; once it is full, etcd refuses writes",
         ),
@@ -102,53 +102,60 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "EtcdLearnerLeft",
             "warning",
             "30m",
-            format!("max by (pod) (etcd_server_is_learner{{{of}}}) == 1"),
+            format!("max by (pod) (etcd_server_is_learner{{{selector}}}) == 1"),
             "{{ $labels.pod }} is still a learner and does not vote; the next `apply` promotes it",
         ),
         alert(
             "EtcdManyLeaderChanges",
             "warning",
             "5m",
-            format!("max(increase(etcd_server_leader_changes_seen_total{{{of}}}[1h])) > 3"),
+            format!("max(increase(etcd_server_leader_changes_seen_total{{{selector}}}[1h])) > 3"),
             "the leader has changed more than 3 times within an hour",
         ),
         alert(
             "EtcdSlowLog",
             "warning",
             "10m",
-            format!("{} > 0.01", slowest("etcd_disk_wal_fsync_duration_seconds")),
+            format!("{} > 0.01", p99("etcd_disk_wal_fsync_duration_seconds")),
             "{{ $labels.pod }} needs more than 10 ms to write its log: the disk is too slow",
         ),
         alert(
             "EtcdSlowCommits",
             "warning",
             "10m",
-            format!("{} > 0.025", slowest("etcd_disk_backend_commit_duration_seconds")),
+            format!("{} > 0.025", p99("etcd_disk_backend_commit_duration_seconds")),
             "{{ $labels.pod }} needs more than 25 ms to write its database: the disk is too slow",
         ),
     ];
-    let absent = if stack.hibernate { Vec::new() } else { absent.into() };
-    let room = memory_alert(stack, &of)
+    let availability = if stack.hibernate { Vec::new() } else { availability.into() };
+    let optional = memory_alert(stack, &selector)
         .into_iter()
         .chain(volume_alert(stack, names))
         .chain(streamer_alert(stack, names))
         .chain(quiet_alerts::alerts(stack, names));
-    absent.into_iter().chain(running).chain(room).chain(guard_alerts::alerts(stack, names)).collect()
+    availability
+        .into_iter()
+        .chain(running)
+        .chain(optional)
+        .chain(guard_alerts::alerts(stack, names))
+        .collect()
 }
 
 /// Alerts on the minimum heap size over ten minutes, which approximates the live heap. Resident memory would
 /// include the memory-mapped database, which the kernel can reclaim.
-fn memory_alert(stack: &Stack, of: &str) -> Option<Value> {
-    if stack.ownership.tolerate.iter().any(|one| one.field.ends_with("limits.memory")) {
+fn memory_alert(stack: &Stack, selector: &str) -> Option<Value> {
+    if stack.ownership.tolerate.iter().any(|tolerated| tolerated.field.ends_with("limits.memory")) {
         return None;
     }
-    let most = stack.heap_limit()? / 5 * 4;
+    let threshold = stack.heap_limit()? / 5 * 4;
     Some(alert(
         stack,
         "EtcdMemoryNearlyFull",
         "warning",
         "5m",
-        format!("max by (pod) (min_over_time(go_memstats_heap_alloc_bytes{{{of}}}[10m])) > {most}"),
+        format!(
+            "max by (pod) (min_over_time(go_memstats_heap_alloc_bytes{{{selector}}}[10m])) > {threshold}"
+        ),
         "{{ $labels.pod }} needs 80% of the memory that it may use; set a higher `resources.limits.memory`, or \
          members slow down, and may all be killed at once",
     ))
@@ -157,10 +164,11 @@ fn memory_alert(stack: &Stack, of: &str) -> Option<Value> {
 /// Uses the kubelet's volume metrics, because etcd's database size does not include the WAL.
 fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let Names { stack: name, namespace, inherited, .. } = names;
-    let of =
+    let selector =
         format!("namespace=\"{namespace}\",persistentvolumeclaim=~\"{}-{name}-[0-9]+\"", inherited.claim);
-    let free =
-        format!("kubelet_volume_stats_available_bytes{{{of}}} / kubelet_volume_stats_capacity_bytes{{{of}}}");
+    let free = format!(
+        "kubelet_volume_stats_available_bytes{{{selector}}} / kubelet_volume_stats_capacity_bytes{{{selector}}}"
+    );
     (!names.data_in_pods).then(|| {
         alert(
             stack,
@@ -175,8 +183,8 @@ fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
 
 /// Treats a missing metric as lag, because the streamer does not export it until there is a snapshot.
 fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
-    let of = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
-    let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{of}}}) or vector(0))");
+    let selector = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
+    let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{selector}}}) or vector(0))");
     (stack.continuous().is_some() && !stack.hibernate).then(|| {
         alert(
             stack,
@@ -204,7 +212,7 @@ fn alert(
     stack: &Stack,
     alert: &str,
     severity: &str,
-    lasts: &str,
+    duration: &str,
     expression: String,
     summary: &str,
 ) -> Value {
@@ -212,7 +220,7 @@ fn alert(
     let mut labels = json!({ "severity": severity, "stack": name, "namespace": namespace });
     monitoring.alert_labels.iter().for_each(|(name, value)| labels[name] = json!(value));
     json!({
-        "alert": alert, "expr": expression, "for": lasts,
+        "alert": alert, "expr": expression, "for": duration,
         "labels": labels,
         "annotations": {
             "summary": format!("etcd cluster {namespace}/{name}: {summary}"),

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Kubernetes appends 11 characters to the name of a CronJob for its jobs.
-const LONGEST_CRON_JOB: usize = 52;
+const MAX_CRON_JOB_NAME_LENGTH: usize = 52;
 
 /// Names of objects and members of one stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,12 +103,12 @@ impl Names {
 
     /// The client Service.
     pub fn client_service(&self) -> ObjectKey {
-        self.given_or(Kind::Service, self.inherited.client_service.as_ref(), "")
+        self.named_or_default(Kind::Service, self.inherited.client_service.as_ref(), "")
     }
 
     /// The headless Service.
     pub fn peer_service(&self) -> ObjectKey {
-        self.given_or(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
+        self.named_or_default(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
     }
 
     /// The name of the initial data directory on each volume, before any restore.
@@ -177,11 +177,11 @@ impl Names {
 
     /// Shortens the stack's name if the suffix would not fit. A hash keeps names with a common prefix distinct.
     fn cron_job(&self, suffix: &str) -> ObjectKey {
-        if self.stack.len() + suffix.len() <= LONGEST_CRON_JOB {
+        if self.stack.len() + suffix.len() <= MAX_CRON_JOB_NAME_LENGTH {
             return self.key(Kind::CronJob, suffix);
         }
         let end = format!("-{}{suffix}", &sha256_of_text(&self.stack)[..6]);
-        let start: String = self.stack.chars().take(LONGEST_CRON_JOB - end.len()).collect();
+        let start: String = self.stack.chars().take(MAX_CRON_JOB_NAME_LENGTH - end.len()).collect();
         ObjectKey::new(Kind::CronJob, &self.namespace, &format!("{}{end}", start.trim_end_matches('-')))
     }
 
@@ -248,8 +248,8 @@ impl Names {
     /// The server certificate, which every member mounts.
     pub fn server_secret(&self) -> ObjectKey {
         // Older charts have a Secret `NAME-server`, which running pods mount.
-        let part = if self.inherited.is_nothing() { "-server" } else { "-server-tls" };
-        self.secret(self.existing.client.as_ref(), part)
+        let suffix = if self.inherited.is_nothing() { "-server" } else { "-server-tls" };
+        self.secret(self.existing.client.as_ref(), suffix)
     }
 
     /// The peer certificate, which every member mounts.
@@ -262,18 +262,21 @@ impl Names {
         self.secret(self.existing.operator.as_ref(), "-operator")
     }
 
-    fn secret(&self, provided: Option<&Provided>, part: &str) -> ObjectKey {
-        provided.map_or_else(|| self.key(Kind::Secret, part), |provided| self.certificate_in(provided))
+    fn secret(&self, provided: Option<&Provided>, suffix: &str) -> ObjectKey {
+        provided.map_or_else(
+            || self.key(Kind::Secret, suffix),
+            |provided| self.external_certificate_key(provided),
+        )
     }
 
     /// Returns the key that identifies an external certificate, which is normally that of its Secret. A second
     /// certificate in the same Secret gets the name `SECRET:KEY`, which cannot collide with a real object.
-    fn certificate_in(&self, Provided { secret, keys, .. }: &Provided) -> ObjectKey {
+    fn external_certificate_key(&self, Provided { secret, keys, .. }: &Provided) -> ObjectKey {
         let first = [&self.existing.client, &self.existing.peer]
             .into_iter()
             .flatten()
-            .find(|it| it.secret == *secret);
-        let name = if first.is_some_and(|it| it.keys != *keys) {
+            .find(|provided| provided.secret == *secret);
+        let name = if first.is_some_and(|provided| provided.keys != *keys) {
             format!("{secret}:{}", keys[1])
         } else {
             secret.clone()
@@ -290,7 +293,7 @@ impl Names {
     pub fn provided(&self) -> BTreeMap<ObjectKey, &Provided> {
         let Existing { client, peer, operator, .. } = &self.existing;
         let all = [operator, peer, client].into_iter().flatten();
-        all.map(|one| (self.certificate_in(one), one)).collect()
+        all.map(|provided| (self.external_certificate_key(provided), provided)).collect()
     }
 
     /// The client certificate of a user, whose Secret can have any name.
@@ -406,7 +409,7 @@ impl Names {
     }
 
     /// Uses `name` if it is set, and otherwise the stack's name plus `suffix`.
-    fn given_or(&self, kind: Kind, name: Option<&String>, suffix: &str) -> ObjectKey {
+    fn named_or_default(&self, kind: Kind, name: Option<&String>, suffix: &str) -> ObjectKey {
         name.map_or_else(|| self.key(kind, suffix), |name| ObjectKey::new(kind, &self.namespace, name))
     }
 
@@ -424,10 +427,10 @@ mod tests {
 
     #[test]
     fn only_a_name_that_is_too_long_for_a_cron_job_is_shortened() {
-        let of = |length| Names { stack: "a".repeat(length), ..Names::of_a_test() };
-        assert_eq!(of(41).defragment().name, format!("{}-defragment", "a".repeat(41)));
-        assert_eq!(of(45).backup().name, format!("{}-backup", "a".repeat(45)));
-        assert_eq!(of(42).defragment().name, format!("{}-7a5386-defragment", "a".repeat(34)));
-        assert_eq!(of(52).backup().name, format!("{}-6c1b3d-backup", "a".repeat(38)));
+        let with_length = |length| Names { stack: "a".repeat(length), ..Names::of_a_test() };
+        assert_eq!(with_length(41).defragment().name, format!("{}-defragment", "a".repeat(41)));
+        assert_eq!(with_length(45).backup().name, format!("{}-backup", "a".repeat(45)));
+        assert_eq!(with_length(42).defragment().name, format!("{}-7a5386-defragment", "a".repeat(34)));
+        assert_eq!(with_length(52).backup().name, format!("{}-6c1b3d-backup", "a".repeat(38)));
     }
 }

@@ -20,7 +20,7 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     // Always admit the stack's own jobs, guard and streamer.
     let clients = network.clients.clone().map(|mut clients| {
         let pods = json!({ "podSelector": { "matchLabels": schedule::pod_labels(names) } });
-        clients.extend(jobs::asks_members(stack).then_some(pods));
+        clients.extend(jobs::has_client_jobs(stack).then_some(pods));
         let guard = json!({ "podSelector": { "matchLabels": guard::pod_labels(names) } });
         clients.extend(stack.guard.is_some().then_some(guard));
         let streamer = json!({ "podSelector": { "matchLabels": streamer::pod_labels(names) } });

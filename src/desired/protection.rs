@@ -21,7 +21,7 @@ pub const PROTECTION: [(&str, &str); 2] = [
 /// Merges [`PROTECTION`] into `annotations`. Options that are already set keep their values.
 pub fn protected(mut annotations: BTreeMap<String, String>) -> BTreeMap<String, String> {
     for (name, ours) in PROTECTION {
-        let options = with_options(annotations.get(name).map(String::as_str), ours);
+        let options = merge_options(annotations.get(name).map(String::as_str), ours);
         annotations.insert(name.to_owned(), options);
     }
     annotations
@@ -31,7 +31,7 @@ pub fn protected(mut annotations: BTreeMap<String, String>) -> BTreeMap<String, 
 pub fn missing_protection(body: &Value) -> BTreeMap<String, String> {
     let missing = |(name, ours): (&str, &str)| {
         let present = body["metadata"]["annotations"][name].as_str();
-        let wanted = with_options(present, ours);
+        let wanted = merge_options(present, ours);
         (present != Some(wanted.as_str())).then(|| (name.to_owned(), wanted))
     };
     PROTECTION.into_iter().filter_map(missing).collect()
@@ -48,10 +48,12 @@ pub fn is_protection(field: &str, value: Option<&Value>) -> bool {
     }
 }
 
-fn with_options(present: Option<&str>, ours: &str) -> String {
+fn merge_options(present: Option<&str>, ours: &str) -> String {
     let present = present.filter(|options| !options.trim().is_empty());
     let is_set = |option: &&str| {
-        present.is_some_and(|options| options.split(',').any(|one| option_name(one) == option_name(option)))
+        present.is_some_and(|options| {
+            options.split(',').any(|existing| option_name(existing) == option_name(option))
+        })
     };
     present.into_iter().chain(ours.split(',').filter(|option| !is_set(option))).collect::<Vec<_>>().join(",")
 }

@@ -30,9 +30,11 @@ mod listening;
 
 pub use arguments::SERVER_TLS;
 pub(super) use arguments::{
-    ALLOWED_PEERS, allowed_peers, limits_peers, skips_addresses, without_address_check,
+    ALLOWED_PEERS, allowed_peers, limits_peers, skip_address_check_argument, skips_addresses,
 };
-pub use container::{GO_MEMORY_LIMIT, for_data, go_memory_limit, image, locked_down};
+pub use container::{
+    GO_MEMORY_LIMIT, data_security_context, go_memory_limit, image, restricted_security_context,
+};
 pub use listening::{accepted_clients, is_without_clients, without_clients};
 
 /// The pod template annotation that records which edition of the defaults it uses.
@@ -108,20 +110,20 @@ fn pod_spec(stack: &Stack, names: &Names) -> Value {
         // `ETCD_PORT`, and etcd reads its options from those.
         "enableServiceLinks": false,
         "terminationGracePeriodSeconds": pod.termination_grace,
-        "securityContext": security(stack),
+        "securityContext": pod_security_context(stack),
         "containers": [container::etcd(stack, names)],
         "volumes": volumes(stack, names),
     });
     // An adopted volume may contain files owned by root, even if its top directory already has our group.
-    let changes = if names.inherited.is_nothing() { "OnRootMismatch" } else { "Always" };
-    spec["securityContext"]["fsGroupChangePolicy"] = json!(changes);
-    place(&mut spec, stack, names);
-    run_as_members_do(&mut spec, stack);
+    let change_policy = if names.inherited.is_nothing() { "OnRootMismatch" } else { "Always" };
+    spec["securityContext"]["fsGroupChangePolicy"] = json!(change_policy);
+    set_placement(&mut spec, stack, names);
+    apply_member_settings(&mut spec, stack);
     spec
 }
 
 /// Gives a pod spec the members' node selector, tolerations, priority class, ServiceAccount and pull Secrets.
-pub fn run_as_members_do(spec: &mut Value, stack: &Stack) {
+pub fn apply_member_settings(spec: &mut Value, stack: &Stack) {
     let placement = &stack.placement;
     set_if_any(spec, "nodeSelector", &placement.node_selector);
     set_if_any(spec, "tolerations", &placement.tolerations);
@@ -140,7 +142,7 @@ pub fn pull_secrets(stack: &Stack) -> Value {
 }
 
 /// The pod-level `securityContext`.
-pub fn security(stack: &Stack) -> Value {
+pub fn pod_security_context(stack: &Stack) -> Value {
     let pod = &stack.pod;
     if pod.platform_ids {
         return json!({ "runAsNonRoot": true, "seccompProfile": { "type": "RuntimeDefault" } });
@@ -157,13 +159,18 @@ pub fn security(stack: &Stack) -> Value {
 fn volumes(stack: &Stack, names: &Names) -> Value {
     let existing = &stack.tls.existing;
     let ours = [(Side::Client, existing.client.as_ref()), (Side::Peer, existing.peer.as_ref())].map(
-        |(side, provided)| certificate(volume_name(side, provided), &names.mounted(side).name, provided),
+        |(side, provided)| {
+            certificate_volume(volume_name(side, provided), &names.mounted(side).name, provided)
+        },
     );
-    ours.into_iter().chain(stack.pod.extra_volumes.iter().cloned()).chain(in_pod(stack, names)).collect()
+    ours.into_iter()
+        .chain(stack.pod.extra_volumes.iter().cloned())
+        .chain(empty_dir_volume(stack, names))
+        .collect()
 }
 
 /// Returns the `emptyDir` data volume, or `None` if members have PVCs.
-fn in_pod(stack: &Stack, names: &Names) -> Option<Value> {
+fn empty_dir_volume(stack: &Stack, names: &Names) -> Option<Value> {
     let folder = match stack.storage.kind {
         StorageKind::Volume => return None,
         StorageKind::Memory => json!({ "sizeLimit": stack.storage.size, "medium": "Memory" }),
@@ -192,7 +199,7 @@ fn volume_name(side: Side, provided: Option<&Provided>) -> &'static str {
 }
 
 /// Builds a volume with `ca.crt`, `tls.crt` and `tls.key`. An external Secret's keys are mapped to those names.
-pub fn certificate(name: &str, secret: &str, provided: Option<&Provided>) -> Value {
+pub fn certificate_volume(name: &str, secret: &str, provided: Option<&Provided>) -> Value {
     let Some(Provided { secret, keys: [ca, certificate, key], trust }) = provided else {
         return json!({ "name": name, "secret": { "secretName": secret, "defaultMode": 0o440 } });
     };
@@ -208,19 +215,21 @@ pub fn certificate(name: &str, secret: &str, provided: Option<&Provided>) -> Val
     json!({ "name": name, "projected": { "defaultMode": 0o440, "sources": sources } })
 }
 
-fn place(spec: &mut Value, stack: &Stack, names: &Names) {
+fn set_placement(spec: &mut Value, stack: &Stack, names: &Names) {
     let placement = &stack.placement;
     let affinity = placement.affinity.clone().or_else(|| one_per_node(placement.nodes, names));
     if let Some(affinity) = affinity {
         spec["affinity"] = affinity;
     }
-    let spread: Vec<Value> =
-        over_zones(placement.zones, names).into_iter().chain(placement.topology_spread.clone()).collect();
+    let spread: Vec<Value> = zone_spread_constraint(placement.zones, names)
+        .into_iter()
+        .chain(placement.topology_spread.clone())
+        .collect();
     set_if_any(spec, "topologySpreadConstraints", &spread);
 }
 
 fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
-    let term = on_the_node_of(names.selector());
+    let term = same_node_term(names.selector());
     let rule = match spread {
         Spread::Required => json!({ "requiredDuringSchedulingIgnoredDuringExecution": [term] }),
         Spread::Preferred => json!({
@@ -232,11 +241,11 @@ fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
 }
 
 /// Returns a pod affinity term that matches the nodes running pods with these labels.
-pub fn on_the_node_of(labels: BTreeMap<String, String>) -> Value {
+pub fn same_node_term(labels: BTreeMap<String, String>) -> Value {
     json!({ "topologyKey": "kubernetes.io/hostname", "labelSelector": { "matchLabels": labels } })
 }
 
-fn over_zones(spread: Spread, names: &Names) -> Option<Value> {
+fn zone_spread_constraint(spread: Spread, names: &Names) -> Option<Value> {
     let when = spread.when_unsatisfiable()?;
     Some(json!({
         "maxSkew": 1,

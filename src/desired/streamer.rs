@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// The disk space for buffering change log segments while the bucket is unreachable.
-const SEGMENTS: u64 = 5 << 28;
+const SEGMENT_BUFFER_BYTES: u64 = 5 << 28;
 
 /// The labels of the streamer's pod. They match no selector for members, jobs or the guard.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
@@ -32,7 +32,7 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     let backup = stack.continuous().and(stack.backup.as_ref())?;
     let pods = backup.pods()?;
     // The streamer discovers members through the headless Service, so scaling does not change its arguments.
-    let mut arguments = backup::members(stack, names, &[schedule::endpoint(stack, names, 0)]);
+    let mut arguments = backup::connection_arguments(stack, names, &[schedule::endpoint(stack, names, 0)]);
     arguments.push(format!("--service={}.{}.svc", names.peer_service().name, names.namespace));
     arguments.push(format!("--bucket={}", backup.bucket));
     arguments.extend(tool::encoding(backup));
@@ -40,16 +40,16 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     append(&mut container["volumeMounts"], [schedule::operator_mount(stack)]);
     // The streamer must be able to hold several copies of a 64 MiB revision in memory.
     container["resources"]["limits"]["memory"] = json!("512Mi");
-    let mut pod = guard::lasting_pod(stack, names, pod_labels(names));
+    let mut pod = guard::long_running_pod(stack, names, pod_labels(names));
     pod["spec"]["volumes"] =
-        json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator(stack, names)]);
-    tool::open_bucket(&mut pod, &mut container, backup, &pods);
-    guard::serving(&mut container);
+        json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator_volume(stack, names)]);
+    tool::add_bucket_access(&mut pod, &mut container, backup, &pods);
+    guard::configure_long_running(&mut container);
     container["readinessProbe"]["periodSeconds"] = json!(2);
     let spec = &mut pod["spec"];
     (spec["containers"], spec["automountServiceAccountToken"]) = (json!([container]), json!(false));
     spec["terminationGracePeriodSeconds"] = json!(10);
-    disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENTS));
+    disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENT_BUFFER_BYTES));
     disk::reserve_nothing(spec);
     // Normally the old pod runs until the new one has caught up. With encryption, we stop it right away.
     // Otherwise, if the new pod failed to start, the old one could keep storing plaintext or using a withdrawn

@@ -22,19 +22,19 @@ fn no_empty_limits_are_sent() {
 #[test]
 fn scaling_renewing_and_labelling_change_nothing_that_would_restart_a_member() {
     let template = |rest: &str| desired(&stack(rest)).stateful_set.body["spec"]["template"].clone();
-    let one = template("[cluster]\nmembers = 1\n");
+    let baseline = template("[cluster]\nmembers = 1\n");
     for other in [
         "[cluster]\nmembers = 7\n",
         "[cluster]\nmembers = 1\ntoken = \"another\"\n",
         "labels = { team = \"db\" }\nannotations = { note = \"x\" }\n[cluster]\nmembers = 1\n",
         "[cluster]\nmembers = 1\ndomain = \"example.internal\"\n[tls.validity]\nleaf_days = 30\nrenew_before_days = 10\n",
     ] {
-        assert_eq!(template(other), one, "{other}");
+        assert_eq!(template(other), baseline, "{other}");
     }
 }
 
 #[test]
-fn the_policy_for_claims_of_removed_members_is_in_no_object() {
+fn on_scale_down_does_not_affect_any_object() {
     let bodies = |policy: &str| {
         let desired = desired(&stack(&format!("[storage]\non_scale_down = \"{policy}\"\n")));
         desired.objects().into_iter().cloned().collect::<Vec<_>>()
@@ -54,7 +54,7 @@ fn every_ordinal_has_its_own_name_in_the_peer_certificate() {
 }
 
 #[test]
-fn a_policy_lets_in_everyone_somebody_or_nobody() {
+fn network_policy_allows_all_sources_unless_the_file_lists_them() {
     let ingress = |rest: &str| {
         let text = format!("[network]\npolicy = true\n{rest}");
         desired(&stack(&text)).network_policy.expect("a policy").body["spec"]["ingress"].take()
@@ -138,7 +138,7 @@ fn no_object_contains_a_secret_value() {
 }
 
 #[test]
-fn argo_cd_may_prune_no_object_pod_or_claim() {
+fn all_objects_pods_and_pvcs_are_protected_from_argo_cd_pruning() {
     let stack = stack(
         "annotations = { \"argocd.argoproj.io/sync-options\" = \"Validate=false\" }\n\
          [service]\nannotations = { a = \"b\" }\n[network]\npolicy = true\n[monitoring]\nrules = true\n\
@@ -160,7 +160,7 @@ fn argo_cd_may_prune_no_object_pod_or_claim() {
 }
 
 #[test]
-fn the_memory_limit_follows_the_quota_and_go_is_told() {
+fn memory_limit_and_gomemlimit_are_derived_from_the_quota() {
     for (rest, limit, go) in [
         ("", json!("16Gi"), json!("4608MiB")),
         ("[storage]\nsize = \"1Gi\"\n", json!("2Gi"), json!("1843MiB")),
@@ -172,15 +172,16 @@ fn the_memory_limit_follows_the_quota_and_go_is_told() {
     ] {
         let set = desired(&stack(rest)).stateful_set;
         let etcd = set.etcd().unwrap();
-        let told = etcd["env"].as_array().unwrap().iter().filter(|one| one["name"] == "GOMEMLIMIT");
-        let told: Vec<&Value> = told.map(|one| &one["value"]).collect();
+        let go_limits =
+            etcd["env"].as_array().unwrap().iter().filter(|variable| variable["name"] == "GOMEMLIMIT");
+        let go_limits: Vec<&Value> = go_limits.map(|variable| &variable["value"]).collect();
         assert_eq!(etcd["resources"]["limits"]["memory"], limit, "{rest}");
-        assert_eq!(told, [&go][..usize::from(!go.is_null())], "{rest}");
+        assert_eq!(go_limits, [&go][..usize::from(!go.is_null())], "{rest}");
     }
 }
 
 #[test]
-fn the_copy_of_a_drill_is_told_about_its_memory_too() {
+fn drill_pod_sets_gomemlimit() {
     let stack = stack("[resources]\nlimits = { memory = \"2000Mi\" }\n");
     let pod = drill_pod(&stack, &Names::of(&stack), "run");
     assert_eq!(
@@ -190,7 +191,7 @@ fn the_copy_of_a_drill_is_told_about_its_memory_too() {
 }
 
 #[test]
-fn the_log_fits_beside_the_database() {
+fn wal_options_are_derived_from_the_quota_and_request_size() {
     for (rest, options) in [
         ("", "snapshot-count=1228"),
         ("[storage]\nsize = \"1Gi\"\n", "snapshot-count=153 max-wals=3"),
@@ -201,9 +202,10 @@ fn the_log_fits_beside_the_database() {
         ("[etcd]\nquota = \"460Mi\"\nextra_env.ETCD_MAX_WALS = \"9\"\n", "snapshot-count=153"),
     ] {
         let desired = desired(&stack(rest));
-        let arguments = desired.arguments().filter_map(|one| one.as_str()?.strip_prefix("--"));
-        let of_log = arguments.filter(|one| one.starts_with("snapshot-count") || one.starts_with("max-wals"));
-        assert_eq!(of_log.collect::<Vec<_>>().join(" "), options, "{rest}");
+        let arguments = desired.arguments().filter_map(|argument| argument.as_str()?.strip_prefix("--"));
+        let wal_options = arguments
+            .filter(|argument| argument.starts_with("snapshot-count") || argument.starts_with("max-wals"));
+        assert_eq!(wal_options.collect::<Vec<_>>().join(" "), options, "{rest}");
     }
 }
 
@@ -227,17 +229,17 @@ fn the_name_of_the_field_manager_never_changes() {
 }
 
 /// Collects the path of every leaf field. List items are identified by name.
-fn fields(path: &str, value: &Value, found: &mut BTreeSet<String>) {
+fn collect_fields(path: &str, value: &Value, found: &mut BTreeSet<String>) {
     let name = |item: &Value| {
         let name = item.pointer("/metadata/name").or_else(|| item.get("name"))?;
         Some(format!("{path}[{}]", name.as_str()?))
     };
     match value {
         Value::Object(all) => {
-            all.iter().for_each(|(key, value)| fields(&format!("{path}.{key}"), value, found))
+            all.iter().for_each(|(key, value)| collect_fields(&format!("{path}.{key}"), value, found))
         }
         Value::Array(items) if items.iter().all(|item| name(item).is_some()) => {
-            items.iter().for_each(|item| fields(&name(item).expect("it has one"), item, found));
+            items.iter().for_each(|item| collect_fields(&name(item).expect("it has one"), item, found));
         }
         _ => drop(found.insert(path.to_owned())),
     }
@@ -254,7 +256,7 @@ fn no_field_that_was_ever_sent_is_left_out_later() {
             let body = object.body.as_object().expect("fields");
             let named = ["apiVersion", "kind", "metadata"];
             for (name, value) in body.iter().filter(|(name, _)| !named.contains(&name.as_str())) {
-                fields(&format!("{}/{} {name}", object.key.kind, object.key.name), value, &mut found);
+                collect_fields(&format!("{}/{} {name}", object.key.kind, object.key.name), value, &mut found);
             }
         }
         found
@@ -273,7 +275,7 @@ fn no_field_that_was_ever_sent_is_left_out_later() {
 }
 
 #[test]
-fn nobody_is_paged_for_a_cluster_that_hibernates() {
+fn hibernation_removes_the_quorum_alert() {
     let pages = |hibernate: bool| {
         let wanted =
             desired(&stack(&format!("[cluster]\nhibernate = {hibernate}\n[monitoring]\nrules = true\n")));

@@ -24,10 +24,10 @@ pub const PORT: u16 = 2382;
 pub const SNAPSHOTS: &str = super::super::SHARED;
 
 /// The pod annotation that holds a hash of the ServiceAccount's annotations.
-const IDENTITY: &str = "etcdctl-stack/identity-sha256";
+const IDENTITY_ANNOTATION: &str = "etcdctl-stack/identity-sha256";
 
 /// How long the pod stays on a NotReady or unreachable node. Kubernetes defaults to five minutes.
-const LEAVES_AFTER: u32 = 30;
+const DEAD_NODE_TOLERATION_SECONDS: u32 = 30;
 
 /// The labels of the guard's pod. They match no selector for members or jobs.
 pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
@@ -43,19 +43,20 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
         secret: guard.bucket_secret.clone(),
         service_account: uses_identity(stack, guard).then(|| account.clone()),
     };
-    let mut pod = lasting_pod(stack, names, pod_labels(names));
+    let mut pod = long_running_pod(stack, names, pod_labels(names));
     if !guard.service_account_annotations.is_empty() {
         // Workload identity webhooks only read these annotations at pod creation, so a change needs a new pod.
-        pod["metadata"]["annotations"][IDENTITY] = json!(sha256(&json!(guard.service_account_annotations)));
+        pod["metadata"]["annotations"][IDENTITY_ANNOTATION] =
+            json!(sha256(&json!(guard.service_account_annotations)));
     }
     let mut container = container(stack, names, &pods);
     let backup = if stack.guard_saves_snapshots() { stack.backup.as_ref() } else { None };
     if let Some(backup) = backup {
         container["volumeMounts"] = json!([{ "name": "snapshots", "mountPath": SNAPSHOTS }]);
         pod["spec"]["volumes"] = json!([{ "name": "snapshots", "emptyDir": {} }]);
-        tool::open_bucket(&mut pod, &mut container, backup, &pods);
+        tool::add_bucket_access(&mut pod, &mut container, backup, &pods);
     }
-    serving(&mut container);
+    configure_long_running(&mut container);
     let spec = &mut pod["spec"];
     (spec["serviceAccountName"], spec["serviceAccount"]) = (json!(account), json!(account));
     spec["containers"] = json!([container]);
@@ -76,8 +77,8 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
 /// Returns true if the guard authenticates to the bucket as its ServiceAccount. On Azure, this adds a label that
 /// makes a webhook inject environment variables, which would conflict with credentials from a Secret.
 fn uses_identity(stack: &Stack, guard: &Guard) -> bool {
-    let of_backups = stack.backup.as_ref().and_then(|backup| backup.pods()?.service_account);
-    guard.bucket_secret.is_none() || of_backups.is_some() || !guard.service_account_annotations.is_empty()
+    let backup_account = stack.backup.as_ref().and_then(|backup| backup.pods()?.service_account);
+    guard.bucket_secret.is_none() || backup_account.is_some() || !guard.service_account_annotations.is_empty()
 }
 
 /// Returns the guard's image. The tag defaults to the tool's version, so one plan updates both stack and guard.
@@ -90,14 +91,14 @@ fn image(guard: &Guard) -> String {
 fn container(stack: &Stack, names: &Names, pods: &BucketPods) -> Value {
     let mut container = tool::container(stack, pods, "guard", Vec::new());
     container.as_object_mut().map(|fields| fields.shift_remove("volumeMounts"));
-    let of = [format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
-    container["args"] = json!(["guard", "run", of[0], of[1]]);
+    let stack_flags = [format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
+    container["args"] = json!(["guard", "run", stack_flags[0], stack_flags[1]]);
     container["resources"]["requests"]["memory"] = json!("32Mi");
     container
 }
 
 /// Adds the metrics port, readiness probe and malloc setting that a long-running container needs.
-pub fn serving(container: &mut Value) {
+pub fn configure_long_running(container: &mut Value) {
     container["ports"] = json!([{ "name": "metrics", "containerPort": PORT, "protocol": "TCP" }]);
     container["readinessProbe"] = json!({ "httpGet": { "path": "/readyz", "port": "metrics" } });
     // Otherwise glibc keeps the large buffers of each snapshot, and the process grows with every one.
@@ -106,34 +107,34 @@ pub fn serving(container: &mut Value) {
 }
 
 /// Builds the pod template for the guard or the streamer, without containers.
-pub fn lasting_pod(stack: &Stack, names: &Names, labels: BTreeMap<String, String>) -> Value {
+pub fn long_running_pod(stack: &Stack, names: &Names, labels: BTreeMap<String, String>) -> Value {
     let mut metadata = schedule::pod_metadata(stack, names, labels.clone());
     metadata["annotations"]["cluster-autoscaler.kubernetes.io/safe-to-evict"] = json!("true");
-    json!({ "metadata": metadata, "spec": placed(stack, names, labels) })
+    json!({ "metadata": metadata, "spec": spec_avoiding_members(stack, names, labels) })
 }
 
 /// Builds a pod spec that allows the same nodes as the members, but prefers a node without a member.
-fn placed(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value {
+fn spec_avoiding_members(stack: &Stack, names: &Names, own_labels: BTreeMap<String, String>) -> Value {
     let away_from =
-        |labels| json!({ "weight": 100, "podAffinityTerm": stateful_set::on_the_node_of(labels) });
+        |labels| json!({ "weight": 100, "podAffinityTerm": stateful_set::same_node_term(labels) });
     let mut spec = json!({
         "enableServiceLinks": false,
-        "securityContext": stateful_set::security(stack),
+        "securityContext": stateful_set::pod_security_context(stack),
         "affinity": { "podAntiAffinity": {
             "preferredDuringSchedulingIgnoredDuringExecution": [away_from(names.selector())],
         } },
     });
-    stateful_set::run_as_members_do(&mut spec, stack);
-    if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
+    stateful_set::apply_member_settings(&mut spec, stack);
+    if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|affinity| affinity.get("nodeAffinity")) {
         spec["affinity"]["nodeAffinity"] = nodes.clone();
     }
     spec["tolerations"] = tolerations(&spec["tolerations"]);
     // A toleration without a key lets the scheduler pick the dead node again. The old pod is still listed on that
     // node, so we use anti-affinity to avoid it.
-    if items(&spec["tolerations"]).any(|one| one["key"].as_str().is_none_or(str::is_empty)) {
+    if items(&spec["tolerations"]).any(|toleration| toleration["key"].as_str().is_none_or(str::is_empty)) {
         let preferred =
             &mut spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
-        append(preferred, [away_from(own)]);
+        append(preferred, [away_from(own_labels)]);
     }
     spec
 }
@@ -142,11 +143,12 @@ fn placed(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value 
 ///
 /// Members may tolerate a dead node for a long time, because their volumes are there. Our short tolerations come
 /// first, because Kubernetes uses the first match, and a toleration without a key matches every taint.
-fn tolerations(of_members: &Value) -> Value {
+fn tolerations(member_tolerations: &Value) -> Value {
     let taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
-    let brief = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": LEAVES_AFTER });
-    let others = items(of_members).filter(|one| !taints.iter().any(|taint| one["key"] == *taint));
-    taints.map(brief).into_iter().chain(others.cloned()).collect()
+    let short_toleration = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": DEAD_NODE_TOLERATION_SECONDS });
+    let others = items(member_tolerations)
+        .filter(|toleration| !taints.iter().any(|taint| toleration["key"] == *taint));
+    taints.map(short_toleration).into_iter().chain(others.cloned()).collect()
 }
 
 #[cfg(test)]
@@ -155,7 +157,7 @@ mod tests {
     use crate::stack::parse_and_check;
 
     #[test]
-    fn another_identity_makes_a_new_pod_and_only_an_identity_gets_the_label_for_azure() {
+    fn workload_identity_adds_the_azure_label_and_changing_it_recreates_the_pod() {
         let objects = |more: &str| {
             let text = format!(
                 "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 'az://backups'\naccount = 'shop'\nimage = 'tool:1'\n\
@@ -173,18 +175,18 @@ mod tests {
         assert_eq!(account["annotations"]["azure.workload.identity/client-id"], "1");
         assert_ne!(first, second);
         let label = [&plain, &first].map(|pod| pod["labels"]["azure.workload.identity/use"].as_str());
-        assert_eq!((label, plain["annotations"].get(IDENTITY)), ([None, Some("true")], None));
+        assert_eq!((label, plain["annotations"].get(IDENTITY_ANNOTATION)), ([None, Some("true")], None));
     }
 
     #[test]
-    fn it_leaves_a_dead_node_although_members_tolerate_everything() {
+    fn guard_leaves_a_dead_node_even_if_members_tolerate_every_taint() {
         let text = "[stack]\nname = \"a\"\nnamespace = \"b\"\n[guard]\nimage = \"tool\"\n\
                     [placement]\ntolerations = [{ operator = \"Exists\" }]\n";
         let stack = parse_and_check("a.toml", text).expect("a good file").stack;
         let names = Names::of(&stack);
-        let spec = placed(&stack, &names, pod_labels(&names));
+        let spec = spec_avoiding_members(&stack, &names, pod_labels(&names));
         let seconds: Vec<_> =
-            items(&spec["tolerations"]).map(|one| one["tolerationSeconds"].as_u64()).collect();
+            items(&spec["tolerations"]).map(|toleration| toleration["tolerationSeconds"].as_u64()).collect();
         assert_eq!(seconds, [Some(30), Some(30), None]);
         let avoided =
             &spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"][1];

@@ -14,8 +14,8 @@ use crate::{
     },
 };
 
-const HASH: &str = "stack-sha256";
-const SEMANTICS: &str = "plan-semantics";
+const HASH_KEY: &str = "stack-sha256";
+const SEMANTICS_KEY: &str = "plan-semantics";
 
 pub fn data(stack: &Stack, guard: &Guard) -> Value {
     let mut data = Map::new();
@@ -24,15 +24,15 @@ pub fn data(stack: &Stack, guard: &Guard) -> Value {
     for repair in guard.allowed() {
         data.insert(
             format!("{MAY}{repair}"),
-            json!(format!("{}, without asking", words(stack, guard, repair))),
+            json!(format!("{}, without asking", describe_repair(stack, guard, repair))),
         );
     }
-    data.insert(HASH.to_owned(), json!(guard.stack_sha256));
-    data.insert(SEMANTICS.to_owned(), json!(PLAN_SEMANTICS.to_string()));
+    data.insert(HASH_KEY.to_owned(), json!(guard.stack_sha256));
+    data.insert(SEMANTICS_KEY.to_owned(), json!(PLAN_SEMANTICS.to_string()));
     Value::Object(data)
 }
 
-fn words(stack: &Stack, guard: &Guard, repair: Repair) -> String {
+fn describe_repair(stack: &Stack, guard: &Guard, repair: Repair) -> String {
     let snapshot = if guard.skip_snapshot { "with no snapshot" } else { "after a snapshot" };
     let limited = format!("{snapshot}, at most {} times a day", guard.max_replacements);
     match repair {
@@ -70,20 +70,20 @@ fn words(stack: &Stack, guard: &Guard, repair: Repair) -> String {
 /// Fails if the mandate is for other plan semantics, if the file is invalid, or if its hash does not match.
 pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
     let (key, data) = (&mandate.key, &mandate.body["data"]);
-    let other_version = "the guard's image must have the version of the tool that applied the stack";
-    let semantics = data[SEMANTICS].as_str().unwrap_or("none");
+    let version_advice = "the guard's image must have the version of the tool that applied the stack";
+    let semantics = data[SEMANTICS_KEY].as_str().unwrap_or("none");
     if semantics != PLAN_SEMANTICS.to_string() {
         return Err(format!(
-            "`{key}` is for plan semantics {semantics}, but this guard has {PLAN_SEMANTICS}: {other_version}"
+            "`{key}` is for plan semantics {semantics}, but this guard has {PLAN_SEMANTICS}: {version_advice}"
         ));
     }
     let stack = parse_stored("the journal", text).map_err(|findings| {
-        format!("the stack file in the journal has {}: {other_version}", findings.count())
+        format!("the stack file in the journal has {}: {version_advice}", findings.count())
     })?;
     match &stack.stack.guard {
-        Some(guard) if data[HASH] == guard.stack_sha256 => Ok(stack.stack),
+        Some(guard) if data[HASH_KEY] == guard.stack_sha256 => Ok(stack.stack),
         _ => Err(format!(
-            "the stack file in the journal is not the one that `{key}` approves: run `apply`, and note that {other_version}"
+            "the stack file in the journal is not the one that `{key}` approves: run `apply`, and note that {version_advice}"
         )),
     }
 }

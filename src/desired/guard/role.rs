@@ -25,7 +25,7 @@ pub struct Rule {
 }
 
 impl Rule {
-    fn of_any(kind: Kind, verbs: &'static [&'static str]) -> Self {
+    fn for_all_objects(kind: Kind, verbs: &'static [&'static str]) -> Self {
         Rule { group: kind.group_version().0, resource: kind.plural(), verbs, names: BTreeSet::new() }
     }
 
@@ -35,7 +35,7 @@ impl Rule {
         for key in keys {
             kinds.entry(key.kind).or_default().insert(key.name);
         }
-        kinds.into_iter().map(|(kind, names)| Rule { names, ..Rule::of_any(kind, verbs) }).collect()
+        kinds.into_iter().map(|(kind, names)| Rule { names, ..Rule::for_all_objects(kind, verbs) }).collect()
     }
 
     pub(super) fn body(&self) -> Value {
@@ -50,26 +50,31 @@ impl Rule {
 pub fn rules(desired: &Desired, guard: &Guard) -> Vec<Rule> {
     let names = &desired.names;
     let events = Rule { group: "", resource: "events", verbs: &["create"], names: BTreeSet::new() };
-    let mut all = Rule::named(&["get"], read(desired));
+    let mut all = Rule::named(&["get"], objects_read_by_name(desired));
     all.extend(Rule::named(&["list", "watch"], [names.journal(), names.stateful_set()]));
-    all.push(Rule::of_any(Kind::Pod, &["get", "list", "watch"]));
-    all.extend([Rule::of_any(Kind::PersistentVolumeClaim, &["get", "list"]), events]);
+    all.push(Rule::for_all_objects(Kind::Pod, &["get", "list", "watch"]));
+    all.extend([Rule::for_all_objects(Kind::PersistentVolumeClaim, &["get", "list"]), events]);
     all.extend(rules_to_repair(desired, guard.allowed()));
     all
 }
 
-fn read(desired: &Desired) -> Vec<ObjectKey> {
+fn objects_read_by_name(desired: &Desired) -> Vec<ObjectKey> {
     let Desired { stack, names, .. } = desired;
-    let here = |kind: Kind, name: &str| ObjectKey::new(kind, &names.namespace, name);
-    let own = [Kind::ConfigMap, Kind::ServiceAccount, Kind::RbacRole, Kind::RoleBinding, Kind::Deployment];
+    let key_in_namespace = |kind: Kind, name: &str| ObjectKey::new(kind, &names.namespace, name);
+    let guard_kinds =
+        [Kind::ConfigMap, Kind::ServiceAccount, Kind::RbacRole, Kind::RoleBinding, Kind::Deployment];
     let provided = names.provided();
-    let trusted = provided.values().filter_map(|one| one.trust.as_ref()).map(|one| here(one.kind, &one.name));
+    let trusted = provided
+        .values()
+        .filter_map(|source| source.trust.as_ref())
+        .map(|source| key_in_namespace(source.kind, &source.name));
     let users = stack.auth.iter().flat_map(|auth| auth.users.values());
-    let passwords = users.filter_map(|user| Some(here(Kind::Secret, user.password_secret.as_ref()?)));
+    let passwords =
+        users.filter_map(|user| Some(key_in_namespace(Kind::Secret, user.password_secret.as_ref()?)));
     (desired.objects().into_iter().map(|object| object.key.clone()))
-        .chain(own.map(|kind| names.guard(kind)))
+        .chain(guard_kinds.map(|kind| names.guard(kind)))
         .chain([names.journal(), names.lease()])
-        .chain(provided.values().map(|one| here(Kind::Secret, &one.secret)))
+        .chain(provided.values().map(|source| key_in_namespace(Kind::Secret, &source.secret)))
         .chain(trusted)
         .chain(names.imported())
         .chain(passwords)
@@ -80,8 +85,8 @@ fn read(desired: &Desired) -> Vec<ObjectKey> {
 /// Returns the write permissions that these repairs need.
 pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repair>) -> Vec<Rule> {
     let Desired { stack, names, .. } = desired;
-    let most = stack.sizes().and_then(BTreeSet::last).copied().unwrap_or(stack.members);
-    let members = || 0..usize::from(most);
+    let max_members = stack.sizes().and_then(BTreeSet::last).copied().unwrap_or(stack.members);
+    let members = || 0..usize::from(max_members);
     let (mut update, mut patch, mut delete) = (Vec::new(), Vec::new(), Vec::new());
     for repair in repairs {
         update.extend([names.journal(), names.lease()]);

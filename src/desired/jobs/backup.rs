@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::{
     SHARED, append, disk,
-    drill::{Copy, copy},
+    drill::{RestoredCluster, copy},
     receive::{self, key},
     schedule::{self, CLIENT_TLS, endpoints},
     tool,
@@ -35,7 +35,7 @@ use crate::{
 pub const SNAPSHOT: &str = "snapshot.db";
 
 /// The name suffix of the pod that saves a run's snapshot.
-const SAVER: &str = "snapshot";
+const SAVER_SUFFIX: &str = "snapshot";
 
 /// The options for a pod that saves one snapshot.
 #[derive(Clone, Copy, Debug)]
@@ -53,14 +53,15 @@ pub struct Saving {
 /// Builds the backup CronJob. Returns `None` without a schedule or an image.
 pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let (schedule, pods) = (backup.schedule.as_ref()?, backup.pods()?);
-    let of_members = members(stack, names, &endpoints(stack, names));
+    let connection = connection_arguments(stack, names, &endpoints(stack, names));
     let retention = [
         schedule.keep.map(|keep| format!("--keep={keep}")),
         schedule.keep_daily.map(|days| format!("--keep-daily={days}")),
         schedule.continuous.map(|seconds| format!("--continuous={seconds}")),
     ];
-    let more = retention.into_iter().flatten().collect();
-    let parts = Parts { save: of_members.clone(), store: of_members, more, is_proven: true };
+    let store_options = retention.into_iter().flatten().collect();
+    let parts =
+        BackupContainers { save: connection.clone(), store: connection, store_options, is_proven: true };
     let mut job = schedule::cron_job(stack, names, names.backup(), &schedule.at, json!({}));
     let spec = &mut job.body["spec"]["jobTemplate"]["spec"];
     spec["backoffLimit"] = json!(2);
@@ -83,21 +84,21 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
 
 /// The key of the pod that saves a run's snapshot.
 pub fn saver(names: &Names) -> ObjectKey {
-    key(names, SAVER)
+    key(names, SAVER_SUFFIX)
 }
 
 /// Builds a pod that saves one snapshot and reports the result. Returns `None` without a bucket or an image.
 pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
-    let mut save = members(stack, names, &[schedule::endpoint(stack, names, saving.ordinal)]);
+    let mut save = connection_arguments(stack, names, &[schedule::endpoint(stack, names, saving.ordinal)]);
     save.push("--report".to_owned());
     let store = save.clone();
     save.extend((!saving.has_quorum).then(|| "--no-quorum".to_owned()));
-    let more = Vec::from_iter((!saving.is_proven).then(|| "--no-drill".to_owned()));
-    let mut spec = json!({ "activeDeadlineSeconds": schedule::LONGEST });
+    let store_options = Vec::from_iter((!saving.is_proven).then(|| "--no-drill".to_owned()));
+    let mut spec = json!({ "activeDeadlineSeconds": schedule::DEADLINE_SECONDS });
     schedule::run_once(&mut spec, stack);
     let mut pod = schedule::pod(stack, names, key, spec);
-    Parts { save, store, more, is_proven: saving.is_proven }.add_to(
+    BackupContainers { save, store, store_options, is_proven: saving.is_proven }.add_to(
         &mut pod.body,
         stack,
         names,
@@ -112,11 +113,11 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
 /// without a bucket or an image.
 pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
-    let (mut pod, pods) = (receive::pod(stack, names, SAVER), backup.pods()?);
+    let (mut pod, pods) = (receive::pod(stack, names, SAVER_SUFFIX), backup.pods()?);
     let arguments = [format!("--to={}", backup.address_of(name))].into_iter().chain(tool::encoding(backup));
     let mut store = tool::container(stack, &pods, "forward", arguments.collect());
     store["name"] = json!("store");
-    tool::open_bucket(&mut pod.body, &mut store, backup, &pods);
+    tool::add_bucket_access(&mut pod.body, &mut store, backup, &pods);
     pod.body["spec"]["containers"] = json!([store]);
     Some(disk::with_disk(pod, bytes))
 }
@@ -124,32 +125,32 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
 /// Builds a pod that records in the bucket which data the user has chosen for the cluster. It uses the same
 /// credentials as the backup pods.
 pub fn recording_pod(stack: &Stack, names: &Names, choice: &Value) -> Option<Object> {
-    let arguments = [format!("--choice={choice}")].into_iter().chain(members(stack, names, &[]));
-    small_pod(stack, saver(names), stack.backup.as_ref()?, "record", arguments.collect())
+    let arguments = [format!("--choice={choice}")].into_iter().chain(connection_arguments(stack, names, &[]));
+    bucket_pod(stack, saver(names), stack.backup.as_ref()?, "record", arguments.collect())
 }
 
 /// Builds a pod that tests the backup setup, with the same labels, certificate and credentials as the CronJob's
 /// pods.
 pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
-    let mut arguments = members(stack, names, &endpoints(stack, names));
+    let mut arguments = connection_arguments(stack, names, &endpoints(stack, names));
     arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
     arguments.push(format!("--delay={}", MINIMUM_AGE.as_secs()));
     // Only a streamer has to decrypt.
     let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
     arguments.extend(tool::public_keys(backup).filter(|_| is_streamed));
-    let mut pod = small_pod(stack, saver(names), backup, "test", arguments)?;
+    let mut pod = bucket_pod(stack, saver(names), backup, "test", arguments)?;
     let spec = &mut pod.body["spec"];
     append(&mut spec["containers"][0]["volumeMounts"], [schedule::operator_mount(stack)]);
-    append(&mut spec["volumes"], [schedule::operator(stack, names)]);
+    append(&mut spec["volumes"], [schedule::operator_volume(stack, names)]);
     Some(pod)
 }
 
 /// Builds a pod through which this tool accesses a bucket or a backup PVC.
 pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> Option<Object> {
     let key = key(&Names::of(stack), &format!("store-{number}"));
-    let mut pod = small_pod(stack, key, backup, "relay", vec![format!("--hash={hash}")])?;
-    pod.body["spec"]["activeDeadlineSeconds"] = json!(schedule::LONGEST);
+    let mut pod = bucket_pod(stack, key, backup, "relay", vec![format!("--hash={hash}")])?;
+    pod.body["spec"]["activeDeadlineSeconds"] = json!(schedule::DEADLINE_SECONDS);
     disk::reserve_nothing(&mut pod.body["spec"]);
     let volumes = pod.body["spec"]["volumes"].as_array_mut()?;
     for claim in volumes.iter_mut().filter_map(|volume| volume.get_mut("persistentVolumeClaim")) {
@@ -158,11 +159,11 @@ pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> O
     Some(pod)
 }
 
-fn small_pod(
+fn bucket_pod(
     stack: &Stack,
     key: ObjectKey,
     backup: &Backup,
-    part: &str,
+    subcommand: &str,
     mut arguments: Vec<String>,
 ) -> Option<Object> {
     let (pods, mut spec) =
@@ -171,15 +172,15 @@ fn small_pod(
     schedule::run_once(&mut spec, stack);
     let mut pod = schedule::pod(stack, &Names::of(stack), key, spec);
     arguments.push(format!("--bucket={}", backup.bucket));
-    let mut store = tool::container(stack, &pods, part, arguments);
+    let mut store = tool::container(stack, &pods, subcommand, arguments);
     store["name"] = json!("store");
-    tool::open_bucket(&mut pod.body, &mut store, backup, &pods);
+    tool::add_bucket_access(&mut pod.body, &mut store, backup, &pods);
     pod.body["spec"]["containers"] = json!([store]);
     Some(disk::with_disk(pod, 0))
 }
 
 /// Returns the arguments that tell a container how to connect to the members at `urls`.
-pub fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
+pub fn connection_arguments(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
     let mut arguments = vec![format!("--namespace={}", names.namespace), format!("--stack={}", names.stack)];
     arguments.extend(urls.iter().map(|url| format!("--endpoint={url}")));
     arguments.extend((stack.tls.clients != ClientTls::Off).then(|| format!("--certificate={CLIENT_TLS}")));
@@ -187,35 +188,40 @@ pub fn members(stack: &Stack, names: &Names, urls: &[String]) -> Vec<String> {
 }
 
 /// The arguments and options for a backup pod's containers.
-struct Parts {
+struct BackupContainers {
     save: Vec<String>,
     store: Vec<String>,
     /// Arguments for `store` that go after the bucket and encoding flags.
-    more: Vec<String>,
+    store_options: Vec<String>,
     is_proven: bool,
 }
 
-impl Parts {
+impl BackupContainers {
     fn add_to(self, pod: &mut Value, stack: &Stack, names: &Names, backup: &Backup, pods: &BucketPods) {
-        let ours = |part: &str, arguments: Vec<String>| {
-            let mut container = tool::container(stack, pods, part, arguments);
+        let tool_container = |subcommand: &str, arguments: Vec<String>| {
+            let mut container = tool::container(stack, pods, subcommand, arguments);
             append(&mut container["volumeMounts"], [schedule::operator_mount(stack)]);
             container
         };
         let spec = &mut pod["spec"];
-        spec["initContainers"] = json!([ours("save", self.save)]);
-        spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator(stack, names)]);
+        spec["initContainers"] = json!([tool_container("save", self.save)]);
+        spec["volumes"] =
+            json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator_volume(stack, names)]);
         // Allow time to delete the parts of an interrupted multipart upload.
         spec["terminationGracePeriodSeconds"] = json!(10);
         if self.is_proven {
-            let Copy { restore, mut serve, volumes } = copy(stack, names, &format!("{SHARED}/{SNAPSHOT}"));
+            let RestoredCluster { restore, mut serve, volumes } =
+                copy(stack, names, &format!("{SHARED}/{SNAPSHOT}"));
             serve["restartPolicy"] = json!("Always");
             append(&mut spec["initContainers"], [restore, serve]);
             append(&mut spec["volumes"], volumes);
         }
-        let to = [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::encoding(backup));
-        let mut store = ours("store", self.store.into_iter().chain(to).chain(self.more).collect());
-        tool::open_bucket(pod, &mut store, backup, pods);
+        let destination = [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::encoding(backup));
+        let mut store = tool_container(
+            "store",
+            self.store.into_iter().chain(destination).chain(self.store_options).collect(),
+        );
+        tool::add_bucket_access(pod, &mut store, backup, pods);
         pod["spec"]["containers"] = json!([store]);
     }
 }

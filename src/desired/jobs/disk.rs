@@ -12,9 +12,9 @@ use crate::value::{
 };
 
 /// The init containers that write a restored database next to the snapshot.
-const COPYING: [&str; 2] = ["restore", "verify"];
+const RESTORING_CONTAINERS: [&str; 2] = ["restore", "verify"];
 /// Room for the restored database's WAL and for small files.
-const SLACK: u64 = 144 << 20;
+const OVERHEAD_BYTES: u64 = 144 << 20;
 
 /// Gives a pod enough disk space for a snapshot of size `bytes` and for each database restored from it.
 pub fn with_disk(mut pod: Object, bytes: u64) -> Object {
@@ -26,9 +26,10 @@ pub fn with_disk(mut pod: Object, bytes: u64) -> Object {
 
 /// Returns the disk space that a pod needs for a snapshot of size `bytes`.
 pub fn needed(spec: &Value, bytes: u64) -> Quantity {
-    let copies = items(&spec["initContainers"]).filter(|one| COPYING.iter().any(|name| one["name"] == *name));
-    let all = bytes.saturating_mul(1 + copies.count() as u64);
-    Quantity::in_mebibytes(all.saturating_add(all / 64).saturating_add(SLACK))
+    let copies = items(&spec["initContainers"])
+        .filter(|container| RESTORING_CONTAINERS.iter().any(|name| container["name"] == *name));
+    let total = bytes.saturating_mul(1 + copies.count() as u64);
+    Quantity::in_mebibytes(total.saturating_add(total / 64).saturating_add(OVERHEAD_BYTES))
 }
 
 /// Sets the size of the pod's ephemeral volume or, if it has none, its `ephemeral-storage` request and limit.
@@ -63,7 +64,7 @@ pub fn disk_of(spec: &Value) -> [Option<Quantity>; 2] {
 /// Returns the volume, mount and flag that keep a temporary etcd's WAL in memory.
 ///
 /// etcd preallocates 61 MiB for the current WAL file, and another 61 MiB for the next.
-pub(super) fn log_in_memory(name: &str, size: &str) -> (Value, Value, String) {
+pub(super) fn in_memory_wal(name: &str, size: &str) -> (Value, Value, String) {
     let volume = json!({ "name": name, "emptyDir": { "medium": "Memory", "sizeLimit": size } });
     (volume, json!({ "name": name, "mountPath": format!("/{name}") }), format!("--wal-dir=/{name}/wal"))
 }

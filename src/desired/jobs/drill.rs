@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 
 use super::{
     SHARED, append, disk,
-    receive::{container, incoming, pod, received_file},
-    restore::restoring,
+    receive::{container, pod, received_file, shared_mount},
+    restore::restore_arguments,
 };
 use crate::{
     desired::{
@@ -21,7 +21,7 @@ use crate::{
 pub const COPY_PORT: u16 = 2479;
 
 /// The size of the restored cluster's in-memory WAL volume.
-const LOG: Quantity = Quantity::mebi(128);
+const WAL_VOLUME_SIZE: Quantity = Quantity::mebi(128);
 
 /// Builds a pod that restores a snapshot and serves it on loopback, so that this tool can verify it.
 ///
@@ -32,7 +32,7 @@ const LOG: Quantity = Quantity::mebi(128);
 /// ```
 pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
     let mut pod = pod(stack, names, &format!("drill-{run}"));
-    let Copy { restore, serve, volumes } = copy(stack, names, &received_file());
+    let RestoredCluster { restore, serve, volumes } = copy(stack, names, &received_file());
     let spec = &mut pod.body["spec"];
     append(&mut spec["volumes"], volumes);
     append(&mut spec["initContainers"], [restore]);
@@ -43,7 +43,7 @@ pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
 }
 
 /// The containers and volumes that run a temporary one-member cluster from a snapshot.
-pub struct Copy {
+pub struct RestoredCluster {
     /// The container that runs `etcdutl snapshot restore`.
     pub restore: Value,
     /// The container that runs etcd on the restored data.
@@ -53,21 +53,21 @@ pub struct Copy {
 }
 
 /// Builds the containers that restore `file` into the shared directory and serve it.
-pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
+pub fn copy(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
     let (folder, peers) = (format!("{SHARED}/copy"), "http://127.0.0.1:2580");
     let is_plain = stack.tls.clients == ClientTls::Off;
     let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
-    let (mut mounts, mut volumes, mut log_flag) = (vec![incoming()], Vec::new(), None);
+    let (mut mounts, mut volumes, mut log_flag) = (vec![shared_mount()], Vec::new(), None);
     // The restored etcd builds the same index as a member, so it gets the same heap limit.
     let mut heap = stack.heap_limit();
     if stack.resources.limits.get("memory").is_none_or(|limit| *limit >= Quantity::mebi(1024)) {
-        let (log, mount, flag) = disk::log_in_memory("copy-log", &LOG.to_string());
-        heap = heap.map(|bytes| bytes.saturating_sub(LOG.bytes()).max(LOG.bytes()));
+        let (log, mount, flag) = disk::in_memory_wal("copy-log", &WAL_VOLUME_SIZE.to_string());
+        heap = heap.map(|bytes| bytes.saturating_sub(WAL_VOLUME_SIZE.bytes()).max(WAL_VOLUME_SIZE.bytes()));
         volumes.push(log);
         mounts.push(mount);
         log_flag = Some(flag);
     }
-    let mut arguments = restoring(file, &folder, "copy", peers);
+    let mut arguments = restore_arguments(file, &folder, "copy", peers);
     arguments.extend(log_flag.clone());
     let restore = container(stack, "restore", "etcdutl", json!(arguments), json!(mounts));
     let mut arguments = vec![
@@ -88,11 +88,11 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> Copy {
         // Secret and projected volumes need different names; see `stateful_set::volume_name`.
         let name = if provided.is_some() { "existing-tls" } else { "tls" };
         mounts.push(json!({ "name": name, "mountPath": SERVER_TLS, "readOnly": true }));
-        volumes.push(stateful_set::certificate(name, &names.server_secret().name, provided));
+        volumes.push(stateful_set::certificate_volume(name, &names.server_secret().name, provided));
     }
     let mut serve = container(stack, "serve", "etcd", json!(arguments), json!(mounts));
     if let Some(bytes) = heap {
         serve["env"] = json!([stateful_set::go_memory_limit(bytes)]);
     }
-    Copy { restore, serve, volumes }
+    RestoredCluster { restore, serve, volumes }
 }

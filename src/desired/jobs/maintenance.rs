@@ -18,8 +18,8 @@ pub(super) const CPU_LIMIT: Quantity = Quantity::milli(250);
 
 /// Builds the defragmentation CronJob.
 pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Object {
-    let all = endpoints(stack, names);
-    let mut containers: Vec<Value> = all
+    let urls = endpoints(stack, names);
+    let mut containers: Vec<Value> = urls
         .iter()
         .enumerate()
         .rev()
@@ -27,12 +27,14 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
             let timeout = format!("--command-timeout={}s", maintenance.timeout);
             // A NetworkPolicy may take a while to admit a new pod. etcdctl redials until it times out, so we give
             // the first check longer timeouts.
-            let patience =
+            let first_check_timeouts =
                 ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", POLICY_DELAY.as_secs()));
             let mut check = vec!["endpoint", "health"];
-            check.extend(patience.iter().map(String::as_str).filter(|_| ordinal + 1 == all.len()));
+            check.extend(
+                first_check_timeouts.iter().map(String::as_str).filter(|_| ordinal + 1 == urls.len()),
+            );
             [
-                etcdctl(stack, &format!("check-{ordinal}"), &check, &all.join(",")),
+                etcdctl(stack, &format!("check-{ordinal}"), &check, &urls.join(",")),
                 etcdctl(stack, &format!("defragment-{ordinal}"), &["defrag", &timeout], url),
             ]
         })
@@ -41,7 +43,7 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
     let pod = json!({
         "initContainers": containers,
         "containers": [last],
-        "volumes": [schedule::operator(stack, names)],
+        "volumes": [schedule::operator_volume(stack, names)],
     });
     schedule::cron_job(stack, names, names.defragment(), &maintenance.defragment, pod)
 }
@@ -66,7 +68,7 @@ pub(super) fn etcdctl(stack: &Stack, name: &str, command: &[&str], endpoints: &s
         "command": ["/usr/local/bin/etcdctl"],
         "args": arguments,
         "resources": { "requests": { "cpu": "10m", "memory": "32Mi" }, "limits": limits },
-        "securityContext": stateful_set::locked_down(),
+        "securityContext": stateful_set::restricted_security_context(),
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": [schedule::operator_mount(stack)],
     })

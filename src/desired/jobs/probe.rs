@@ -36,7 +36,7 @@ pub const DEADLINE: Duration = Duration::from_secs(120);
 
 /// Longer than gRPC's 20 s connect timeout. With a shorter timeout, dropped packets cause an error that does not
 /// say which stage of the connection failed.
-const PATIENCE: Duration = Duration::from_secs(25);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// The name of the container that holds the others back until the pod has reached `MINIMUM_AGE`.
 pub const DELAY: &str = "delay";
@@ -64,15 +64,16 @@ impl<'a> Sender<'a> {
         namespace: &'a str,
         named: Option<&str>,
     ) -> Result<Option<&'a User>, String> {
-        let is_own = namespace == desired.names.namespace;
-        let mut there = desired.users_in(namespace);
+        let is_stack_namespace = namespace == desired.names.namespace;
+        let mut candidates = desired.users_in(namespace);
         // The stack's namespace also has every user's certificate, but those Secrets contain no passwords.
         let by_certificate =
             |user: &&User| user.login == Login::Certificate && Some(user.name.as_str()) == named;
-        there.extend(desired.stack.tls.users.iter().filter(by_certificate).filter(|_| is_own));
-        let names = || Vec::from_iter(there.iter().map(|user| quoted(&user.name))).join(", ");
-        match (named, there.as_slice()) {
-            (None, []) if is_own || !desired.uses_tls() => Ok(None),
+        candidates
+            .extend(desired.stack.tls.users.iter().filter(by_certificate).filter(|_| is_stack_namespace));
+        let names = || Vec::from_iter(candidates.iter().map(|user| quoted(&user.name))).join(", ");
+        match (named, candidates.as_slice()) {
+            (None, []) if is_stack_namespace || !desired.uses_tls() => Ok(None),
             (Some(name), []) => {
                 Err(format!("the stack file gives no user {name} a Secret in namespace {namespace}"))
             }
@@ -142,13 +143,13 @@ pub fn to_member(ordinal: usize) -> String {
     format!("member-{ordinal}")
 }
 
-/// Builds a pod that probes the Service and the members in `ordinals`. `unique` is the suffix of its name, and
+/// Builds a pod that probes the Service and the members in `ordinals`. `name_suffix` is the suffix of its name, and
 /// `pull_secrets` lists the stack's image pull Secrets that exist in the sender's namespace.
 pub fn pod(
     desired: &Desired,
     sender: &Sender<'_>,
     ordinals: &[usize],
-    unique: &str,
+    name_suffix: &str,
     pull_secrets: &[&str],
 ) -> Object {
     let Desired { stack, names, .. } = desired;
@@ -158,8 +159,8 @@ pub fn pod(
         ordinals.iter().map(|ordinal| (to_member(*ordinal), schedule::endpoint(stack, names, *ordinal)));
     let targets = [(TO_SERVICE.to_owned(), service)].into_iter().chain(members);
     let volume = match sender.user.and(sender.secret(desired)) {
-        Some(secret) => certificate_volume(&secret.name),
-        None => schedule::operator(stack, names),
+        Some(secret) => application_volume(&secret.name),
+        None => schedule::operator_volume(stack, names),
     };
     let mounts = Vec::from_iter(
         desired
@@ -175,17 +176,17 @@ pub fn pod(
         "terminationGracePeriodSeconds": 1,
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
-        "securityContext": stateful_set::security(stack),
+        "securityContext": stateful_set::pod_security_context(stack),
         "imagePullSecrets": pull_secrets,
         "nodeSelector": { "kubernetes.io/os": "linux" },
         "tolerations": stack.placement.tolerations,
         // This condition is never set, so no Service routes to the pod, whatever its labels.
         "readinessGates": [{ "conditionType": "etcdctl-stack/never" }],
-        "initContainers": [delay(desired)],
+        "initContainers": [delay_sidecar(desired)],
         "containers": containers,
         "volumes": Vec::from_iter(desired.uses_tls().then_some(volume)),
     });
-    let key = ObjectKey::new(Kind::Pod, sender.namespace, &format!("{}-probe-{unique}", names.stack));
+    let key = ObjectKey::new(Kind::Pod, sender.namespace, &format!("{}-probe-{name_suffix}", names.stack));
     labels::named(Kind::Pod, key, json!({ "labels": sender.labels }), &spec)
 }
 
@@ -195,7 +196,7 @@ pub fn pod(
 /// startup probe's `initialDelaySeconds` provides the delay. The kubelet stops the sidecar once the other
 /// containers have exited.
 /// <https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#sidecar-containers-and-pod-lifecycle>
-fn delay(desired: &Desired) -> Value {
+fn delay_sidecar(desired: &Desired) -> Value {
     let [dial, command] = timeouts(DEADLINE);
     let mut container = etcdctl(desired, DELAY, &[], "");
     container["args"] = json!(["get", ANY_KEY, "--endpoints=unix:///nowhere", dial, command]);
@@ -206,7 +207,7 @@ fn delay(desired: &Desired) -> Value {
         "exec": { "command": [container["command"][0], "version"] },
         "initialDelaySeconds": MINIMUM_AGE.as_secs(),
         "periodSeconds": 1,
-        "timeoutSeconds": PATIENCE.as_secs(),
+        "timeoutSeconds": REQUEST_TIMEOUT.as_secs(),
     });
     container
 }
@@ -227,8 +228,8 @@ fn timeouts(limit: Duration) -> [String; 2] {
 }
 
 /// A volume with the certificate, its key and the CAs. The Secret may have other keys, which the pod must not see.
-fn certificate_volume(secret: &str) -> Value {
-    let mut volume = stateful_set::certificate("application", secret, None);
+fn application_volume(secret: &str) -> Value {
+    let mut volume = stateful_set::certificate_volume("application", secret, None);
     volume["secret"]["items"] = json!(OF_CERTIFICATE.map(|key| json!({ "key": key, "path": key })));
     volume
 }
@@ -239,7 +240,7 @@ pub fn image(desired: &Desired) -> String {
 }
 
 fn container(desired: &Desired, sender: &Sender<'_>, name: &str, url: &str, mounts: &[Value]) -> Value {
-    let [dial, command] = timeouts(PATIENCE);
+    let [dial, command] = timeouts(REQUEST_TIMEOUT);
     let get = ["get", "--keys-only", "--write-out=json", &dial, &command];
     let mut container = etcdctl(desired, name, &get, url);
     // The kubelet would expand `$(NAME)` in a key.

@@ -11,10 +11,10 @@ use serde_json::json;
 
 use super::{
     append, disk,
-    drill::{Copy, copy},
+    drill::{RestoredCluster, copy},
     receive::key,
     schedule,
-    stage::{beside_a_member, beside_member},
+    stage::{colocate_with_member, colocated_resources},
 };
 use crate::{
     desired::Names,
@@ -30,7 +30,7 @@ pub fn volume_reader(names: &Names) -> ObjectKey {
 /// Builds a pod that serves the database in the data directory `folder`. Set `is_mounted` if the member's pod has
 /// the volume mounted, so that both pods run on the same node.
 pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, is_mounted: bool) -> Object {
-    let Copy { mut restore, mut serve, volumes } =
+    let RestoredCluster { mut restore, mut serve, volumes } =
         copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), folder)));
     // Unlike a snapshot, a database file has no trailing hash.
     append(&mut restore["args"], [json!("--skip-hash-check")]);
@@ -39,25 +39,25 @@ pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, i
         [json!({ "name": "data", "mountPath": DATA_MOUNT, "readOnly": true })],
     );
     for container in [&mut restore, &mut serve] {
-        container["resources"] = beside_a_member(stack, false);
+        container["resources"] = colocated_resources(stack, false);
     }
     let claim =
         json!({ "name": "data", "persistentVolumeClaim": { "claimName": names.claim(ordinal).name } });
     let mut spec = json!({
         "terminationGracePeriodSeconds": 1,
-        "activeDeadlineSeconds": schedule::LONGEST,
+        "activeDeadlineSeconds": schedule::DEADLINE_SECONDS,
         "containers": [serve],
         "volumes": [{ "name": "incoming", "emptyDir": {} }, claim],
     });
     // The pod holds one restored database of unknown size, so allow for the full quota.
-    let most = disk::needed(&spec, stack.etcd.quota);
-    disk::request(&mut spec, most);
+    let disk_limit = disk::needed(&spec, stack.etcd.quota);
+    disk::request(&mut spec, disk_limit);
     disk::reserve_nothing(&mut spec);
     spec["initContainers"] = json!([restore]);
     append(&mut spec["volumes"], volumes);
     schedule::run_once(&mut spec, stack);
     if is_mounted {
-        beside_member(&mut spec, names, ordinal);
+        colocate_with_member(&mut spec, names, ordinal);
     }
     schedule::pod(stack, names, volume_reader(names), spec)
 }

@@ -30,32 +30,32 @@ pub fn for_snapshot(mut pod: Object, sha256: &str) -> Object {
 
 /// The path at which the receiver stores the snapshot.
 pub fn received_file() -> String {
-    kept_as(SNAPSHOT_INDEX)
+    snapshot_path(SNAPSHOT_INDEX)
 }
 
 /// The path of the empty file that signals `mark`.
 pub fn mark_file(mark: Mark) -> String {
-    kept_as(mark.index())
+    snapshot_path(mark.index())
 }
 
-fn kept_as(index: u64) -> String {
+fn snapshot_path(index: u64) -> String {
     format!("{SHARED}/receiver/member/snap/{index:016x}.snap.db")
 }
 
 /// The key of a helper pod, whose name is the stack's name plus a suffix.
-pub fn key(names: &Names, what: &str) -> ObjectKey {
-    ObjectKey::new(Kind::Pod, &names.namespace, &format!("{}-{what}", names.stack))
+pub fn key(names: &Names, suffix: &str) -> ObjectKey {
+    ObjectKey::new(Kind::Pod, &names.namespace, &format!("{}-{suffix}", names.stack))
 }
 
 /// The volume mount for the shared directory.
-pub fn incoming() -> Value {
+pub fn shared_mount() -> Value {
     json!({ "name": "incoming", "mountPath": SHARED })
 }
 
 /// Builds a pod with only the receiver sidecar. The caller adds the main containers.
-pub fn pod(stack: &Stack, names: &Names, what: &str) -> Object {
+pub fn pod(stack: &Stack, names: &Names, suffix: &str) -> Object {
     // The second WAL file does not fit in 64 MiB. That would only matter if etcd filled or reread the first.
-    let (log, log_mount, log_flag) = disk::log_in_memory("receiver-log", "64Mi");
+    let (log, log_mount, log_flag) = disk::in_memory_wal("receiver-log", "64Mi");
     let receive = json!([
         "--name=receiver",
         format!("--data-dir={SHARED}/receiver"),
@@ -70,18 +70,18 @@ pub fn pod(stack: &Stack, names: &Names, what: &str) -> Object {
         // The default is 5 s. We want the sender to time out first, because it can report the cause.
         format!("--raft-read-timeout={}s", SILENCE.as_secs() + 30),
     ]);
-    let receiver = container(stack, "receive", "etcd", receive, json!([incoming(), log_mount]));
+    let receiver = container(stack, "receive", "etcd", receive, json!([shared_mount(), log_mount]));
     let mut spec = json!({
         "terminationGracePeriodSeconds": 1,
-        "initContainers": [until_marked(receiver, Mark::Arrived)],
+        "initContainers": [blocking_sidecar(receiver, Mark::Arrived)],
         "volumes": [{ "name": "incoming", "emptyDir": {} }, log],
     });
     schedule::run_once(&mut spec, stack);
-    schedule::pod(stack, names, key(names, what), spec)
+    schedule::pod(stack, names, key(names, suffix), spec)
 }
 
 /// Turns a container into a sidecar that blocks later containers until the file for `mark` exists.
-pub fn until_marked(mut container: Value, mark: Mark) -> Value {
+pub fn blocking_sidecar(mut container: Value, mark: Mark) -> Value {
     // The image has no `test` command, but `etcdctl` fails if its `--cacert` file is missing.
     let file = format!("--cacert={}", mark_file(mark));
     let command = ["/usr/local/bin/etcdctl", "--endpoints=http://127.0.0.1:2379", &file, "member", "list"];
@@ -104,7 +104,7 @@ pub fn container(stack: &Stack, name: &str, program: &str, arguments: Value, mou
         "command": [format!("/usr/local/bin/{program}")],
         "args": arguments,
         "resources": { "requests": stack.resources.requests, "limits": stack.resources.limits },
-        "securityContext": stateful_set::for_data(stack),
+        "securityContext": stateful_set::data_security_context(stack),
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": mounts,
     })

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::{
     append,
-    receive::{container, incoming, key, pod, received_file},
+    receive::{container, key, pod, received_file, shared_mount},
 };
 use crate::{
     desired::Names,
@@ -34,7 +34,7 @@ pub fn restorer(names: &Names) -> ObjectKey {
 }
 
 /// More revisions than we expect any cluster to write between two restores.
-const MANY: usize = 1_000_000_000;
+const REVISION_BUMP_UNIT: usize = 1_000_000_000;
 
 /// Builds the pod that restores a snapshot for the first member. `former` is the number of clusters that the stack
 /// has had so far, and determines how far the revision is bumped.
@@ -47,23 +47,33 @@ pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usiz
     // Bumping the revision avoids reusing revisions that clients have seen. Marking them as compacted makes old
     // watches fail, so that clients read everything again. The snapshot may predate any earlier restore, so each
     // bump must exceed all earlier bumps combined.
-    let billions = ((1 << former.clamp(1, 33)) - 1).max((ahead + MANY / 2).div_ceil(MANY));
-    restore_pod_with(stack, names, &[&format!("--bump-revision={}", MANY * billions), "--mark-compacted"])
+    let billions =
+        ((1 << former.clamp(1, 33)) - 1).max((ahead + REVISION_BUMP_UNIT / 2).div_ceil(REVISION_BUMP_UNIT));
+    restore_pod_with(
+        stack,
+        names,
+        &[&format!("--bump-revision={}", REVISION_BUMP_UNIT * billions), "--mark-compacted"],
+    )
 }
 
 fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
     let (first, url) = (names.member(0), names.peer_url(0));
-    let mut arguments =
-        restoring(&received_file(), &names.data_path(&first, &restored_folder("$(POD_UID)")), &first, &url);
+    let mut arguments = restore_arguments(
+        &received_file(),
+        &names.data_path(&first, &restored_folder("$(POD_UID)")),
+        &first,
+        &url,
+    );
     arguments
         .extend(["--initial-cluster-token=$(POD_UID)"].iter().chain(flags).map(|flag| (*flag).to_owned()));
-    let mounts = json!([incoming(), { "name": "data", "mountPath": DATA_MOUNT }]);
+    let mounts = json!([shared_mount(), { "name": "data", "mountPath": DATA_MOUNT }]);
     let mut restorer = container(stack, "restore", "etcdutl", json!(arguments), mounts);
     restorer["env"] =
         json!([{ "name": "POD_UID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.uid" } } }]);
     let claim = json!({ "claimName": names.claim(0).name });
     let mut pod = pod(stack, names, "restore");
-    (pod.body["spec"]["initContainers"][0]["resources"], restorer["resources"]["requests"]) = shares(stack);
+    (pod.body["spec"]["initContainers"][0]["resources"], restorer["resources"]["requests"]) =
+        split_resources(stack);
     pod.body["spec"]["containers"] = json!([restorer]);
     append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": claim })]);
     // This pod may be the volume's first consumer, in which case it decides where the member can run.
@@ -80,20 +90,25 @@ pub fn moving_pod(stack: &Stack, names: &Names) -> Object {
 
 /// Returns the receiver's resources and the restore container's requests. The two run at the same time and must
 /// fit on the member's node, so they split the member's requests.
-fn shares(stack: &Stack) -> (Value, Value) {
+fn split_resources(stack: &Stack) -> (Value, Value) {
     let (mut requests, mut limits, mut rest) = (json!({}), json!({}), stack.resources.requests.clone());
-    for (name, usual) in [("cpu", Quantity::milli(100)), ("memory", Quantity::mebi(128))] {
-        let Some(all) = rest.get_mut(name) else { continue };
-        let share = usual.min(*all);
-        (requests[name], *all) = (json!(share), share.max(*all - share));
-        let most = if name == "cpu" { Quantity::milli(1000) } else { Quantity::mebi(256) };
-        stack.resources.limits.get(name).into_iter().for_each(|limit| limits[name] = json!(most.min(*limit)));
+    for (name, default_share) in [("cpu", Quantity::milli(100)), ("memory", Quantity::mebi(128))] {
+        let Some(remaining) = rest.get_mut(name) else { continue };
+        let share = default_share.min(*remaining);
+        (requests[name], *remaining) = (json!(share), share.max(*remaining - share));
+        let max_limit = if name == "cpu" { Quantity::milli(1000) } else { Quantity::mebi(256) };
+        stack
+            .resources
+            .limits
+            .get(name)
+            .into_iter()
+            .for_each(|limit| limits[name] = json!(max_limit.min(*limit)));
     }
     (json!({ "requests": requests, "limits": limits }), json!(rest))
 }
 
 /// Returns the etcdutl arguments that restore `file` into `folder` as a one-member cluster.
-pub fn restoring(file: &str, folder: &str, member: &str, url: &str) -> Vec<String> {
+pub fn restore_arguments(file: &str, folder: &str, member: &str, url: &str) -> Vec<String> {
     vec![
         "snapshot".to_owned(),
         "restore".to_owned(),

@@ -14,21 +14,21 @@ use crate::{
 pub const CLIENT_TLS: &str = "/etc/etcd/tls/client";
 
 /// How many seconds a job may run, in case it hangs or is never deleted.
-pub const LONGEST: u32 = 4 * 3600;
+pub const DEADLINE_SECONDS: u32 = 4 * 3600;
 
 /// Builds a CronJob whose jobs never overlap. Failed jobs are not retried, since the next scheduled job will try
 /// again. Callers can override `backoffLimit`.
-pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod: Value) -> Object {
+pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, schedule: &str, mut pod: Value) -> Object {
     run_once(&mut pod, stack);
     let spec = json!({
-        "schedule": at,
+        "schedule": schedule,
         "timeZone": "Etc/UTC",
         "concurrencyPolicy": "Forbid",
         "suspend": stack.hibernate,
         "jobTemplate": { "spec": {
             "backoffLimit": 0,
             // Without a deadline, a hung or unschedulable job would block all later jobs.
-            "activeDeadlineSeconds": LONGEST,
+            "activeDeadlineSeconds": DEADLINE_SECONDS,
             "template": { "metadata": pod_metadata(stack, names, pod_labels(names)), "spec": pod },
         } },
     });
@@ -38,14 +38,14 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, at: &str, mut pod:
 /// Configures a pod spec to run once, with the members' node placement and security context. We omit their pod
 /// affinity rules, because members may already occupy every node that those rules allow.
 pub fn run_once(pod: &mut Value, stack: &Stack) {
-    stateful_set::run_as_members_do(pod, stack);
+    stateful_set::apply_member_settings(pod, stack);
     if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
         pod["affinity"] = json!({ "nodeAffinity": nodes });
     }
     pod["restartPolicy"] = json!("Never");
     pod["automountServiceAccountToken"] = json!(false);
     pod["enableServiceLinks"] = json!(false);
-    pod["securityContext"] = stateful_set::security(stack);
+    pod["securityContext"] = stateful_set::pod_security_context(stack);
 }
 
 /// Builds a one-off pod with the standard job labels and annotations.
@@ -58,10 +58,10 @@ pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object 
 /// We copy the members' labels and annotations, because admission policies or a service mesh may depend on them.
 /// Prometheus and per-container annotations only apply to members, so we drop those. By default we also disable
 /// sidecar injection, because a sidecar would keep a job from finishing.
-pub fn pod_metadata(stack: &Stack, names: &Names, own: BTreeMap<String, String>) -> Value {
+pub fn pod_metadata(stack: &Stack, names: &Names, own_labels: BTreeMap<String, String>) -> Value {
     let (mut labels, mut annotations) = (stack.pod.labels.clone(), stack.pod.annotations.clone());
     labels.retain(|name, _| !names.inherited.labels.contains_key(name));
-    labels.extend(own);
+    labels.extend(own_labels);
     annotations.retain(|name, _| !name.starts_with("prometheus.io/") && !name.starts_with("container."));
     if !stack.pod.sidecars_in_jobs {
         mesh::opt_out(&mut labels, &mut annotations);
@@ -93,19 +93,19 @@ pub fn endpoint(stack: &Stack, names: &Names, ordinal: usize) -> String {
 }
 
 /// The volume with the operator's certificate.
-pub fn operator(stack: &Stack, names: &Names) -> Value {
+pub fn operator_volume(stack: &Stack, names: &Names) -> Value {
     let provided = stack.tls.existing.operator.as_ref();
-    stateful_set::certificate(volume(stack), &names.operator_secret().name, provided)
+    stateful_set::certificate_volume(operator_volume_name(stack), &names.operator_secret().name, provided)
 }
 
 /// Secret and projected volumes need different names; see `stateful_set::volume_name`.
-fn volume(stack: &Stack) -> &'static str {
+fn operator_volume_name(stack: &Stack) -> &'static str {
     if stack.tls.existing.operator.is_some() { "existing-operator" } else { "operator" }
 }
 
 /// The volume mount for the operator's certificate.
 pub fn operator_mount(stack: &Stack) -> Value {
-    json!({ "name": volume(stack), "mountPath": CLIENT_TLS, "readOnly": true })
+    json!({ "name": operator_volume_name(stack), "mountPath": CLIENT_TLS, "readOnly": true })
 }
 
 /// A pod as a CronJob would create it, for a dry run. Its ServiceAccount is left out, because it may not exist yet.

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use super::{
     SHARED, append,
     disk::DISK,
-    receive::{SNAPSHOT_LABEL, container, incoming, key, until_marked},
+    receive::{SNAPSHOT_LABEL, blocking_sidecar, container, key, shared_mount},
 };
 use crate::{
     desired::{Names, labels},
@@ -51,20 +51,22 @@ pub fn holder(names: &Names) -> ObjectKey {
 pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) -> Object {
     let spec = &mut pod.body["spec"];
     let mut verify = spec["containers"][0].clone();
-    let trial =
-        |one: &Value| one.as_str().map(|one| one.replace(&format!("={DATA_MOUNT}/"), &format!("={SHARED}/")));
-    verify["args"] = items(&verify["args"]).filter_map(trial).collect();
-    (verify["name"], verify["volumeMounts"]) = (json!("verify"), json!([incoming()]));
+    let redirect_to_shared = |argument: &Value| {
+        argument.as_str().map(|argument| argument.replace(&format!("={DATA_MOUNT}/"), &format!("={SHARED}/")))
+    };
+    verify["args"] = items(&verify["args"]).filter_map(redirect_to_shared).collect();
+    (verify["name"], verify["volumeMounts"]) = (json!("verify"), json!([shared_mount()]));
     let idle = json!(["--endpoints=http://127.0.0.1:2379", "watch", "nothing"]);
-    let hold = until_marked(container(stack, "hold", "etcdctl", idle, json!([incoming()])), Mark::Stopped);
+    let hold =
+        blocking_sidecar(container(stack, "hold", "etcdctl", idle, json!([shared_mount()])), Mark::Stopped);
     append(&mut spec["initContainers"], [verify, hold]);
     for list in ["initContainers", "containers"] {
-        for one in spec[list].as_array_mut().into_iter().flatten() {
-            one["resources"] = beside_a_member(stack, one["restartPolicy"] == "Always");
+        for container in spec[list].as_array_mut().into_iter().flatten() {
+            container["resources"] = colocated_resources(stack, container["restartPolicy"] == "Always");
         }
     }
     if staging.has_node {
-        beside_member(spec, names, 0);
+        colocate_with_member(spec, names, 0);
     }
     if !staging.is_shared {
         let mut claim = json!({ "accessModes": ["ReadWriteOnce"] });
@@ -73,7 +75,7 @@ pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) 
             json!({ "name": "incoming", "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
         spec["volumes"] =
             items(&spec["volumes"]).filter(|volume| volume["name"] != "data").cloned().collect();
-        spec["containers"][0]["volumeMounts"] = json!([incoming()]);
+        spec["containers"][0]["volumeMounts"] = json!([shared_mount()]);
         pod.key = holder(names);
         pod.body["metadata"]["name"] = json!(pod.key.name);
     }
@@ -97,20 +99,23 @@ pub fn from_holder(mut pod: Object, holder: &Object) -> Object {
     spec.as_object_mut().map(|spec| spec.shift_remove("initContainers"));
     spec["volumes"][0] =
         json!({ "name": "incoming", "persistentVolumeClaim": { "claimName": claim_name(&holder.key) } });
-    beside(spec, json!({ SNAPSHOT_LABEL: holder.label(SNAPSHOT_LABEL), INSTANCE: holder.label(INSTANCE) }));
+    colocate_with(
+        spec,
+        json!({ SNAPSHOT_LABEL: holder.label(SNAPSHOT_LABEL), INSTANCE: holder.label(INSTANCE) }),
+    );
     pod
 }
 
 const INSTANCE: &str = "app.kubernetes.io/instance";
 
 /// Puts a pod on the node of a member.
-pub(super) fn beside_member(spec: &mut Value, names: &Names, ordinal: usize) {
-    beside(spec, json!({ "statefulset.kubernetes.io/pod-name": names.member(ordinal) }));
+pub(super) fn colocate_with_member(spec: &mut Value, names: &Names, ordinal: usize) {
+    colocate_with(spec, json!({ "statefulset.kubernetes.io/pod-name": names.member(ordinal) }));
 }
 
 /// Schedules a pod on the same node as the pod with these labels. Replaces any pod affinity or anti-affinity, but
 /// keeps the node affinity.
-fn beside(spec: &mut Value, labels: Value) {
+fn colocate_with(spec: &mut Value, labels: Value) {
     let term = json!({ "labelSelector": { "matchLabels": labels }, "topologyKey": "kubernetes.io/hostname" });
     let mut affinity = json!({ "podAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": [term] } });
     spec["affinity"]
@@ -122,12 +127,12 @@ fn beside(spec: &mut Value, labels: Value) {
 
 /// Returns the resources for a container that shares a node with a member. Requests are small, because the member
 /// may have reserved most of the node. Sidecars restore nothing, so they also get a lower memory limit.
-pub(super) fn beside_a_member(stack: &Stack, is_sidecar: bool) -> Value {
+pub(super) fn colocated_resources(stack: &Stack, is_sidecar: bool) -> Value {
     let (mut requests, mut limits) = (stack.resources.requests.clone(), stack.resources.limits.clone());
-    for all in [&mut requests, &mut limits] {
-        all.retain(|name, _| ["cpu", "memory", DISK].contains(&name.as_str()));
+    for amounts in [&mut requests, &mut limits] {
+        amounts.retain(|name, _| ["cpu", "memory", DISK].contains(&name.as_str()));
     }
-    let lower = |amount: &mut Quantity, most: Quantity| *amount = most.min(*amount);
+    let lower = |amount: &mut Quantity, maximum: Quantity| *amount = maximum.min(*amount);
     requests
         .entry("cpu".to_owned())
         .and_modify(|cpu| lower(cpu, Quantity::milli(if is_sidecar { 10 } else { 100 })));

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{append, receive::incoming};
+use super::{append, receive::shared_mount};
 use crate::{
     desired::stateful_set,
     stack::{Address, Backup, BucketPods, Cloud, Stack},
@@ -26,11 +26,11 @@ pub const BUCKET_SECRET: &str = "/etc/bucket";
 /// The loopback port on which a container reports transfer progress, or relays requests to the bucket.
 pub const PROGRESS_PORT: u16 = 2679;
 
-const MEMORY: Quantity = Quantity::mebi(256);
+const MEMORY_LIMIT: Quantity = Quantity::mebi(256);
 
 /// Builds a container that runs `etcdctl-stack scheduled <part>`.
 pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<String>) -> Value {
-    let mut limits = json!({ "memory": MEMORY });
+    let mut limits = json!({ "memory": MEMORY_LIMIT });
     // If members have a CPU limit, a ResourceQuota may require one on every container.
     stack.resources.limits.get("cpu").into_iter().for_each(|cpu| limits["cpu"] = json!(cpu));
     let arguments: Vec<String> = [SCHEDULED, part].map(str::to_owned).into_iter().chain(arguments).collect();
@@ -41,9 +41,9 @@ pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<St
         "command": [PROGRAM],
         "args": arguments,
         "resources": { "requests": { "cpu": "10m", "memory": "64Mi" }, "limits": limits },
-        "securityContext": stateful_set::locked_down(),
+        "securityContext": stateful_set::restricted_security_context(),
         "terminationMessagePolicy": "FallbackToLogsOnError",
-        "volumeMounts": [incoming()],
+        "volumeMounts": [shared_mount()],
     })
 }
 
@@ -51,7 +51,7 @@ pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<St
 pub fn with_memory_for_all_keys(container: &mut Value, stack: &Stack) {
     let limits = &mut container["resources"]["limits"];
     match stack.resources.limits.get("memory") {
-        Some(limit) => limits["memory"] = json!(MEMORY.max(*limit)),
+        Some(limit) => limits["memory"] = json!(MEMORY_LIMIT.max(*limit)),
         None => drop(limits.as_object_mut().map(|limits| limits.shift_remove("memory"))),
     }
 }
@@ -67,7 +67,7 @@ pub fn encoding(backup: &Backup) -> impl Iterator<Item = String> {
 }
 
 /// Gives a container the credentials and mounts for the bucket. `pod` is its pod or pod template.
-pub fn open_bucket(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
+pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
     if let Some(claim) = backup.bucket.claim() {
         append(
             &mut container["volumeMounts"],
@@ -115,8 +115,8 @@ pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Op
     if revision.is_some() {
         with_memory_for_all_keys(&mut fetch, stack);
     }
-    open_bucket(&mut pod.body, &mut fetch, backup, &pods);
-    let others = &mut pod.body["spec"]["initContainers"];
-    *others = [fetch].into_iter().chain(items(others).cloned()).collect();
+    add_bucket_access(&mut pod.body, &mut fetch, backup, &pods);
+    let init_containers = &mut pod.body["spec"]["initContainers"];
+    *init_containers = [fetch].into_iter().chain(items(init_containers).cloned()).collect();
     Some(pod)
 }

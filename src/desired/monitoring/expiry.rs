@@ -13,7 +13,7 @@ use crate::{
     value::object::{Kind, Object, ObjectKey, items},
 };
 
-const RULES: &str = "/spec/groups/0/rules";
+const RULES_POINTER: &str = "/spec/groups/0/rules";
 
 /// Returns how many days before expiry the alert fires. It never fires before renewal is due, which also suits
 /// short-lived certificates from external issuers.
@@ -23,14 +23,15 @@ pub(super) fn days(stack: &Stack) -> u32 {
 
 /// Adds the alert with a placeholder date, which [`set`] fills in later.
 pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
-    let rules = monitoring.iter_mut().find_map(|object| object.body.pointer_mut(RULES)?.as_array_mut());
+    let rules =
+        monitoring.iter_mut().find_map(|object| object.body.pointer_mut(RULES_POINTER)?.as_array_mut());
     let Some(rules) = rules.filter(|_| stack.guard.is_none() && !stack.hibernate && !secrets.is_empty())
     else {
         return;
     };
     let days = days(stack);
     let summary = format!("a certificate expires within {days} days; `apply` renews it");
-    let mut one = alert(
+    let mut rule = alert(
         stack,
         "EtcdCertificateExpiring",
         "warning",
@@ -38,16 +39,16 @@ pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
         format!("vector(+Inf) - time() < {days} * 86400"),
         &summary,
     );
-    one["annotations"]["secrets"] =
+    rule["annotations"]["secrets"] =
         json!(Vec::from_iter(secrets.iter().map(|secret| secret.object.key.name.as_str())).join(" "));
-    rules.push(one);
+    rules.push(rule);
 }
 
 /// Returns the Secrets that the object's expiry alert covers, or nothing if it has no such alert.
 pub fn secrets(object: &Object) -> Vec<ObjectKey> {
     let named = object
         .body
-        .pointer(RULES)
+        .pointer(RULES_POINTER)
         .into_iter()
         .flat_map(items)
         .filter_map(|rule| rule["annotations"]["secrets"].as_str());
@@ -57,9 +58,10 @@ pub fn secrets(object: &Object) -> Vec<ObjectKey> {
 
 /// Writes the earliest expiry date into the alert. With `None`, the alert never fires.
 pub fn set(object: &mut Object, date: Option<Timestamp>) {
-    let rules = object.body.pointer_mut(RULES).and_then(Value::as_array_mut).into_iter().flatten();
+    let rules = object.body.pointer_mut(RULES_POINTER).and_then(Value::as_array_mut).into_iter().flatten();
     for rule in rules.filter(|rule| rule["annotations"]["secrets"].is_string()) {
-        let rest = rule["expr"].as_str().and_then(|it| it.split_once(')')).unwrap_or_default().1;
+        let rest =
+            rule["expr"].as_str().and_then(|expression| expression.split_once(')')).unwrap_or_default().1;
         rule["expr"] = json!(format!(
             "vector({}){rest}",
             date.map_or("+Inf".to_owned(), |date| date.as_second().to_string())

@@ -9,13 +9,14 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     if stack.guard.is_none() || stack.hibernate {
         return Vec::new();
     }
-    let of = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
-    let metric = |name: &str| format!("etcdctl_stack_{name}{{{of}}}");
-    let warning =
-        |name, lasts, expression, summary: &str| alert(stack, name, "warning", lasts, expression, summary);
+    let selector = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
+    let metric = |name: &str| format!("etcdctl_stack_{name}{{{selector}}}");
+    let warning = |name, duration, expression, summary: &str| {
+        alert(stack, name, "warning", duration, expression, summary)
+    };
     let days = super::expiry::days(stack);
-    let ends = metric("certificate_expiry_timestamp_seconds");
-    let copies = stack.tls.users.iter().any(|user| user.mounted.is_some()).then(|| {
+    let expiry = metric("certificate_expiry_timestamp_seconds");
+    let stale_secret = stack.tls.users.iter().any(|user| user.mounted.is_some()).then(|| {
         warning(
             "EtcdSecretStale",
             "15m",
@@ -35,7 +36,7 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "15m",
             // A user who pauses the guard or runs `apply` expects the guard to be inactive.
             format!(
-                "max by (reason) (etcdctl_stack_guard_active{{{of},reason!~\"paused|run_in_progress\"}}) == 0"
+                "max by (reason) (etcdctl_stack_guard_active{{{selector},reason!~\"paused|run_in_progress\"}}) == 0"
             ),
             "its guard repairs nothing ({{ $labels.reason }}); the Events of the StatefulSet say why",
         ),
@@ -54,9 +55,9 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
         warning(
             "EtcdCertificateExpiring",
             "1h",
-            format!("min by (secret) ({ends}) - time() < {days} * 86400"),
+            format!("min by (secret) ({expiry}) - time() < {days} * 86400"),
             &format!("the certificate in {{{{ $labels.secret }}}} expires within {days} days"),
         ),
     ];
-    always.into_iter().chain(copies).collect()
+    always.into_iter().chain(stale_secret).collect()
 }

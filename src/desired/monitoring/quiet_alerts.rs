@@ -10,14 +10,14 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let is_scheduled =
         stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some()) && !stack.hibernate;
     is_scheduled
-        .then(|| of_backups(stack, names))
+        .then(|| backup_alerts(stack, names))
         .into_iter()
         .flatten()
-        .chain(of_cert_manager(stack, names))
+        .chain(cert_manager_alert(stack, names))
         .collect()
 }
 
-fn of_backups(stack: &Stack, names: &Names) -> [Value; 2] {
+fn backup_alerts(stack: &Stack, names: &Names) -> [Value; 2] {
     let namespace = &names.namespace;
     let job = |series: &str| {
         format!("max(kube_cronjob_{series}{{namespace=\"{namespace}\",cronjob=\"{}\"}})", names.backup().name)
@@ -58,12 +58,12 @@ fn of_backups(stack: &Stack, names: &Names) -> [Value; 2] {
 
 /// Also matches `exported_namespace`, because Prometheus renames the `namespace` label unless `honorLabels` is
 /// set.
-fn of_cert_manager(stack: &Stack, names: &Names) -> Option<Value> {
+fn cert_manager_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let secrets = names
         .provided()
         .values()
-        .map(|one| one.secret.clone())
-        .reduce(|one, other| format!("{one}|{other}"))?;
+        .map(|provided| provided.secret.clone())
+        .reduce(|pattern, secret| format!("{pattern}|{secret}"))?;
     let due = ["namespace", "exported_namespace"].map(|label| {
         format!(
             "certmanager_certificate_renewal_timestamp_seconds{{{label}=\"{}\",name=~\"{secrets}\"}}",

@@ -15,7 +15,7 @@ pub const SERVER_TLS: &str = "/etc/etcd/tls/server";
 /// Where the peer certificate is mounted.
 pub const PEER_TLS: &str = "/etc/etcd/tls/peer";
 
-/// The end of the argument that [`without_address_check`] returns.
+/// The end of the argument that [`skip_address_check_argument`] returns.
 const SKIP_ADDRESSES: &str = "peer-skip-client-san-verification=true";
 
 /// The prefix of the etcd options that restrict which peer certificates are accepted.
@@ -46,7 +46,7 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
     let clients = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
     // etcd can serve HTTP and HTTPS on the same port.
     let urls = |scheme: &str| format!("{scheme}://0.0.0.0:{}", ports.client);
-    let listens = match stack.tls.accept_plain {
+    let listen_urls = match stack.tls.accept_plain {
         // On a shared port, etcd 3.4 sometimes routes plaintext connections to its TLS server.
         true if stack.version.is_on_the_way() => urls("http"),
         true => format!("{},{}", urls("http"), urls(clients)),
@@ -61,7 +61,7 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
         "--name=$(POD_NAME)".to_owned(),
         format!("--data-dir={}", names.data_path("$(POD_NAME)", "$(DATA_FOLDER)")),
         format!("--listen-peer-urls={peers}://0.0.0.0:{}", ports.peer),
-        format!("--listen-client-urls={listens}"),
+        format!("--listen-client-urls={listen_urls}"),
         format!("--listen-metrics-urls=http://0.0.0.0:{}", ports.metrics),
         format!("--initial-advertise-peer-urls={peers}://{host}:{}", ports.peer),
         format!("--advertise-client-urls={advertised}://{for_clients}"),
@@ -84,7 +84,7 @@ fn tls(stack: &Stack) -> Vec<String> {
         format!("--peer-trusted-ca-file={PEER_TLS}/ca.crt"),
         "--peer-client-cert-auth=true".to_owned(),
     ]);
-    all.extend(without_address_check(stack));
+    all.extend(skip_address_check_argument(stack));
     all
 }
 
@@ -114,7 +114,7 @@ pub fn limits_peers(argument: &Value) -> bool {
 /// member would be rejected at first, and exit. The check only protects against a stolen key, because it compares
 /// the caller's address with the caller's own certificate and not with the member list (`checkCertSAN` in
 /// `client/pkg/transport/listener_tls.go`).
-pub fn without_address_check(stack: &Stack) -> Option<String> {
+pub fn skip_address_check_argument(stack: &Stack) -> Option<String> {
     let checks = stack.tls.check_peer_addresses.unwrap_or(stack.tls.existing.peer.is_some());
     let prefix = if stack.version < Version::new(3, 6, 0) { "experimental-" } else { "" };
     let skips = !checks && stack.tls.peers != PeerTls::Off && !stack.version.is_before_3_5();
@@ -155,10 +155,10 @@ fn options(stack: &Stack) -> Vec<String> {
 }
 
 fn features(stack: &Stack) -> Vec<String> {
-    let mut on = BTreeSet::from([Feature::CompactHashCheck]);
+    let mut enabled = BTreeSet::from([Feature::CompactHashCheck]);
     if stack.etcd.initial_corrupt_check {
-        on.insert(Feature::InitialCorruptCheck);
+        enabled.insert(Feature::InitialCorruptCheck);
     }
     let gates = stack.etcd.extra_args.get("feature-gates").map(String::as_str);
-    version::features(stack.version, &on, gates)
+    version::features(stack.version, &enabled, gates)
 }

@@ -42,7 +42,7 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
         "startupProbe": probe(live, 1, 1, stack.probes.startup_threshold),
         // Without a quorum, etcd takes 7 s to return 503. Timing out earlier gives the same result.
         "readinessProbe": probe(ready, 5, 5, stack.probes.readiness_threshold),
-        "securityContext": for_data(stack),
+        "securityContext": data_security_context(stack),
         "resources": { "requests": requests, "limits": stack.resources.limits },
         // Puts the end of the log into the pod's status, which can be read
         // without permission to read logs.
@@ -61,7 +61,7 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
 }
 
 /// The restricted `securityContext` for containers.
-pub fn locked_down() -> Value {
+pub fn restricted_security_context() -> Value {
     json!({
         "allowPrivilegeEscalation": false,
         "readOnlyRootFilesystem": true,
@@ -71,8 +71,8 @@ pub fn locked_down() -> Value {
 
 /// The `securityContext` for containers that may use a member's volume. Root needs `DAC_OVERRIDE` to access files
 /// that members wrote as another user.
-pub fn for_data(stack: &Stack) -> Value {
-    let mut context = locked_down();
+pub fn data_security_context(stack: &Stack) -> Value {
+    let mut context = restricted_security_context();
     if stack.pod.run_as_user == 0 {
         context["capabilities"]["add"] = json!(["DAC_OVERRIDE"]);
     }

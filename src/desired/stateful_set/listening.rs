@@ -14,16 +14,16 @@ use crate::value::{
     options::option,
 };
 
-const FLAG: &str = "--listen-client-urls=";
-const TO_ALL: &str = "://0.0.0.0:";
-const INSIDE: &str = "://127.0.0.1:";
+const LISTEN_FLAG: &str = "--listen-client-urls=";
+const ALL_INTERFACES: &str = "://0.0.0.0:";
+const LOOPBACK: &str = "://127.0.0.1:";
 
 /// Returns a copy of the StatefulSet whose members only listen for clients on loopback. Returns `None` if it has
 /// no `--listen-client-urls` argument.
 pub fn without_clients(stateful_set: &Object) -> Option<Object> {
     let mut changed = stateful_set.clone();
-    let argument = argument(&mut changed.body)?;
-    *argument = json!(argument.as_str()?.replace(TO_ALL, INSIDE));
+    let argument = listen_argument_mut(&mut changed.body)?;
+    *argument = json!(argument.as_str()?.replace(ALL_INTERFACES, LOOPBACK));
     Some(changed)
 }
 
@@ -49,13 +49,13 @@ pub fn accepted_clients(stateful_set: &Object) -> Option<BTreeSet<Shows>> {
 pub fn is_without_clients(pod: &Object) -> bool {
     let etcd = etcd_container(&pod.body, "/spec/containers");
     let arguments = etcd.and_then(|etcd| etcd["args"].as_array()).into_iter().flatten();
-    let mut flags = arguments.filter_map(|argument| argument.as_str()?.strip_prefix(FLAG));
-    flags.any(|urls| urls.contains(INSIDE))
+    let mut flags = arguments.filter_map(|argument| argument.as_str()?.strip_prefix(LISTEN_FLAG));
+    flags.any(|urls| urls.contains(LOOPBACK))
 }
 
-fn argument(body: &mut Value) -> Option<&mut Value> {
+fn listen_argument_mut(body: &mut Value) -> Option<&mut Value> {
     let containers = body.pointer_mut("/spec/template/spec/containers")?.as_array_mut()?;
     let etcd = containers.iter_mut().find(|container| container["name"] == CONTAINER)?;
     let arguments = etcd.get_mut("args")?.as_array_mut()?;
-    arguments.iter_mut().find(|argument| argument.as_str().is_some_and(|text| text.starts_with(FLAG)))
+    arguments.iter_mut().find(|argument| argument.as_str().is_some_and(|text| text.starts_with(LISTEN_FLAG)))
 }
