@@ -53,7 +53,8 @@ impl Desired {
     }
 
     fn binding(&self, user: &User) -> Option<Binding> {
-        let (key, names) = (user.mounted.as_ref()?, &self.names);
+        let key = user.mounted.as_ref()?;
+        let names = &self.names;
         let own =
             self.secrets.iter().find(|secret| secret.object.key == *key).map(|secret| secret.object.clone());
         let object = own.unwrap_or_else(|| {

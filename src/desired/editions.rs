@@ -119,7 +119,8 @@ impl NewDefault {
             }
             NewDefault::NodeDisk => stack.resources.disk_for_data = None,
             NewDefault::LogSize => {
-                (stack.etcd.snapshot_count, stack.etcd.log_files) = (USUAL_SNAPSHOT_COUNT, None)
+                stack.etcd.snapshot_count = USUAL_SNAPSHOT_COUNT;
+                stack.etcd.log_files = None;
             }
             NewDefault::TinyValues => {
                 let former = stack.limit_without_tiny_values(stack.etcd.quota);

@@ -42,7 +42,8 @@ pub fn object(stack: &Stack, names: &Names, key: ObjectKey, rest: Value) -> Obje
 
 /// Builds a pod or PVC, taking its name and namespace from `key`.
 pub fn named(kind: Kind, key: ObjectKey, mut metadata: Value, spec: &Value) -> Object {
-    (metadata["name"], metadata["namespace"]) = (json!(key.name), json!(key.namespace));
+    metadata["name"] = json!(key.name);
+    metadata["namespace"] = json!(key.namespace);
     let body = json!({ "apiVersion": "v1", "kind": kind.api_kind(), "metadata": metadata, "spec": spec });
     Object { key, body }
 }

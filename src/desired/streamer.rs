@@ -47,7 +47,8 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     guard::configure_long_running(&mut container);
     container["readinessProbe"]["periodSeconds"] = json!(2);
     let spec = &mut pod["spec"];
-    (spec["containers"], spec["automountServiceAccountToken"]) = (json!([container]), json!(false));
+    spec["containers"] = json!([container]);
+    spec["automountServiceAccountToken"] = json!(false);
     spec["terminationGracePeriodSeconds"] = json!(10);
     disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENT_BUFFER_BYTES));
     disk::reserve_nothing(spec);

@@ -58,7 +58,8 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     }
     configure_long_running(&mut container);
     let spec = &mut pod["spec"];
-    (spec["serviceAccountName"], spec["serviceAccount"]) = (json!(account), json!(account));
+    spec["serviceAccountName"] = json!(account);
+    spec["serviceAccount"] = json!(account);
     spec["containers"] = json!([container]);
     if backup.is_some() {
         disk::request(spec, disk::needed(spec, stack.etcd.quota));
@@ -171,7 +172,9 @@ mod tests {
         let with = |id: &str| {
             objects(&format!("service_account_annotations.'azure.workload.identity/client-id' = '{id}'"))
         };
-        let ((_, plain), (account, first), (_, second)) = (objects(""), with("1"), with("2"));
+        let (_, plain) = objects("");
+        let (account, first) = with("1");
+        let (_, second) = with("2");
         assert_eq!(account["annotations"]["azure.workload.identity/client-id"], "1");
         assert_ne!(first, second);
         let label = [&plain, &first].map(|pod| pod["labels"]["azure.workload.identity/use"].as_str());

@@ -69,7 +69,8 @@ fn describe_repair(stack: &Stack, guard: &Guard, repair: Repair) -> String {
 ///
 /// Fails if the mandate is for other plan semantics, if the file is invalid, or if its hash does not match.
 pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
-    let (key, data) = (&mandate.key, &mandate.body["data"]);
+    let key = &mandate.key;
+    let data = &mandate.body["data"];
     let version_advice = "the guard's image must have the version of the tool that applied the stack";
     let semantics = data[SEMANTICS_KEY].as_str().unwrap_or("none");
     if semantics != PLAN_SEMANTICS.to_string() {

@@ -87,7 +87,9 @@ pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repa
     let Desired { stack, names, .. } = desired;
     let max_members = stack.sizes().and_then(BTreeSet::last).copied().unwrap_or(stack.members);
     let members = || 0..usize::from(max_members);
-    let (mut update, mut patch, mut delete) = (Vec::new(), Vec::new(), Vec::new());
+    let mut update = Vec::new();
+    let mut patch = Vec::new();
+    let mut delete = Vec::new();
     for repair in repairs {
         update.extend([names.journal(), names.lease()]);
         if repair.replaces() || matches!(repair, Repair::LostPod | Repair::Sizes) {

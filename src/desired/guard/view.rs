@@ -18,7 +18,8 @@ pub fn repairs_with_a_view(stack: &Stack) -> impl Iterator<Item = Repair> {
 /// Returns a sentence with the commands that grant the permissions. They create a separate ClusterRole for this
 /// stack, so they work even if `deploy/guard.yaml` was applied for another stack.
 pub fn how_to_grant(names: &Names) -> String {
-    let (namespace, account) = (&names.namespace, names.guard(Kind::ServiceAccount).name);
+    let namespace = &names.namespace;
+    let account = names.guard(Kind::ServiceAccount).name;
     let name = format!("etcdctl-stack:{namespace}:{account}");
     let resources = VIEW.map(|(_, resource)| resource).join(",");
     format!(

@@ -52,7 +52,8 @@ pub struct Saving {
 
 /// Builds the backup CronJob. Returns `None` without a schedule or an image.
 pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
-    let (schedule, pods) = (backup.schedule.as_ref()?, backup.pods()?);
+    let schedule = backup.schedule.as_ref()?;
+    let pods = backup.pods()?;
     let connection = connection_arguments(stack, names, &endpoints(stack, names));
     let retention = [
         schedule.keep.map(|keep| format!("--keep={keep}")),
@@ -113,7 +114,8 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
 /// without a bucket or an image.
 pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
-    let (mut pod, pods) = (receive::pod(stack, names, SAVER_SUFFIX), backup.pods()?);
+    let mut pod = receive::pod(stack, names, SAVER_SUFFIX);
+    let pods = backup.pods()?;
     let arguments = [format!("--to={}", backup.address_of(name))].into_iter().chain(tool::encoding(backup));
     let mut store = tool::container(stack, &pods, "forward", arguments.collect());
     store["name"] = json!("store");
@@ -138,7 +140,9 @@ pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     arguments.push(format!("--delay={}", MINIMUM_AGE.as_secs()));
     // Only a streamer has to decrypt.
     let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
-    arguments.extend(tool::public_keys(backup).filter(|_| is_streamed));
+    if is_streamed {
+        arguments.extend(tool::public_keys(backup));
+    }
     let mut pod = bucket_pod(stack, saver(names), backup, "test", arguments)?;
     let spec = &mut pod.body["spec"];
     append(&mut spec["containers"][0]["volumeMounts"], [schedule::operator_mount(stack)]);
@@ -166,8 +170,8 @@ fn bucket_pod(
     subcommand: &str,
     mut arguments: Vec<String>,
 ) -> Option<Object> {
-    let (pods, mut spec) =
-        (backup.pods()?, json!({ "activeDeadlineSeconds": 600, "terminationGracePeriodSeconds": 1 }));
+    let pods = backup.pods()?;
+    let mut spec = json!({ "activeDeadlineSeconds": 600, "terminationGracePeriodSeconds": 1 });
     spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }]);
     schedule::run_once(&mut spec, stack);
     let mut pod = schedule::pod(stack, &Names::of(stack), key, spec);

@@ -43,7 +43,8 @@ pub fn request(spec: &mut Value, size: Quantity) {
         }
         None => {
             let resources = &mut spec["containers"][0]["resources"];
-            (resources["requests"][DISK], resources["limits"][DISK]) = (json!(size), json!(size));
+            resources["requests"][DISK] = json!(size);
+            resources["limits"][DISK] = json!(size);
         }
     }
 }

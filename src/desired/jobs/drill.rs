@@ -54,10 +54,13 @@ pub struct RestoredCluster {
 
 /// Builds the containers that restore `file` into the shared directory and serve it.
 pub fn copy(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
-    let (folder, peers) = (format!("{SHARED}/copy"), "http://127.0.0.1:2580");
+    let folder = format!("{SHARED}/copy");
+    let peers = "http://127.0.0.1:2580";
     let is_plain = stack.tls.clients == ClientTls::Off;
     let clients = format!("{}://127.0.0.1:{COPY_PORT}", if is_plain { "http" } else { "https" });
-    let (mut mounts, mut volumes, mut log_flag) = (vec![shared_mount()], Vec::new(), None);
+    let mut mounts = vec![shared_mount()];
+    let mut volumes = Vec::new();
+    let mut log_flag = None;
     // The restored etcd builds the same index as a member, so it gets the same heap limit.
     let mut heap = stack.heap_limit();
     if stack.resources.limits.get("memory").is_none_or(|limit| *limit >= Quantity::mebi(1024)) {

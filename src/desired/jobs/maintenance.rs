@@ -30,9 +30,9 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
             let first_check_timeouts =
                 ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", POLICY_DELAY.as_secs()));
             let mut check = vec!["endpoint", "health"];
-            check.extend(
-                first_check_timeouts.iter().map(String::as_str).filter(|_| ordinal + 1 == urls.len()),
-            );
+            if ordinal + 1 == urls.len() {
+                check.extend(first_check_timeouts.iter().map(String::as_str));
+            }
             [
                 etcdctl(stack, &format!("check-{ordinal}"), &check, &urls.join(",")),
                 etcdctl(stack, &format!("defragment-{ordinal}"), &["defrag", &timeout], url),

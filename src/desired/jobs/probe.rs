@@ -69,8 +69,9 @@ impl<'a> Sender<'a> {
         // The stack's namespace also has every user's certificate, but those Secrets contain no passwords.
         let by_certificate =
             |user: &&User| user.login == Login::Certificate && Some(user.name.as_str()) == named;
-        candidates
-            .extend(desired.stack.tls.users.iter().filter(by_certificate).filter(|_| is_stack_namespace));
+        if is_stack_namespace {
+            candidates.extend(desired.stack.tls.users.iter().filter(by_certificate));
+        }
         let names = || Vec::from_iter(candidates.iter().map(|user| quoted(&user.name))).join(", ");
         match (named, candidates.as_slice()) {
             (None, []) if is_stack_namespace || !desired.uses_tls() => Ok(None),
@@ -143,8 +144,8 @@ pub fn to_member(ordinal: usize) -> String {
     format!("member-{ordinal}")
 }
 
-/// Builds a pod that probes the Service and the members in `ordinals`. `name_suffix` is the suffix of its name, and
-/// `pull_secrets` lists the stack's image pull Secrets that exist in the sender's namespace.
+/// Builds a pod that probes the Service and the members in `ordinals`. `pull_secrets` lists the
+/// stack's image pull Secrets that exist in the sender's namespace.
 pub fn pod(
     desired: &Desired,
     sender: &Sender<'_>,

@@ -14,7 +14,7 @@ use super::{
     drill::{RestoredCluster, copy},
     receive::key,
     schedule,
-    stage::{colocate_with_member, colocated_resources},
+    stage::{ContainerKind, colocate_with_member, colocated_resources},
 };
 use crate::{
     desired::Names,
@@ -39,7 +39,7 @@ pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, i
         [json!({ "name": "data", "mountPath": DATA_MOUNT, "readOnly": true })],
     );
     for container in [&mut restore, &mut serve] {
-        container["resources"] = colocated_resources(stack, false);
+        container["resources"] = colocated_resources(stack, ContainerKind::Regular);
     }
     let claim =
         json!({ "name": "data", "persistentVolumeClaim": { "claimName": names.claim(ordinal).name } });

@@ -57,7 +57,8 @@ pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usiz
 }
 
 fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
-    let (first, url) = (names.member(0), names.peer_url(0));
+    let first = names.member(0);
+    let url = names.peer_url(0);
     let mut arguments = restore_arguments(
         &received_file(),
         &names.data_path(&first, &restored_folder("$(POD_UID)")),
@@ -72,8 +73,9 @@ fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
         json!([{ "name": "POD_UID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.uid" } } }]);
     let claim = json!({ "claimName": names.claim(0).name });
     let mut pod = pod(stack, names, "restore");
-    (pod.body["spec"]["initContainers"][0]["resources"], restorer["resources"]["requests"]) =
-        split_resources(stack);
+    let (receiver_resources, restore_requests) = split_resources(stack);
+    pod.body["spec"]["initContainers"][0]["resources"] = receiver_resources;
+    restorer["resources"]["requests"] = restore_requests;
     pod.body["spec"]["containers"] = json!([restorer]);
     append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": claim })]);
     // This pod may be the volume's first consumer, in which case it decides where the member can run.
@@ -91,18 +93,18 @@ pub fn moving_pod(stack: &Stack, names: &Names) -> Object {
 /// Returns the receiver's resources and the restore container's requests. The two run at the same time and must
 /// fit on the member's node, so they split the member's requests.
 fn split_resources(stack: &Stack) -> (Value, Value) {
-    let (mut requests, mut limits, mut rest) = (json!({}), json!({}), stack.resources.requests.clone());
+    let mut requests = json!({});
+    let mut limits = json!({});
+    let mut rest = stack.resources.requests.clone();
     for (name, default_share) in [("cpu", Quantity::milli(100)), ("memory", Quantity::mebi(128))] {
         let Some(remaining) = rest.get_mut(name) else { continue };
         let share = default_share.min(*remaining);
-        (requests[name], *remaining) = (json!(share), share.max(*remaining - share));
+        requests[name] = json!(share);
+        *remaining = share.max(*remaining - share);
         let max_limit = if name == "cpu" { Quantity::milli(1000) } else { Quantity::mebi(256) };
-        stack
-            .resources
-            .limits
-            .get(name)
-            .into_iter()
-            .for_each(|limit| limits[name] = json!(max_limit.min(*limit)));
+        if let Some(limit) = stack.resources.limits.get(name) {
+            limits[name] = json!(max_limit.min(*limit));
+        }
     }
     (json!({ "requests": requests, "limits": limits }), json!(rest))
 }

@@ -59,7 +59,8 @@ pub fn pod(stack: &Stack, names: &Names, key: ObjectKey, spec: Value) -> Object 
 /// Prometheus and per-container annotations only apply to members, so we drop those. By default we also disable
 /// sidecar injection, because a sidecar would keep a job from finishing.
 pub fn pod_metadata(stack: &Stack, names: &Names, own_labels: BTreeMap<String, String>) -> Value {
-    let (mut labels, mut annotations) = (stack.pod.labels.clone(), stack.pod.annotations.clone());
+    let mut labels = stack.pod.labels.clone();
+    let mut annotations = stack.pod.annotations.clone();
     labels.retain(|name, _| !names.inherited.labels.contains_key(name));
     labels.extend(own_labels);
     annotations.retain(|name, _| !name.starts_with("prometheus.io/") && !name.starts_with("container."));
@@ -112,11 +113,11 @@ pub fn operator_mount(stack: &Stack) -> Value {
 pub fn scheduled_pod(job: &Object) -> Object {
     let key = ObjectKey { kind: Kind::Pod, ..job.key.clone() };
     let mut body = job.body["spec"]["jobTemplate"]["spec"]["template"].clone();
-    (body["apiVersion"], body["kind"], body["metadata"]["name"]) =
-        (json!("v1"), json!("Pod"), json!(key.name));
-    body["spec"]
-        .as_object_mut()
-        .into_iter()
-        .for_each(|spec| spec.retain(|name, _| !name.starts_with("serviceAccount")));
+    body["apiVersion"] = json!("v1");
+    body["kind"] = json!("Pod");
+    body["metadata"]["name"] = json!(key.name);
+    if let Some(spec) = body["spec"].as_object_mut() {
+        spec.retain(|name, _| !name.starts_with("serviceAccount"));
+    }
     Object { key, body }
 }

@@ -55,14 +55,20 @@ pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) 
         argument.as_str().map(|argument| argument.replace(&format!("={DATA_MOUNT}/"), &format!("={SHARED}/")))
     };
     verify["args"] = items(&verify["args"]).filter_map(redirect_to_shared).collect();
-    (verify["name"], verify["volumeMounts"]) = (json!("verify"), json!([shared_mount()]));
+    verify["name"] = json!("verify");
+    verify["volumeMounts"] = json!([shared_mount()]);
     let idle = json!(["--endpoints=http://127.0.0.1:2379", "watch", "nothing"]);
     let hold =
         blocking_sidecar(container(stack, "hold", "etcdctl", idle, json!([shared_mount()])), Mark::Stopped);
     append(&mut spec["initContainers"], [verify, hold]);
     for list in ["initContainers", "containers"] {
         for container in spec[list].as_array_mut().into_iter().flatten() {
-            container["resources"] = colocated_resources(stack, container["restartPolicy"] == "Always");
+            let kind = if container["restartPolicy"] == "Always" {
+                ContainerKind::Sidecar
+            } else {
+                ContainerKind::Regular
+            };
+            container["resources"] = colocated_resources(stack, kind);
         }
     }
     if staging.has_node {
@@ -70,7 +76,9 @@ pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) 
     }
     if !staging.is_shared {
         let mut claim = json!({ "accessModes": ["ReadWriteOnce"] });
-        staging.class.iter().for_each(|class| claim["storageClassName"] = json!(class));
+        if let Some(class) = &staging.class {
+            claim["storageClassName"] = json!(class);
+        }
         spec["volumes"][0] =
             json!({ "name": "incoming", "ephemeral": { "volumeClaimTemplate": { "spec": claim } } });
         spec["volumes"] =
@@ -118,17 +126,24 @@ pub(super) fn colocate_with_member(spec: &mut Value, names: &Names, ordinal: usi
 fn colocate_with(spec: &mut Value, labels: Value) {
     let term = json!({ "labelSelector": { "matchLabels": labels }, "topologyKey": "kubernetes.io/hostname" });
     let mut affinity = json!({ "podAffinity": { "requiredDuringSchedulingIgnoredDuringExecution": [term] } });
-    spec["affinity"]
-        .get("nodeAffinity")
-        .into_iter()
-        .for_each(|nodes| affinity["nodeAffinity"] = nodes.clone());
+    if let Some(nodes) = spec["affinity"].get("nodeAffinity") {
+        affinity["nodeAffinity"] = nodes.clone();
+    }
     spec["affinity"] = affinity;
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ContainerKind {
+    Regular,
+    Sidecar,
 }
 
 /// Returns the resources for a container that shares a node with a member. Requests are small, because the member
 /// may have reserved most of the node. Sidecars restore nothing, so they also get a lower memory limit.
-pub(super) fn colocated_resources(stack: &Stack, is_sidecar: bool) -> Value {
-    let (mut requests, mut limits) = (stack.resources.requests.clone(), stack.resources.limits.clone());
+pub(super) fn colocated_resources(stack: &Stack, kind: ContainerKind) -> Value {
+    let is_sidecar = kind == ContainerKind::Sidecar;
+    let mut requests = stack.resources.requests.clone();
+    let mut limits = stack.resources.limits.clone();
     for amounts in [&mut requests, &mut limits] {
         amounts.retain(|name, _| ["cpu", "memory", DISK].contains(&name.as_str()));
     }

@@ -32,7 +32,9 @@ const MEMORY_LIMIT: Quantity = Quantity::mebi(256);
 pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<String>) -> Value {
     let mut limits = json!({ "memory": MEMORY_LIMIT });
     // If members have a CPU limit, a ResourceQuota may require one on every container.
-    stack.resources.limits.get("cpu").into_iter().for_each(|cpu| limits["cpu"] = json!(cpu));
+    if let Some(cpu) = stack.resources.limits.get("cpu") {
+        limits["cpu"] = json!(cpu);
+    }
     let arguments: Vec<String> = [SCHEDULED, part].map(str::to_owned).into_iter().chain(arguments).collect();
     json!({
         "name": part,
@@ -107,7 +109,8 @@ pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Op
     let (base, revision) = point::in_address(snapshot).unzip();
     let from = base.unwrap_or(snapshot).parse::<Address>().ok().filter(|from| stack.can_fetch(from))?;
     let backup = stack.backup.as_ref()?;
-    let (mut pod, pods) = (pod.clone(), backup.pods()?);
+    let mut pod = pod.clone();
+    let pods = backup.pods()?;
     let mut arguments = vec![format!("--from={from}"), format!("--sha256={sha256}")];
     arguments.extend(revision.map(|revision| format!("--revision={revision}")));
     arguments.extend(is_compressed(&from.path).then(|| "--compressed".to_owned()));

@@ -25,10 +25,10 @@ pub(super) fn days(stack: &Stack) -> u32 {
 pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
     let rules =
         monitoring.iter_mut().find_map(|object| object.body.pointer_mut(RULES_POINTER)?.as_array_mut());
-    let Some(rules) = rules.filter(|_| stack.guard.is_none() && !stack.hibernate && !secrets.is_empty())
-    else {
+    let Some(rules) = rules else { return };
+    if stack.guard.is_some() || stack.hibernate || secrets.is_empty() {
         return;
-    };
+    }
     let days = days(stack);
     let summary = format!("a certificate expires within {days} days; `apply` renews it");
     let mut rule = alert(

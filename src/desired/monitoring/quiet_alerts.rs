@@ -9,12 +9,12 @@ use crate::{desired::Names, stack::Stack};
 pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let is_scheduled =
         stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some()) && !stack.hibernate;
-    is_scheduled
-        .then(|| backup_alerts(stack, names))
-        .into_iter()
-        .flatten()
-        .chain(cert_manager_alert(stack, names))
-        .collect()
+    let mut rules = Vec::new();
+    if is_scheduled {
+        rules.extend(backup_alerts(stack, names));
+    }
+    rules.extend(cert_manager_alert(stack, names));
+    rules
 }
 
 fn backup_alerts(stack: &Stack, names: &Names) -> [Value; 2] {
