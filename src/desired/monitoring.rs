@@ -78,14 +78,14 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "critical",
             "1m",
             format!("(count(etcd_server_has_leader{{{selector}}} == 1) or vector(0)) < {quorum}"),
-            &format!("fewer than {quorum} members have a leader, so it refuses writes"),
+            &format!("fewer than {quorum} members have a leader, so the cluster cannot accept writes"),
         ),
         alert(
             "EtcdMemberMissing",
             "warning",
             "10m",
             format!("(count(up{{{selector}}} == 1) or vector(0)) < {members}"),
-            &format!("fewer than {members} members answer"),
+            &format!("Prometheus can scrape fewer than {members} members"),
         ),
     ];
     let running = [
@@ -117,14 +117,14 @@ fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "warning",
             "10m",
             format!("{} > 0.01", p99("etcd_disk_wal_fsync_duration_seconds")),
-            "{{ $labels.pod }} needs more than 10 ms to write its log: the disk is too slow",
+            "{{ $labels.pod }} has a slow disk: its p99 WAL fsync latency is above 10 ms",
         ),
         alert(
             "EtcdSlowCommits",
             "warning",
             "10m",
             format!("{} > 0.025", p99("etcd_disk_backend_commit_duration_seconds")),
-            "{{ $labels.pod }} needs more than 25 ms to write its database: the disk is too slow",
+            "{{ $labels.pod }} has a slow disk: its p99 backend commit latency is above 25 ms",
         ),
     ];
     let availability = if stack.hibernate { Vec::new() } else { availability.into() };
@@ -156,8 +156,8 @@ fn memory_alert(stack: &Stack, selector: &str) -> Option<Value> {
         format!(
             "max by (pod) (min_over_time(go_memstats_heap_alloc_bytes{{{selector}}}[10m])) > {threshold}"
         ),
-        "{{ $labels.pod }} needs 80% of the memory that it may use; set a higher `resources.limits.memory`, or \
-         members slow down, and may all be killed at once",
+        "{{ $labels.pod }} is using more than 80% of its heap limit; raise `resources.limits.memory`, or \
+         members will slow down and may all be killed at once",
     ))
 }
 
@@ -176,7 +176,7 @@ fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
             "warning",
             "2m",
             format!("min by (persistentvolumeclaim) ({free}) < 0.15"),
-            "{{ $labels.persistentvolumeclaim }} is 85% full; once it is full, its member stops",
+            "{{ $labels.persistentvolumeclaim }} is more than 85% full; if the volume fills up, its member will stop",
         )
     })
 }
@@ -194,7 +194,7 @@ fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
             // The threshold leaves room for the time since the last scrape.
             format!("time() - {stored} > 120"),
             &format!(
-                "its changes do not reach the bucket; `kubectl -n {} logs deployment/{}` says why",
+                "the continuous backup is behind; run `kubectl -n {} logs deployment/{}` to see why",
                 names.namespace,
                 names.streamer(Kind::Deployment).name
             ),
@@ -224,7 +224,7 @@ fn alert(
         "labels": labels,
         "annotations": {
             "summary": format!("etcd cluster {namespace}/{name}: {summary}"),
-            "description": Names::by_default(name, namespace).in_commands("`etcdctl-stack status FILE` shows the cause, and what to do"),
+            "description": Names::by_default(name, namespace).in_commands("Run `etcdctl-stack status FILE` to see the cause and how to fix it"),
             "runbook_url": format!("{}#{}", monitoring.runbook_url.as_deref().unwrap_or(RUNBOOK), alert.to_lowercase()),
         },
     })

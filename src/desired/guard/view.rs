@@ -23,7 +23,7 @@ pub fn how_to_grant(names: &Names) -> String {
     let name = format!("etcdctl-stack:{namespace}:{account}");
     let resources = VIEW.map(|(_, resource)| resource).join(",");
     format!(
-        "An administrator allows that with `kubectl create clusterrole {name} --verb=list --resource={resources}` \
+        "An administrator can grant this permission with `kubectl create clusterrole {name} --verb=list --resource={resources}` \
          and `kubectl create clusterrolebinding {name} --clusterrole={name} --serviceaccount={namespace}:{account}`"
     )
 }

@@ -76,10 +76,10 @@ impl<'a> Sender<'a> {
         match (named, candidates.as_slice()) {
             (None, []) if is_stack_namespace || !desired.uses_tls() => Ok(None),
             (Some(name), []) => {
-                Err(format!("the stack file gives no user {name} a Secret in namespace {namespace}"))
+                Err(format!("the stack file defines no Secret for user {name} in namespace {namespace}"))
             }
             (None, []) => Err(format!(
-                "the stack file gives no application a Secret in namespace {namespace}. Set `namespace` in an entry \
+                "the stack file defines no application Secret in namespace {namespace}. Set `namespace` in an entry \
                  of `[[tls.users]]` and apply"
             )),
             (None, [only]) => Ok(Some(only)),

@@ -21,7 +21,7 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "EtcdSecretStale",
             "15m",
             format!("min by (secret) ({}) == 0", metric("application_secret_current")),
-            "{{ $labels.secret }} is out of date or out of the guard's reach, so its certificate will expire",
+            "{{ $labels.secret }} is out of date or the guard cannot access it, so its certificate will expire",
         )
     });
     let always = [
@@ -29,7 +29,7 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             "EtcdGuardMissing",
             "15m",
             format!("absent({})", metric("guard_info")),
-            "its guard does not answer, so nothing is repaired",
+            "the guard is not reporting metrics, so automatic repairs may have stopped",
         ),
         warning(
             "EtcdGuardInactive",
@@ -38,19 +38,19 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
             format!(
                 "max by (reason) (etcdctl_stack_guard_active{{{selector},reason!~\"paused|run_in_progress\"}}) == 0"
             ),
-            "its guard repairs nothing ({{ $labels.reason }}); the Events of the StatefulSet say why",
+            "the guard is not making repairs ({{ $labels.reason }}); see the StatefulSet's Events for the cause",
         ),
         warning(
             "EtcdRepairOverdue",
             "15m",
             format!("max by (repair) ({}) == 1", metric("guard_repair_needed")),
-            "it still needs the repair {{ $labels.repair }}; the Events of the StatefulSet say why",
+            "the {{ $labels.repair }} repair is overdue; see the StatefulSet's Events for the cause",
         ),
         warning(
             "EtcdGuardBreakerOpen",
             "1m",
             format!("max by (repair) ({}) == 1", metric("guard_breaker_open")),
-            "its guard has stopped the repair {{ $labels.repair }}",
+            "the guard's circuit breaker has stopped {{ $labels.repair }} repairs",
         ),
         warning(
             "EtcdCertificateExpiring",

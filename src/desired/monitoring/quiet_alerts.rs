@@ -43,7 +43,7 @@ fn backup_alerts(stack: &Stack, names: &Names) -> [Value; 2] {
             "warning",
             "1h",
             failing,
-            "its last scheduled backup has not succeeded",
+            "the last scheduled backup has not succeeded",
         ),
         alert(
             stack,
@@ -51,7 +51,7 @@ fn backup_alerts(stack: &Stack, names: &Names) -> [Value; 2] {
             "warning",
             "1h",
             stopped,
-            "its CronJob for backups is overdue, suspended or deleted",
+            "the backup CronJob is overdue, suspended or deleted",
         ),
     ]
 }
@@ -77,6 +77,6 @@ fn cert_manager_alert(stack: &Stack, names: &Names) -> Option<Value> {
         "warning",
         "1h",
         overdue,
-        "cert-manager should have renewed {{ $labels.name }}",
+        "cert-manager has not renewed certificate {{ $labels.name }} on time",
     ))
 }
