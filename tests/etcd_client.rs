@@ -1,7 +1,8 @@
-//! The client against a real etcd, over mutual TLS with certificates of `pki`.
+//! Tests the etcd client against real members, by default over mutual TLS with certificates issued by
+//! `pki`.
 //!
-//! Each test starts its own members on free loopback ports, and kills them at the
-//! end. They need an etcd binary:
+//! Each test starts its own members on free loopback ports and kills them when it finishes. The tests
+//! need an etcd binary:
 //!
 //! ```console
 //! ETCD_BIN=/path/to/etcd cargo test --test etcd_client -- --ignored

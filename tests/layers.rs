@@ -1,7 +1,8 @@
-//! Who may import whom, as tables, and what the pure modules may not name.
+//! Enforces the module layering. The tables below list which modules may import which, and the APIs
+//! that pure modules must not use.
 //!
-//! Reads the source text. A path counts wherever it begins with `crate::` or `super::`, in a `use`
-//! or in the middle of a line.
+//! The tests scan the source text. Any path that starts with `crate::` or `super::` counts as an
+//! import, whether or not it is in a `use` declaration.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,5 +1,5 @@
-//! The recording that is checked in: a plan against it needs nothing but the
-//! binary, and it tells of no machine.
+//! Tests the checked-in recording, `state/quickstart.json`. Planning against it must need only the
+//! binary, and it must contain no details of the machine that recorded it.
 
 use std::{
     fs,

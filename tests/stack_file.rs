@@ -1,8 +1,8 @@
-//! Stack files, from text to a checked stack or to all of their mistakes.
+//! Tests parsing and validating stack files.
 //!
-//! `tests/stack_file/<case>.toml` is checked and its findings are compared with
-//! `<case>.txt`, as a terminal 100 columns wide shows them, without colour.
-//! `UPDATE=1 cargo test --test stack_file` writes the expected texts.
+//! The findings for each `tests/stack_file/<case>.toml` are rendered 100 columns wide without colour,
+//! and compared with `<case>.txt`. Run `UPDATE=1 cargo test --test stack_file` to regenerate the
+//! expected output.
 
 use std::{
     collections::BTreeMap,

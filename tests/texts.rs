@@ -1,7 +1,7 @@
-//! What the tool says to people, read as one page and held to one vocabulary.
+//! Checks that user-facing messages use consistent terms and quote valid commands.
 //!
-//! `make texts` prints the page, so that it can be reviewed from top to bottom. The
-//! texts themselves stand where their numbers are.
+//! The messages are extracted from the source files that format them. `make texts` prints them all as
+//! one page for review.
 
 use std::{fs, io::Write as _, path::Path, process::Command, sync::LazyLock};
 

@@ -1,5 +1,7 @@
-//! Which plans an approval covers. `src/plan/approval/approved.rs` includes this file, because only a
-//! connected `Handle` asks that question in public.
+//! Tests which plans an approval covers.
+//!
+//! `src/plan/approval/approved.rs` includes this file as a module, because the public API only exposes
+//! this check through a `Handle` that is connected to a cluster.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Several clusters of one stack, whose streamers share a bucket.
+//! Tests restores when several clusters of one stack stream their changes to the same bucket.
 
 use std::{fs, process::Command};
 

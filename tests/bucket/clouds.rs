@@ -1,4 +1,5 @@
-//! Buckets of Azure and Google, on emulators. Every client gets a server on loopback and credentials.
+//! Tests Azure Blob Storage and Google Cloud Storage against emulators. Every client is given a
+//! loopback endpoint and explicit credentials.
 
 use std::{fs, path::Path, process::Command, sync::Arc};
 

@@ -1,4 +1,5 @@
-//! Compressed snapshots in a real bucket, and what the standard tools make of them.
+//! Tests compressed snapshots on a real S3 server, including restoring them with `age`, `zstd` and
+//! `etcdutl`.
 
 use std::{fs, path::PathBuf, process::Command};
 

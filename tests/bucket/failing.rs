@@ -1,4 +1,4 @@
-//! A bucket behind a proxy that answers as other servers do.
+//! Tests the streamer and `backups` through an S3 proxy that injects failures or counts requests.
 
 use std::{
     collections::BTreeSet,

@@ -1,12 +1,12 @@
-//! Snapshots in a bucket of a real S3 server. `tests/run` names the emulators of the other clouds in
-//! the same way.
+//! Tests snapshot storage against a real S3 server. `S3_BIN` is the path of the server's binary.
+//! `tests/run` also sets `GCS_BIN` and `AZURITE_BIN` for the Google and Azure emulators.
 //!
 //! ```console
 //! S3_BIN=/path/to/versitygw cargo test --test bucket -- --ignored
 //! ```
 //!
-//! Tests of the streamer also need `age` and `zstd`, and in `ETCD_FOLDERS` the folders of some versions of etcd,
-//! separated by colons.
+//! The streamer tests also need `age`, `zstd` and `ETCD_FOLDERS`, a colon-separated list of directories
+//! that each hold the binaries of one etcd version.
 
 mod branches;
 mod clouds;

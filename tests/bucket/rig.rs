@@ -1,4 +1,4 @@
-//! Real members and streamers on loopback, beside an S3 server.
+//! A test fixture that runs real etcd members, streamers and an S3 server on loopback.
 
 use std::{
     env,

@@ -1,4 +1,4 @@
-//! What differs between servers of S3, and links to them that break.
+//! Tests how the S3 client handles broken connections and differences between S3 implementations.
 
 use std::{
     fs,

@@ -1,4 +1,5 @@
-//! The streamer between real members and a real bucket, and what etcd makes of the snapshots from its log.
+//! Tests the streamer with real etcd members and a real S3 server. Snapshots built from the change log
+//! are restored into etcd and compared with the original cluster.
 
 use std::{fs, path::Path, process::Command, thread, time::Duration};
 

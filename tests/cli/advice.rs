@@ -1,4 +1,4 @@
-//! Flags and commands that people know from other tools.
+//! Tests the CLI's hints and aliases, mainly for flags and commands that users know from other tools.
 
 use crate::{err, folder, out, run};
 

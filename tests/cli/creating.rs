@@ -1,4 +1,4 @@
-//! `init`: which file it creates, and what it says if it can't.
+//! Tests the stack files that `init` creates, and its errors for unusable input.
 
 use std::fs;
 

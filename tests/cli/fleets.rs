@@ -1,4 +1,5 @@
-//! Folders of stacks: shared files on disk, subfolders, contexts, and what a branch changes.
+//! Tests commands on folders of stack files: shared files, subfolders, kubeconfig contexts, waves and
+//! `--changed-since`.
 
 use std::{fs, net::Ipv4Addr, path::Path, process::Command};
 

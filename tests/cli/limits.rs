@@ -1,4 +1,5 @@
-//! Every file and reply is read up to a stated limit, and refused with it.
+//! Tests oversized and badly encoded input. A file or response that exceeds its size limit must be
+//! rejected with an error that states the limit.
 
 use std::{
     fs,

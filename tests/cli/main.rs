@@ -1,7 +1,6 @@
-//! What only the binary can show: exit codes, streams, help, the files it writes, and
-//! what happens when it is killed.
+//! Tests that run the binary to check its exit codes, stdout and stderr, help, and the files it writes.
 //!
-//! No test here reaches a cluster; those are in `tests/real`.
+//! Tests that need a cluster are in `tests/real`.
 
 use std::{
     fs::{self, File},

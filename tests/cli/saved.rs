@@ -1,4 +1,4 @@
-//! Saved plans, as far as they work without a cluster.
+//! Tests saving, showing and validating plan files without a cluster.
 
 use std::{fs, os::unix::fs::PermissionsExt as _};
 

@@ -1,4 +1,4 @@
-//! How `probe --from` judges what etcdctl has printed.
+//! Tests how `probe --from` turns etcdctl's output into a diagnosis and advice.
 
 use super::*;
 use crate::{

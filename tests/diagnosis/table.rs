@@ -1,7 +1,7 @@
-//! Every verdict about a member, for each state of its claim and each state of its process and pod.
+//! Compares a member's diagnosis with `table.txt` for each combination of PVC, pod and process state.
 //!
-//! The diagnosis is not public, so this is a module of `src/world/roster/diagnosis.rs`:
-//! `cargo test --lib diagnosis`.
+//! The diagnosis is not public, so `src/world/roster/diagnosis.rs` includes this file as a module. Run
+//! it with `cargo test --lib diagnosis`.
 
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

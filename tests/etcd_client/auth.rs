@@ -1,4 +1,4 @@
-//! Users and roles of a real etcd.
+//! Tests authentication and the management of users and roles against a real etcd.
 
 use std::{collections::BTreeMap, path::Path, process::Command};
 

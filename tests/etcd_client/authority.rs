@@ -1,4 +1,4 @@
-//! A member whose authority is renewed with the same key.
+//! Tests how a running member behaves when its CA is renewed with the same key.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! What a member says in a handshake, asked of a real one.
+//! Tests `hello`, which uses a TLS handshake to find out which certificate a member presents and which
+//! CAs it trusts.
 
 use std::{fs, sync::Arc};
 

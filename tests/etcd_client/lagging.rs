@@ -1,9 +1,9 @@
-//! A snapshot of a lagging member: it answers and knows a leader, but does not
-//! have what the others have acknowledged.
+//! Tests taking a snapshot from a lagging member, which responds and knows a leader but lacks
+//! acknowledged writes.
 //!
-//! Members fetch entries from each other, so the last one lags once its requests
-//! to the others are no longer answered. Its election timeout is long, so that it
-//! keeps its leader.
+//! Members receive Raft entries over connections that they open to their peers, so the test makes the
+//! third member lag by withholding the responses to its requests. A long election timeout keeps that
+//! member from giving up on its leader.
 
 use etcdctl_stack::backup::snapshot::{Confirmed, Place, save};
 use tokio::{

@@ -1,4 +1,4 @@
-//! What alerts and the dashboard ask Prometheus for, compared with what a member serves.
+//! Checks that a real member exports every etcd metric that the alerts and the dashboard query.
 
 use std::{
     collections::BTreeSet,

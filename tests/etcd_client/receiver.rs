@@ -1,4 +1,4 @@
-//! A snapshot is sent to a member's peer port, as a leader would.
+//! Tests sending a snapshot to a member's peer port, as a Raft leader would.
 
 use std::{fs, io::Cursor};
 

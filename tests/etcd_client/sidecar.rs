@@ -1,4 +1,4 @@
-//! A peer whose connection arrives from 127.0.0.6, as it does behind the sidecar of a service mesh.
+//! Tests peer TLS for connections that arrive from 127.0.0.6, as they do behind a service mesh sidecar.
 
 use etcdctl_stack::{desired::desired, stack::parse_and_check};
 

@@ -1,4 +1,4 @@
-//! Snapshots of a real member, checked by `etcdutl` of the same version.
+//! Tests saving snapshots from a real member, and verifies them with the matching version of `etcdutl`.
 
 use std::{fs, path::Path, process::Command, sync::Arc};
 

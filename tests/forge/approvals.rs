@@ -1,4 +1,5 @@
-//! What was approved on GitHub: the digest, or why there is none.
+//! Tests `approved` on GitHub. The command prints the approved plan digest, or explains why the plan is
+//! not approved.
 
 use std::fs;
 

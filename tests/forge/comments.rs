@@ -1,4 +1,4 @@
-//! What happens to comments on a pull request on GitHub.
+//! Tests how `comment` creates and updates plan comments on a GitHub pull request.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! An apply that keeps a comment up to date while it runs.
+//! Tests `comment --events`, which updates a comment with the progress of an apply.
 
 use std::{fs, time::Duration};
 

@@ -1,11 +1,10 @@
-//! GitHub's rules, as far as comments, reviews and their limits go.
+//! A mock of GitHub's API for comments and reviews, including their limits.
 //!
-//! Shapes: the OpenAPI description, `github/rest-api-description`, schemas
-//! `issue-comment`, `pull-request`, `pull-request-review`,
-//! `repository-collaborator-permission`. Errors:
-//! <https://docs.github.com/en/rest/using-the-rest-api/troubleshooting-the-rest-api>
-//! Where GitHub overlooks something, as an unknown key, this refuses it: then a
-//! typing error is seen.
+//! Responses follow the schemas `issue-comment`, `pull-request`, `pull-request-review` and
+//! `repository-collaborator-permission` in the OpenAPI description, `github/rest-api-description`.
+//! Errors follow <https://docs.github.com/en/rest/using-the-rest-api/troubleshooting-the-rest-api>.
+//!
+//! To catch typos, the mock rejects input that GitHub ignores, such as unknown keys.
 
 use std::collections::BTreeMap;
 

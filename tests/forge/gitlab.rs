@@ -1,10 +1,10 @@
-//! GitLab's rules, as far as notes and approvals go.
+//! A mock of GitLab's API for notes and approvals.
 //!
-//! Shapes and status codes: <https://docs.gitlab.com/api/notes/>,
+//! Responses and status codes follow <https://docs.gitlab.com/api/notes/>,
 //! <https://docs.gitlab.com/api/merge_request_approvals/>,
-//! <https://docs.gitlab.com/api/merge_requests/>,
-//! <https://docs.gitlab.com/api/rest/#status-codes>. Where GitLab overlooks
-//! something, as an unknown key, this refuses it: then a typing error is seen.
+//! <https://docs.gitlab.com/api/merge_requests/> and <https://docs.gitlab.com/api/rest/#status-codes>.
+//!
+//! To catch typos, the mock rejects input that GitLab ignores, such as unknown keys.
 
 use std::collections::BTreeMap;
 

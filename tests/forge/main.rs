@@ -1,16 +1,16 @@
-//! The binary against forges that live in this process: servers on 127.0.0.1
-//! that hold state, and refuse what GitHub and GitLab are documented to refuse.
+//! Tests the binary against in-process mocks of GitHub and GitLab. The mocks listen on 127.0.0.1, keep
+//! state, and reject the requests that the real services are documented to reject.
 //!
 //! ```text
-//! server          HTTP, and faults on demand
-//! github, gitlab  their rules, each with the page that states it
-//! world           saved plans, and the binary beside a forge
-//! comments        what becomes of comments, on GitHub
-//! troubles        what goes wrong on the way
-//! following       an apply that is told of while it runs
-//! approvals       what was approved, on GitHub
-//! queues          several requests that are merged with one push
-//! merge_requests  all of that on GitLab
+//! server          the HTTP server, with fault injection
+//! github, gitlab  the mock APIs, with links to the documentation they follow
+//! world           saved plans, and helpers that run the binary as a CI job
+//! comments        creating and updating comments on GitHub
+//! troubles        server errors, rate limits and invalid tokens
+//! following       updating a comment during an apply
+//! approvals       approvals on GitHub
+//! queues          merge queues, which merge several pull requests in one push
+//! merge_requests  comments and approvals on GitLab
 //! ```
 
 mod approvals;

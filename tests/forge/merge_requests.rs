@@ -1,4 +1,4 @@
-//! Comments and approvals on a merge request of GitLab.
+//! Tests comments and approvals on a GitLab merge request.
 
 use crate::{
     github::{HEAD, MERGE},

@@ -1,4 +1,4 @@
-//! A merge queue on GitHub: one push merges request 7, and then request 8.
+//! Tests a GitHub merge queue in which a single push merges pull request 7 and then pull request 8.
 
 use std::fs;
 

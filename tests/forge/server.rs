@@ -1,4 +1,5 @@
-//! A server on 127.0.0.1 with rules, and faults that happen once each.
+//! The HTTP server on 127.0.0.1 behind the GitHub and GitLab mocks. Tests can inject faults, each of
+//! which fires once.
 
 use std::{
     collections::VecDeque,

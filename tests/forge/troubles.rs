@@ -1,4 +1,4 @@
-//! What can go wrong between a run and a forge, and the error for it.
+//! Tests retries and error messages when requests to GitHub fail.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! Saved plans, and the binary in the environment of a job.
+//! Helpers that build saved plans and run the binary with the environment of a CI job.
 
 use std::{
     fs,

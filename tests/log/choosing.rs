@@ -1,4 +1,5 @@
-//! What the names say: which timeline has a point, which segments lead there, and what can be deleted.
+//! Tests the decisions made from object names in a bucket: which timeline contains a restore point,
+//! which segments are needed to reach that point, and what can be deleted.
 
 use jiff::Timestamp;
 

@@ -1,7 +1,9 @@
-//! Random histories of one stack. The writer records which writes each copy has, and that is the oracle.
+//! Tests backup selection on random histories of one stack. The generator records which writes each
+//! backup contains, and that record is the oracle.
 //!
-//! Nothing can tell a copy from its original unless a streamer sees it. So a copy has a streamer from its start,
-//! and a cluster whose ID has been copied sends no snapshot without one.
+//! Only a streamer can distinguish a cloned cluster from its original. The generator therefore gives
+//! each clone a streamer from the start, and a cluster whose ID has been cloned only uploads snapshots
+//! while it has a streamer.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! The change log, without a bucket. `tests/bucket/streaming.rs` compares it with a real etcd.
+//! Tests of the change log that need no bucket. `tests/bucket/streaming.rs` compares the log with a
+//! real etcd.
 
 mod choosing;
 mod histories;

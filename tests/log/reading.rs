@@ -1,4 +1,5 @@
-//! A log of format 1 that a streamer has written, whole and damaged. It stays here for good.
+//! Tests replaying change logs written by a real streamer, both intact and corrupted. The format 1
+//! fixture must be kept permanently.
 
 use std::{
     fs,

@@ -1,8 +1,9 @@
-//! The library's public items: this file compiles only while each release's are all there, with
-//! their types. To move or rename an item, leave a deprecated alias at its old path.
+//! Checks the library's backward compatibility. This file only compiles if every public item of every
+//! earlier release still exists with the same type. To move or rename an item, leave a deprecated alias
+//! at its old path.
 //!
-//! A line that begins with `// BROKEN` in a release's `library.rs` is a promise that was broken
-//! before this check existed, and that no alias can restore. Never add one.
+//! A line that starts with `// BROKEN` in a release's `library.rs` marks a breaking change that
+//! predates this check and that no alias can fix. Never add such a line.
 
 #![allow(
     dead_code,

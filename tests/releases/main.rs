@@ -1,7 +1,8 @@
-//! What earlier releases offered and stored keeps working.
+//! Tests backward compatibility with the interfaces and stored data of earlier releases.
 //!
-//! Each folder here has the fixtures of one release, which `capture` made with its binary on a real
-//! cluster. They are never edited or captured again: if a test fails, the change broke a promise.
+//! Each folder holds the fixtures of one release, which `capture` produced by running that release's
+//! binary on a real cluster. Never edit or recapture them: a failing test means that your change broke
+//! compatibility.
 
 mod library;
 mod offered;

@@ -1,4 +1,5 @@
-//! What scripts and workflows call: commands, flags, variables, and the action.
+//! Checks that the commands, flags, environment variables and GitHub Action inputs and outputs of
+//! earlier releases still exist.
 
 use std::{collections::BTreeSet, path::Path};
 

@@ -1,4 +1,4 @@
-//! What programs read: JSON, and the schemas that describe it.
+//! Checks that the JSON output and the schemas stay compatible with earlier releases.
 
 use std::{collections::BTreeSet, fs, path::Path};
 

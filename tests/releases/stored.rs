@@ -1,4 +1,4 @@
-//! What users stored: stack files, recordings, journals and saved plans.
+//! Checks that stack files, recordings, journals and saved plans from earlier releases still work.
 
 use std::{
     fs,

@@ -1,4 +1,5 @@
-//! When two Secrets prove that their holders would refuse each other.
+//! Tests when the certificates in two Secrets prove that a TLS handshake between their holders would
+//! fail.
 
 use super::*;
 use crate::{value::certificate::Authority, world::recording::Recording};

@@ -1,4 +1,5 @@
-//! Which members a step stops, and whose next pod admission is asked about.
+//! Tests whether the members that a step stops will return, and which pod is chosen for the admission
+//! dry run.
 
 use super::*;
 use crate::{

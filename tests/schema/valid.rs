@@ -1,7 +1,7 @@
-//! What the tool prints for programs, against its published schema.
+//! Helpers that validate the tool's JSON output against its published schemas.
 //!
-//! A reader is to ignore keys that it does not know, so a schema allows them.
-//! Here they are refused, so that no key goes undocumented.
+//! The published schemas allow unknown keys, because consumers should ignore them. These helpers reject
+//! unknown keys, so that no key goes undocumented.
 
 use std::sync::LazyLock;
 

@@ -1,4 +1,5 @@
-//! The Helm chart says nothing twice: its schema comes from that of stack files, and its Role from `deploy/`.
+//! Checks that the Helm chart matches its sources: the values schema is derived from the stack file
+//! schema, and the Role from the manifests in `deploy/`.
 
 use std::collections::BTreeSet;
 

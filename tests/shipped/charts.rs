@@ -1,7 +1,8 @@
-//! Nothing of the older charts is lost: each of their options arrives in an object or in a
-//! certificate, or the new stack file says why it does not.
+//! Tests converting the values of older Helm charts. Each option must affect an object or a
+//! certificate, or the generated stack file must explain why it was not carried over.
 //!
-//! `charts/` has files with all options. Each one is also left out, to see that it is the cause.
+//! The values files in `charts/` set every option. The tests also remove each option in turn, to
+//! confirm that it causes the expected effect.
 
 use etcdctl_stack::{
     desired::desired,

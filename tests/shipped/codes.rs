@@ -1,4 +1,5 @@
-//! `docs/codes.md` is made from the codes in the source, with the meanings in `codes.txt`.
+//! Checks that `docs/codes.md` matches the diagnostic codes in the source and their descriptions in
+//! `codes.txt`. Run with `UPDATE=1` to regenerate the page.
 
 use std::{collections::BTreeSet, fs, path::Path};
 

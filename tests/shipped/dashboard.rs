@@ -1,4 +1,4 @@
-//! `deploy/grafana-dashboard.json`: every panel shows the chosen stacks, and no others.
+//! Checks that every panel in `deploy/grafana-dashboard.json` shows only the selected stacks.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! `deploy/`: the identities grant what they say, and nothing twice.
+//! Checks that the RBAC manifests in `deploy/` grant the intended permissions, without duplicates.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! The stack files that `init --from` writes for clusters of older charts. `tests/real` adopts
-//! the same clusters.
+//! Tests the stack files that `init --from` writes for clusters installed by older Helm charts.
+//! `tests/real` tests adopting these clusters.
 
 use etcdctl_stack::{
     stack::{Theirs, from_cluster, selector},

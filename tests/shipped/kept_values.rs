@@ -1,5 +1,6 @@
-//! Values are found as people keep them: under a parent's key, inside a resource, in several
-//! files. In any doubt there is a refusal, and the flags that it offers work.
+//! Tests how `init` finds chart values under a parent chart's key, inside a Kubernetes resource, or
+//! across several files. Ambiguous input must be rejected, and the flags that the error suggests must
+//! work.
 
 use etcdctl_stack::stack::{
     CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values, from_values_files,

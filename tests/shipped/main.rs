@@ -1,8 +1,8 @@
-//! What is there to be copied: identities for Kubernetes, workflows for forges, a dashboard
-//! for Grafana.
+//! Tests the files shipped with the tool, such as RBAC manifests, CI workflows, the Helm chart and the
+//! Grafana dashboard.
 //!
-//! No cluster and no forge is reached; `tests/real/permissions/roles.rs` tries the
-//! identities on a real API server.
+//! These tests do not contact a cluster, GitHub or GitLab. `tests/real/permissions/roles.rs` tests the
+//! RBAC manifests on a real API server.
 
 #![expect(clippy::print_stdout, reason = "says what is left out")]
 

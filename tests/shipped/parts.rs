@@ -1,4 +1,5 @@
-//! `tests/parts`: a test that needs a server is ignored by `cargo test`, so some part has to run it.
+//! Checks the test selection in `tests/parts`. `cargo test` ignores tests that need a server, so each
+//! of them must belong to a part.
 
 use std::{
     fs,

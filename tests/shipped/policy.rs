@@ -1,4 +1,5 @@
-//! The policy to copy from docs/production.md lets every pod of a stack through.
+//! Checks that the example NetworkPolicy in `docs/production.md` allows the traffic of every pod in a
+//! stack.
 
 use etcdctl_stack::{desired::desired, stack::parse_and_check};
 use serde_json::Value;

@@ -1,5 +1,5 @@
-//! `.github/promises.md`: `make test` picks tests by the names on that page, and would pass without a
-//! test that was renamed.
+//! Checks that every test named in `.github/promises.md` exists. `make test` selects tests by those
+//! names, so it would silently skip a renamed test.
 
 use crate::read;
 

@@ -1,5 +1,5 @@
-//! `docs/stack-file.md` is made from the schema of the stack file, so that it
-//! cannot go stale. `UPDATE=1` writes it, to be read.
+//! Checks that `docs/stack-file.md` matches the stack file schema. Run with `UPDATE=1` to regenerate
+//! the page, then review the result.
 
 use std::fmt::Write as _;
 

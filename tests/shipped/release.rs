@@ -1,4 +1,5 @@
-//! `tools/release/`: a release is put together from the binary of the tests, and installed from a folder.
+//! Tests the scripts in `tools/release/` by packaging the binary under test and installing it from a
+//! local folder.
 
 use std::{
     fs,

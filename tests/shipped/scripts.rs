@@ -1,5 +1,5 @@
-//! The scripts of workflows, run by bash with programs in the place of ours
-//! and of curl that write down what they were asked for.
+//! Helpers that run workflow scripts in bash, with `etcdctl-stack` and `curl` replaced by stubs so that
+//! tests can inspect the calls.
 
 use std::{
     collections::BTreeMap,

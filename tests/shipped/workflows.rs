@@ -1,5 +1,5 @@
-//! `docs/workflows/`: what they may do, that our program takes every command
-//! line of theirs, and that nobody writes commands into them from outside.
+//! Tests the CI workflows in `docs/workflows/`: their permissions, the validity of their
+//! `etcdctl-stack` command lines, and their protection against command injection.
 
 use std::{collections::BTreeMap, fs, process::Command};
 

@@ -1,4 +1,4 @@
-//! Files that are generated here, because they are large or because their mistakes cannot be seen.
+//! Tests stack files that are generated in code because they are large or contain invisible characters.
 
 use etcdctl_stack::{
     stack::{Finding, parse_and_check, parse_stored},

@@ -1,4 +1,4 @@
-//! Shared defaults: what `extends` means, and where its mistakes are shown.
+//! Tests how `extends` merges shared defaults, and which file each error points to.
 
 use etcdctl_stack::stack::{
     Extended, Findings, Shared, Unusable, parse_and_check, parse_extended, parse_stored,

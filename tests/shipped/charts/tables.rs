@@ -1,5 +1,5 @@
-//! Where each option of a chart arrives: in an object, in a certificate, or in the list at the
-//! end of the stack file.
+//! The expected effect of each chart option: text in an object, in a certificate, or in the "Not
+//! carried over" list at the end of the stack file.
 
 /// The rows for one file of values.
 pub struct Table {
