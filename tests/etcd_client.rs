@@ -94,7 +94,7 @@ async fn a_member_returns_its_status_the_member_list_and_stored_values() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn each_error_about_a_learner_that_never_started_is_distinguished() {
+async fn invalid_membership_changes_return_distinct_errors() {
     let world = World::new();
     let etcd = world.found();
     let client = world.client(&etcd);
@@ -149,7 +149,7 @@ async fn a_learner_catches_up_is_promoted_and_takes_leadership() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn the_same_client_connects_again_after_a_loss() {
+async fn etcd_client_reconnects_after_the_member_restarts() {
     let world = World::new();
     let mut etcd = world.found();
     let client = world.client(&etcd);
@@ -166,7 +166,7 @@ async fn the_same_client_connects_again_after_a_loss() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_change_without_a_quorum_is_never_reported_as_failed() {
+async fn write_without_quorum_returns_an_ambiguous_error() {
     let world = World::new();
     let etcd = world.found();
     let client = world.client(&etcd);
@@ -224,7 +224,7 @@ async fn an_untrusted_certificate_is_refused_with_the_reason() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn members_without_client_certificates_or_tls_answer_too() {
+async fn etcd_client_works_with_server_only_tls_and_without_tls() {
     let world = World::new();
     let etcd = Etcd { tls: Tls::ServerOnly, ..world.founder() }.start();
     let client = world.client(&etcd);

@@ -384,7 +384,7 @@ const WORLD_READS: &[&str] = &[
 ];
 
 #[test]
-fn groups_use_only_those_above_them() {
+fn module_groups_import_only_groups_listed_before_them() {
     let row = |group: &str| GROUPS.iter().position(|row| row.0 == group);
     none(sources().iter().flat_map(|source| {
         let own = row(&source.module[0]);
@@ -408,7 +408,7 @@ fn modules_import_only_what_the_table_allows() {
 }
 
 #[test]
-fn the_core_is_pure() {
+fn pure_modules_do_not_use_apis_with_side_effects() {
     let is_pure =
         |source: &&Source| PURE.contains(&&*source.module[0]) || PURE.contains(&ruled(&source.module));
     none(sources().iter().filter(is_pure).flat_map(|source| {
@@ -418,14 +418,14 @@ fn the_core_is_pure() {
 }
 
 #[test]
-fn private_keys_stay_where_they_are_used() {
+fn only_listed_modules_may_use_the_credentials_type() {
     let holds =
         |source: &&Source| source.text.contains("Credentials") && !HOLD_KEYS.contains(&ruled(&source.module));
     none(sources().iter().filter(holds).map(|source| format!("{} must not name credentials", source.name())));
 }
 
 #[test]
-fn a_plan_is_made_in_one_direction() {
+fn planner_submodules_import_only_submodules_listed_before_them() {
     let row =
         |path: &[String]| WITHIN_PLAN.iter().position(|group| path.len() > 1 && path[..2] == ["plan", group]);
     none(sources().iter().filter(|source| row(&source.module).is_some()).flat_map(|source| {
@@ -435,12 +435,12 @@ fn a_plan_is_made_in_one_direction() {
 }
 
 #[test]
-fn modules_form_no_circle() {
+fn modules_have_no_import_cycles() {
     none(circles(&sources()).into_iter());
 }
 
 #[test]
-fn a_circle_is_found_through_the_files_below_a_module() {
+fn import_cycle_through_a_submodule_is_detected() {
     let source = |name: &str, text: &str| Source {
         module: name.split('/').map(str::to_owned).collect(),
         text: text.to_owned(),
@@ -485,7 +485,7 @@ fn method_names<'a>(source: &'a str, opening: &str) -> BTreeSet<&'a str> {
 }
 
 #[test]
-fn every_module_has_a_row() {
+fn every_module_is_listed_in_the_layering_tables() {
     let named = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<BTreeSet<_>>();
     let declared = |file: &str| -> BTreeSet<String> {
         let text = fs::read_to_string(src().join(file).with_extension("rs")).expect("readable");
@@ -518,7 +518,7 @@ fn every_module_has_a_row() {
 }
 
 #[test]
-fn paths_are_read_as_the_compiler_does() {
+fn import_scanner_resolves_nested_aliased_and_super_paths() {
     let text = "use crate::{\n a::{self, b::C},\n d as e,\n};\nfn f() { super::g::h() }\nmod tests {\n use super::i;\n}";
     let source = Source { module: vec!["x".to_owned(), "y".to_owned()], text: text.to_owned() };
     let paths: Vec<String> = source.uses().iter().map(|path| path.join("::")).collect();

@@ -47,7 +47,7 @@ fn folder(change: impl Fn(String) -> String) -> tempfile::TempDir {
 const PLAN: [&str; 4] = ["plan", "stacks/quickstart.toml", "--against", "state/quickstart.json"];
 
 #[test]
-fn the_example_is_as_it_was_recorded() {
+fn unchanged_quickstart_plans_no_changes_against_its_recording() {
     let folder = folder(|stack| stack);
     let plan = run(folder.path(), &PLAN);
     assert_eq!((plan.status.code(), err(&plan)), (Some(0), String::new()));
@@ -61,7 +61,7 @@ fn the_example_is_as_it_was_recorded() {
 }
 
 #[test]
-fn an_edit_of_the_example_is_planned_without_a_cluster() {
+fn quickstart_scale_up_is_planned_offline_against_its_recording() {
     let folder = folder(|stack| stack.replace("members = 3", "members = 5"));
     let plan = run(folder.path(), &PLAN);
     assert_eq!((plan.status.code(), err(&plan)), (Some(0), String::new()));
@@ -78,7 +78,7 @@ fn an_edit_of_the_example_is_planned_without_a_cluster() {
 }
 
 #[test]
-fn what_is_no_recording_of_the_stack_is_refused_with_what_to_do() {
+fn missing_invalid_or_mismatched_recording_is_rejected_with_advice() {
     let folder = folder(|stack| stack.replace("etcd-quickstart", "elsewhere"));
     let other = run(folder.path(), &PLAN);
     assert_eq!((other.status.code(), out(&other)), (Some(1), String::new()));
@@ -100,7 +100,7 @@ fn what_is_no_recording_of_the_stack_is_refused_with_what_to_do() {
 }
 
 #[test]
-fn nothing_is_applied_from_a_recording() {
+fn apply_drift_and_watch_reject_the_against_flag() {
     let folder = folder(|stack| stack);
     let refused = run(folder.path(), &["apply", "stacks/quickstart.toml", "--against", "state"]);
     assert_eq!(refused.status.code(), Some(1));
@@ -115,7 +115,7 @@ fn nothing_is_applied_from_a_recording() {
 }
 
 #[test]
-fn the_recording_that_is_checked_in_tells_of_no_machine_and_no_person() {
+fn checked_in_recording_contains_no_host_names_user_names_or_keys() {
     let text = fs::read_to_string(Path::new(ROOT).join("state/quickstart.json")).expect("it is checked in");
     let mut own = vec!["/root".to_owned(), "/home".to_owned(), "/tmp".to_owned(), "@".to_owned()];
     own.extend(["HOSTNAME", "USER", "HOME"].iter().filter_map(|name| std::env::var(name).ok()));

@@ -66,7 +66,7 @@ fn rendered(findings: &[Finding]) -> String {
 }
 
 #[test]
-fn every_mistake_in_a_file_is_shown_in_its_place() {
+fn every_stack_file_error_is_shown_at_its_location() {
     for path in toml_files("tests/stack_file") {
         let (all, count) = match parse_and_check(file_name(&path), &read(&path)) {
             Ok(checked) => (checked.warnings, "only warnings".to_owned()),
@@ -78,7 +78,7 @@ fn every_mistake_in_a_file_is_shown_in_its_place() {
 }
 
 #[test]
-fn findings_can_be_read_by_programs() {
+fn stack_file_findings_serialize_to_the_expected_json() {
     let path = root().join("tests/stack_file/five_mistakes.toml");
     let findings = parse_and_check(file_name(&path), &read(&path)).expect_err("it has five mistakes");
     let json = serde_json::to_string_pretty(&findings).expect("findings are plain data");
@@ -86,7 +86,7 @@ fn findings_can_be_read_by_programs() {
 }
 
 #[test]
-fn the_examples_are_valid_and_keep_their_meaning() {
+fn example_stack_files_are_valid_and_parse_to_the_expected_settings() {
     for path in toml_files("stacks") {
         let name = file_name(&path);
         let checked = parse_and_check(name, &read(&path))
@@ -123,7 +123,7 @@ fn the_starter_file_is_valid_with_all_of_its_options() {
 }
 
 #[test]
-fn what_the_docs_show_of_a_stack_file_is_right() {
+fn stack_files_in_the_docs_are_valid_without_warnings() {
     let pages = read(&root().join("README.md")) + &read(&root().join("docs/other-tools.md"));
     let blocks: Vec<&str> =
         pages.split("```toml\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
@@ -135,14 +135,14 @@ fn what_the_docs_show_of_a_stack_file_is_right() {
 }
 
 #[test]
-fn the_schema_matches_the_types() {
+fn published_stack_file_schema_matches_the_rust_types() {
     let json = serde_json::to_string_pretty(&schema()).expect("a schema is plain data");
     compare(&root().join("stack.schema.json"), &format!("{json}\n"));
 }
 
 /// The reference page is made of these descriptions.
 #[test]
-fn a_description_names_the_default_of_its_key() {
+fn schema_descriptions_state_the_default_of_each_key() {
     let schema = schema();
     let tables = ["definitions", "properties"].into_iter().filter_map(|part| schema[part].as_object());
     let keys = tables.flat_map(|all| all.values()).filter_map(|table| table["properties"].as_object());
@@ -156,7 +156,7 @@ fn a_description_names_the_default_of_its_key() {
 }
 
 #[test]
-fn a_key_has_the_place_of_its_value() {
+fn stack_file_key_maps_to_the_line_and_column_of_its_value() {
     let text = "[stack]\nname = \"ö\" # ö\nlabels = { \"a.b/c\" = \"x\" }\n[[tls.users]]\nname = \"app\"\n";
     let findings = parse_and_check("orders.toml", text).expect_err("the name is wrong");
     assert!(findings.all.iter().all(|finding| finding.severity == Severity::Error));
@@ -178,7 +178,7 @@ fn a_truncated_file_never_causes_a_panic() {
 
 /// Searching the file for each mistake would take 30 seconds here.
 #[test]
-fn each_of_thousands_of_mistakes_is_shown_with_its_place() {
+fn thousands_of_stack_file_errors_are_shown_with_their_locations() {
     let labels: Vec<String> = (0..2000).map(|number| format!("\"k /{number}\" = \"v\"\n")).collect();
     let text = format!("[stack]\nname = \"a\"\nnamespace = \"b\"\n[pod.labels]\n{}", labels.concat());
     let findings = parse_and_check("many.toml", &text).expect_err("spaces are not allowed");
@@ -239,7 +239,7 @@ fn checked(more: &str) -> Checked {
 }
 
 #[test]
-fn defaults_adapt_to_what_was_typed() {
+fn default_requests_and_limits_adjust_to_explicit_resources() {
     let amounts = |more: &str| {
         let Resources { requests, limits, .. } = checked(&format!("[resources]\n{more}")).stack.resources;
         let one =
@@ -254,7 +254,7 @@ fn defaults_adapt_to_what_was_typed() {
 }
 
 #[test]
-fn the_advice_on_a_small_memory_limit_works() {
+fn following_the_advice_on_a_small_memory_limit_clears_the_warning() {
     let warnings = |limit: &str, more: &str| {
         checked(&format!("[resources]\nlimits = {{ memory = \"{limit}\" }}\n{more}")).warnings
     };
@@ -268,7 +268,7 @@ fn the_advice_on_a_small_memory_limit_works() {
 }
 
 #[test]
-fn the_version_is_pinned_by_the_key_or_by_the_tag() {
+fn etcd_version_is_pinned_by_cluster_version_or_a_full_image_tag() {
     let version = |more: &str| {
         let Checked { stack, warnings, .. } = checked(more);
         (stack.version.to_string(), stack.version_pinned, stack.image.tag, warnings.len())
@@ -286,7 +286,7 @@ fn the_version_is_pinned_by_the_key_or_by_the_tag() {
 }
 
 #[test]
-fn history_is_kept_by_time_or_by_number() {
+fn auto_compaction_accepts_a_duration_a_revision_count_or_off() {
     let kept =
         |text: &str| checked(&format!("[etcd]\nauto_compaction = {text:?}")).stack.etcd.auto_compaction;
     assert_eq!(kept("1h30m"), Compaction::Periodic(5400));
@@ -295,7 +295,7 @@ fn history_is_kept_by_time_or_by_number() {
 }
 
 #[test]
-fn a_claim_is_kept_unless_the_file_says_otherwise() {
+fn pvcs_are_retained_by_default_on_scale_down_and_destroy() {
     let policy = |more: &str| checked(more).stack.storage.on_scale_down;
     assert_eq!(policy(""), OnScaleDown::Retain);
     assert_eq!(policy("[storage]\non_scale_down = \"retain\""), OnScaleDown::Retain);
@@ -306,7 +306,7 @@ fn a_claim_is_kept_unless_the_file_says_otherwise() {
 }
 
 #[test]
-fn the_quota_follows_the_volume_up_to_what_etcd_recommends() {
+fn default_quota_scales_with_the_volume_size_up_to_8_gib() {
     let quota = |size: &str| checked(&format!("[storage]\nsize = {size:?}")).stack.etcd.quota >> 20;
     assert_eq!((quota("2Gi"), quota("8Gi"), quota("100Gi")), (921, 3686, 8192));
 }
@@ -327,7 +327,7 @@ fn no_permission_starts_at_the_empty_key_which_etcd_refuses() {
 }
 
 #[test]
-fn what_would_lock_an_application_out_or_offer_it_too_much_is_reported() {
+fn check_reports_settings_that_lock_out_clients_expose_cas_or_cannot_work() {
     let user = |name: &str| format!("[[tls.users]]\nname = '{name}'\nnamespace = 'db'\nsecret = 'etcd'\n");
     let cases = [
         (user("a") + &user("b"), "already used by the user `a`"),

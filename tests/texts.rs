@@ -121,7 +121,7 @@ fn pages() -> Vec<(String, Vec<String>)> {
 }
 
 #[test]
-fn one_word_stands_for_one_idea() {
+fn messages_use_only_the_standard_term_for_each_concept() {
     let wrong: Vec<String> = pages()
         .into_iter()
         .flat_map(|(path, texts)| texts.into_iter().map(move |text| (path.clone(), text)))
@@ -173,7 +173,7 @@ fn messages_say_pvc_and_ca() {
 }
 
 #[test]
-fn a_command_has_one_spelling() {
+fn commands_in_messages_include_the_program_name_and_use_the_command_builder() {
     let mut wrong = quoted();
     wrong.retain(|(path, words)| {
         let lacks_program =
@@ -201,7 +201,7 @@ fn typed(word: &str) -> &str {
 }
 
 #[test]
-fn every_command_is_accepted_as_it_is_printed() {
+fn cli_accepts_every_command_quoted_in_a_message() {
     let folder = tempfile::tempdir().expect("a folder");
     let is_refused = |line: &str| {
         let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));

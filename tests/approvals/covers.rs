@@ -37,21 +37,21 @@ fn covers(digest: &str, plan: &Plan, live: &Live) -> Result<String, NotApproved>
 }
 
 #[test]
-fn the_rest_of_a_run_is_covered_only_by_the_digest_of_that_run() {
+fn resuming_a_run_is_approved_only_by_the_digest_of_that_run() {
     let (plan, live) = interrupted();
     assert_eq!(covers("aa", &plan, &live), Ok("aaaa".to_owned()));
     assert_eq!(covers("cc", &plan, &live), Err(NotApproved::Changed));
 }
 
 #[test]
-fn no_operation_is_added_after_the_approval() {
+fn approval_does_not_cover_an_operation_added_afterwards() {
     let (mut plan, live) = interrupted();
     plan.intended.maintain = true;
     assert_eq!(covers("aa", &plan, &live), Err(NotApproved::Changed));
 }
 
 #[test]
-fn a_saved_plan_is_used_up_by_a_run_that_began_after_it_was_made() {
+fn saved_plan_cannot_be_reused_after_a_run_has_applied_it() {
     let (plan, mut live) = interrupted();
     let Lookup::Found(Journal { run: Some(run), .. }) = &mut live.journal else { panic!("no run") };
     (run.digest, run.finished_at) = ("bbbb".to_owned(), Some(Timestamp::MAX));

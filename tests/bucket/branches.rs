@@ -26,7 +26,7 @@ fn are_offered(rig: &Rig, members: [&Member; 2], revisions: [i64; 2]) {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn a_copy_counts_only_once_it_has_writes_of_its_own() {
+async fn restored_cluster_becomes_a_restore_candidate_only_after_its_first_write() {
     let rig = Rig::new(&versions()[1], 1).await;
     let (production, streamer) = (&rig.members[0], rig.streamer("production"));
     rig.has_stored(1, production.write(&["put", "key", "old"]));
@@ -48,7 +48,7 @@ async fn a_copy_counts_only_once_it_has_writes_of_its_own() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make soak"]
-async fn soak_the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write() {
+async fn soak_idle_cluster_and_its_clone_get_separate_timelines_after_a_write() {
     let rig = Rig::new(&versions()[1], 1).await;
     let (production, _streamer) = (&rig.members[0], rig.streamer("production"));
     rig.has_stored(1, production.write(&["put", "key", "old"]));
@@ -64,7 +64,7 @@ async fn soak_the_streamers_of_an_idle_cluster_and_its_copy_part_after_a_write()
 /// An empty cluster replaced a lost one, was lost too, and a person chose the first.
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn a_log_of_format_1_1_keeps_its_origins_its_choice_and_its_data() {
+async fn change_log_format_1_1_keeps_timeline_origins_restore_choice_and_data() {
     let rig = Rig::new(&versions()[1], 1).await;
     succeeds(Command::new("cp").args(["-r", "tests/log/1.1/."]).arg(rig.path("data/backups")));
     let (file, own) = (rig.path("stack.toml"), fs::read_to_string(rig.path("stack.toml")).unwrap());

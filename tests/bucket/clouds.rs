@@ -57,7 +57,7 @@ async fn is_kept(bucket: &Bucket, below: &Address, sha256: &str) {
 
 #[tokio::test]
 #[ignore = "needs Azurite: make test-all"]
-async fn azure_keeps_snapshots() {
+async fn azure_bucket_stores_snapshots_and_rejects_a_wrong_key() {
     let (folder, home) = (tempfile::tempdir().expect("a folder"), tempfile::tempdir().expect("a folder"));
     let arguments = |port: u16| {
         format!("--blobHost 127.0.0.1 --blobPort {port} --disableTelemetry --skipApiVersionCheck")
@@ -92,7 +92,7 @@ async fn azure_keeps_snapshots() {
 /// This emulator cannot take an upload as the tool makes it, so it starts with the snapshot.
 #[tokio::test]
 #[ignore = "needs fake-gcs-server: make test-all"]
-async fn google_keeps_snapshots() {
+async fn snapshot_is_listed_and_read_from_a_gcs_bucket() {
     let folder = tempfile::tempdir().expect("a folder");
     let sha256 = snapshot::sha256(&proven(&folder.path().join("data/backups/etcd"))).expect("a snapshot");
     let arguments = |port: u16| {
@@ -132,7 +132,7 @@ async fn signed(server: &Server, request: Request<Incoming>) -> Response<String>
 /// Google takes uploads in the protocol of S3, so a server for that can stand in.
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn the_client_for_google_uploads_in_parts() {
+async fn gcs_client_stores_a_snapshot_with_a_multipart_upload() {
     let (server, home) = (Arc::new(server().await), tempfile::tempdir().expect("a folder"));
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let (url, behind) = (format!("http://{}", listener.local_addr().expect("an address")), server.clone());

@@ -29,7 +29,7 @@ fn stream_and_restore(rig: &mut Rig) -> (String, PathBuf, i64) {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn age_then_zstd_then_etcdutl_open_a_stored_snapshot() {
+async fn stored_snapshot_can_be_restored_with_age_zstd_and_etcdutl() {
     let mut rig = Rig::new(&versions()[1], 1).await;
     let key = rig.path("key");
     succeeds(Command::new("age-keygen").arg("-o").arg(&key));
@@ -57,7 +57,7 @@ async fn a_truncated_snapshot_is_refused_without_being_downloaded() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn large_snapshots_come_back_whether_or_not_they_shrink() {
+async fn large_snapshots_round_trip_whether_or_not_they_compress() {
     let server = server().await;
     let bucket = bucket(server.port, SECRET);
     let random: Vec<u8> = (0..9_u32 << 15).flat_map(|number| Sha256::digest(number.to_le_bytes())).collect();

@@ -48,7 +48,7 @@ fn proxy(rig: &Rig, mut reply: impl FnMut(&str, &dyn Fn() -> Vec<u8>) -> Vec<u8>
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn lost_answers_stop_nothing_in_a_bucket_that_refuses_to_overwrite() {
+async fn streamer_survives_lost_upload_responses_from_a_write_once_bucket() {
     let (rig, mut stored) = (Rig::new(&versions()[1], 1).await, BTreeSet::new());
     let url = proxy(&rig, move |request, forward| match request.starts_with("PUT") {
         true if stored.insert(request.to_owned()) => forward()[..0].to_vec(),
@@ -65,7 +65,7 @@ async fn lost_answers_stop_nothing_in_a_bucket_that_refuses_to_overwrite() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make soak"]
-async fn soak_a_streamer_with_an_expired_token_ends_and_keeps_its_segments() {
+async fn soak_streamer_with_an_expired_token_exits_and_keeps_its_segments() {
     let (rig, has_expired) = (Rig::new(&versions()[1], 1).await, Arc::new(AtomicBool::new(false)));
     let expired = has_expired.clone();
     let url = proxy(&rig, move |_, forward| {
@@ -83,7 +83,7 @@ async fn soak_a_streamer_with_an_expired_token_ends_and_keeps_its_segments() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn emptied_folders_cost_no_request_each() {
+async fn listing_backups_does_not_send_a_request_per_emptied_log_folder() {
     let (rig, requests) = (Rig::new(&versions()[1], 1).await, Arc::new(AtomicUsize::new(0)));
     let (_streamer, count) = (rig.streamer("spool"), requests.clone());
     rig.has_stored(1, rig.members[0].write(&["put", "key", "1"]));

@@ -55,7 +55,7 @@ fn free_port() -> u16 {
 }
 
 #[test]
-fn the_port_of_a_server_that_has_not_started_is_given_to_nobody_else() {
+fn reserved_test_port_is_not_assigned_to_another_listener() {
     let ours = [(); 50].map(|()| free_port());
     for _ in 0..5000 {
         let other = std::net::TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr());
@@ -146,7 +146,7 @@ fn large(folder: &Path) -> std::path::PathBuf {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_snapshot_goes_into_a_bucket_and_comes_back() {
+async fn snapshot_round_trips_through_s3_without_overwriting_a_local_file() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let (bucket, file, to) = (bucket(server.port, SECRET), large(home.path()), below().below("large.db"));
     bucket.put(&file, &to).await.expect("it is stored");
@@ -166,7 +166,7 @@ async fn a_snapshot_goes_into_a_bucket_and_comes_back() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_wrong_secret_is_told_without_what_was_signed() {
+async fn wrong_s3_secret_error_omits_the_signed_request() {
     let server = server().await;
     let error = bucket(server.port, "wrong").list(&below()).await.expect_err("it is refused").to_string();
     assert!(error.contains("SignatureDoesNotMatch") && !error.contains("AWS4"), "{error}");
@@ -174,7 +174,7 @@ async fn a_wrong_secret_is_told_without_what_was_signed() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_bucket_that_does_not_exist_is_named() {
+async fn missing_bucket_error_names_the_bucket() {
     let server = server().await;
     fs::remove_dir(server.folder.path().join("data/backups")).expect("an empty bucket");
     let error = bucket(server.port, SECRET).list(&below()).await.expect_err("it is refused").to_string();
@@ -183,7 +183,7 @@ async fn a_bucket_that_does_not_exist_is_named() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_proof_that_cannot_be_read_is_not_taken_for_a_missing_one() {
+async fn unreadable_snapshot_proof_is_not_treated_as_missing() {
     let server = server().await;
     let file = server.folder.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");
     fs::create_dir(file.parent().expect("a folder")).expect("room for it");
@@ -199,7 +199,7 @@ async fn a_proof_that_cannot_be_read_is_not_taken_for_a_missing_one() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make soak"]
-async fn soak_a_download_may_take_minutes() {
+async fn soak_slow_snapshot_download_does_not_time_out() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let (bucket, to) = (bucket(server.port, SECRET), below().below("large.db"));
     bucket.put(&large(home.path()), &to).await.expect("it is stored");

@@ -74,7 +74,7 @@ fn has_parts(server: &Server) -> bool {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs an S3 server: make test-all"]
-async fn an_upload_that_is_refused_or_dropped_leaves_no_object_and_no_parts() {
+async fn rejected_or_cancelled_upload_leaves_no_object_or_parts() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let (file, to) = (large(home.path()), below().below("large.db"));
     let third = |piece: &[u8]| first_line(piece).contains("partNumber=3");
@@ -104,7 +104,7 @@ async fn an_upload_that_is_refused_or_dropped_leaves_no_object_and_no_parts() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn transfers_go_on_after_their_connections_break() {
+async fn s3_upload_and_download_resume_after_broken_connections() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let passed = Arc::new([AtomicUsize::new(0), AtomicUsize::new(0)]);
     let counted = passed.clone();
@@ -124,7 +124,7 @@ async fn transfers_go_on_after_their_connections_break() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_server_that_is_not_there_is_reported_before_an_upload() {
+async fn upload_to_an_unreachable_s3_server_reports_connection_refused() {
     let home = tempfile::tempdir().expect("a folder");
     let (bucket, to) = (bucket(free_port(), SECRET), below().below("large.db"));
     let error = bucket.put(&large(home.path()), &to).await.expect_err("nobody listens").to_string();
@@ -133,7 +133,7 @@ async fn a_server_that_is_not_there_is_reported_before_an_upload() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_bucket_with_object_lock_takes_snapshots() {
+async fn snapshot_upload_sends_the_checksum_that_object_lock_requires() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     server.curl("locked", &["-X", "PUT", "-H", "x-amz-bucket-object-lock-enabled: true"]);
     // This server locks objects, but does not insist on checksums as Amazon does.
@@ -158,7 +158,7 @@ async fn a_bucket_with_object_lock_takes_snapshots() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_server_that_cannot_delete_several_objects_deletes_one() {
+async fn snapshot_is_deleted_on_an_s3_server_without_bulk_delete() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let simple = proxy(&server, |piece, _| match first_line(piece).contains("?delete") {
         true => Verdict::Refuse("not implemented"),
@@ -173,7 +173,7 @@ async fn a_server_that_cannot_delete_several_objects_deletes_one() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn the_endpoint_of_the_stack_file_comes_before_any_variable() {
+async fn s3_endpoint_in_the_stack_file_overrides_the_environment() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let file = home.path().join("stack.toml");
     let backup = format!("[backup]\nbucket = \"s3://backups\"\nendpoint = \"{}\"\n", server.url());
@@ -194,7 +194,7 @@ async fn the_endpoint_of_the_stack_file_comes_before_any_variable() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn a_packed_snapshot_is_known_by_its_content() {
+async fn gzipped_snapshot_is_detected_by_content_regardless_of_its_name() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let root = env!("CARGO_MANIFEST_DIR");
     let plain = format!("{root}/tests/log/1/shop_orders-cdf818194e3a8c32-5-20261230T053942Z.db");

@@ -61,7 +61,7 @@ async fn random_history(programs: &Path, seed: u8, rounds: usize) {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn the_snapshot_of_any_revision_has_the_hash_and_the_keys_that_etcd_had() {
+async fn snapshot_built_at_any_revision_matches_the_hash_and_keys_of_etcd() {
     for (seed, programs) in (1..).zip(versions()) {
         random_history(&programs, seed, 4).await;
     }
@@ -69,7 +69,7 @@ async fn the_snapshot_of_any_revision_has_the_hash_and_the_keys_that_etcd_had() 
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make soak"]
-async fn soak_the_same_for_longer_histories() {
+async fn soak_snapshots_built_from_long_histories_match_etcd() {
     for (seed, programs) in (10..16).zip(versions().iter().cycle()) {
         random_history(programs, seed, 15).await;
     }
@@ -86,7 +86,7 @@ pub fn points(text: &str) -> Vec<&str> {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn segments_outlast_the_bucket_and_the_process_and_leases_keep_their_time() {
+async fn segments_and_lease_ttls_survive_a_bucket_outage_and_a_streamer_crash() {
     let mut rig = Rig::new(&versions()[0], 1).await;
     let (member, streamer) = (&rig.members[0], rig.streamer("spool"));
     rig.has_stored(1, 1);
@@ -111,7 +111,7 @@ async fn segments_outlast_the_bucket_and_the_process_and_leases_keep_their_time(
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn a_streamer_that_is_told_to_end_stores_what_it_has_with_its_leases() {
+async fn streamer_uploads_pending_changes_and_leases_on_sigterm() {
     let rig = Rig::new(&versions()[1], 1).await;
     let (member, streamer) = (&rig.members[0], rig.streamer("spool"));
     rig.has_stored(1, 1);
@@ -128,7 +128,7 @@ async fn a_streamer_that_is_told_to_end_stores_what_it_has_with_its_leases() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn a_member_that_freezes_is_left_for_another_without_a_gap() {
+async fn streamer_fails_over_from_a_frozen_member_without_a_gap() {
     let rig = Rig::new(&versions()[1], 3).await;
     let _streamer = rig.streamer("spool");
     rig.has_stored(1, 1);
@@ -143,7 +143,7 @@ async fn a_member_that_freezes_is_left_for_another_without_a_gap() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn a_compaction_that_the_streamer_has_missed_begins_a_timeline() {
+async fn streamer_starts_a_new_timeline_when_missed_revisions_were_compacted() {
     let mut rig = Rig::new(&versions()[2], 1).await;
     let (member, streamer) = (&rig.members[0], rig.streamer("spool"));
     let before = member.write(&["put", "key", "before"]);
@@ -172,7 +172,7 @@ async fn a_compaction_that_the_streamer_has_missed_begins_a_timeline() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn an_empty_cluster_with_the_same_id_never_hides_the_one_that_was_lost() {
+async fn lost_cluster_stays_restorable_after_an_empty_cluster_reuses_its_id() {
     let mut rig = Rig::new(&versions()[1], 1).await;
     let streamer = rig.streamer("spool");
     rig.has_stored(1, 1);
@@ -196,7 +196,7 @@ async fn an_empty_cluster_with_the_same_id_never_hides_the_one_that_was_lost() {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make soak"]
-async fn soak_what_would_stall_a_member_or_fill_the_streamer_begins_a_timeline() {
+async fn soak_streamer_starts_a_new_timeline_after_a_huge_backlog_or_revision() {
     let rig = Rig::new(&versions()[1], 1).await;
     let (member, streamer) = (&rig.members[0], rig.streamer("spool"));
     let fill = |flags: &[&str]| {
@@ -216,7 +216,7 @@ async fn soak_what_would_stall_a_member_or_fill_the_streamer_begins_a_timeline()
 
 #[tokio::test]
 #[ignore = "needs etcd, age and an S3 server: make test-all"]
-async fn the_age_program_and_this_tool_read_what_the_other_has_encrypted() {
+async fn backup_encryption_is_compatible_with_the_age_cli_in_both_directions() {
     let mut rig = Rig::new(&versions()[1], 1).await;
     let (key, plain, folder) = (rig.path("key"), rig.path("plain.db"), rig.path("data/backups"));
     succeeds(Command::new("age-keygen").arg("-o").arg(&key));

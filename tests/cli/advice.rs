@@ -73,7 +73,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
 }
 
 #[test]
-fn only_a_misspelt_word_gets_a_suggestion_and_the_usage_stays_the_same() {
+fn only_typos_get_a_suggestion_and_the_usage_line_is_unchanged() {
     for (arguments, suggested, usage) in [
         (&["apply", "--recovr"][..], Some("'--recover'"), "apply [OPTIONS] [FILE]..."),
         (&["apply", "--restart", "--recreate"], None, "apply [OPTIONS] [FILE]..."),
@@ -89,7 +89,7 @@ fn only_a_misspelt_word_gets_a_suggestion_and_the_usage_stays_the_same() {
 }
 
 #[test]
-fn help_has_the_commands_in_groups_and_the_flags_of_a_restore_together() {
+fn help_groups_commands_and_lists_restore_flags_together() {
     let help = out(&run(folder().path(), &["-h"]));
     let listed = help.lines().skip_while(|line| !line.starts_with("Usage:")).skip(1);
     let listed =
@@ -108,7 +108,7 @@ fn help_has_the_commands_in_groups_and_the_flags_of_a_restore_together() {
 }
 
 #[test]
-fn a_wrong_value_gets_no_advice_about_the_flag() {
+fn invalid_flag_value_does_not_trigger_advice_for_unknown_flags() {
     let said = err(&run(folder().path(), &["plan", "good.toml", "--remove", "orders-1"]));
     assert!(said.contains("not a member ID") && !said.contains("tip:"), "{said}");
     for wrong in [&["--replace"][..], &["--rotate-ca", "both"], &["--recover", "--restore", "previous"]] {
@@ -138,14 +138,14 @@ fn flags_of_other_tools_that_mean_the_same_are_accepted() {
 }
 
 #[test]
-fn flags_after_two_dashes_belong_to_the_command() {
+fn connect_does_not_parse_flags_after_a_double_dash() {
     let folder = folder();
     let arguments = ["connect", "good.toml", "--kubeconfig", "no-such-file", "--", "tool", "-out=a", "-var"];
     assert!(err(&run(folder.path(), &arguments)).contains("no-such-file"));
 }
 
 #[test]
-fn warnings_about_the_file_are_for_commands_that_check_or_apply_it() {
+fn stack_file_warnings_are_shown_by_plan_and_apply_but_not_status_or_backup() {
     let folder = folder();
     let single = "[stack]\nname = \"one\"\nnamespace = \"one\"\n[cluster]\nmembers = 1\n";
     std::fs::write(folder.path().join("one.toml"), single).unwrap();
@@ -159,7 +159,7 @@ fn warnings_about_the_file_are_for_commands_that_check_or_apply_it() {
 }
 
 #[test]
-fn a_page_says_why_a_snapshot_cannot_be_restored() {
+fn markdown_plan_reports_a_missing_snapshot_file() {
     let planned =
         run(folder().path(), &["plan", "good.toml", "--restore", "gone.db", "--format", "markdown"]);
     assert_eq!(planned.status.code(), Some(1));

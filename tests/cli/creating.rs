@@ -47,7 +47,7 @@ fn init_creates_a_stack_file_from_the_values_of_a_chart() {
 }
 
 #[test]
-fn init_says_what_is_wrong_with_its_source() {
+fn init_explains_invalid_from_and_chart_arguments() {
     let folder = folder();
     let files = [
         ("list.yaml", "- hunter2\n"),
@@ -92,7 +92,7 @@ fn init_says_what_is_wrong_with_its_source() {
 }
 
 #[test]
-fn init_says_where_it_found_the_values_of_several_files() {
+fn init_merges_several_values_files_and_reports_where_it_found_etcd() {
     let folder = folder();
     let files = [
         ("base.yaml", "replicaCount: 2\netcd: { replicaCount: 3, persistence: { size: 30Gi } }\n"),
@@ -120,7 +120,7 @@ fn init_says_where_it_found_the_values_of_several_files() {
 }
 
 #[test]
-fn a_compose_file_is_pointed_to_a_move_and_not_to_a_chart() {
+fn init_from_a_compose_file_points_to_the_migration_guide() {
     let folder = folder();
     fs::create_dir(folder.path().join("db")).expect("created");
     for file in ["compose.yaml", "db/compose"] {

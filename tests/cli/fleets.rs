@@ -92,7 +92,7 @@ impl Fleet {
 }
 
 #[test]
-fn subfolders_are_only_read_on_request_and_shared_files_are_no_stacks() {
+fn subfolders_need_recursive_and_shared_files_are_not_treated_as_stacks() {
     let fleet = Fleet::new();
     fleet.write("stacks/.old/broken.toml", "?");
     std::os::unix::fs::symlink(".", fleet.path().join("stacks/circle")).expect("a link");
@@ -122,7 +122,7 @@ fn a_mistake_in_a_shared_file_is_shown_once() {
 }
 
 #[test]
-fn a_shared_file_is_inside_the_repository_and_behind_no_link() {
+fn extends_rejects_symlinks_and_paths_outside_the_repository() {
     let (fleet, outside) = (Fleet::new(), tempfile::tempdir().expect("a folder"));
     fs::write(outside.path().join("_x.toml"), "TOPSECRET").expect("written");
     let link = |to: &Path, at: &str| std::os::unix::fs::symlink(to, fleet.path().join(at)).expect("a link");
@@ -166,7 +166,7 @@ fn plans_and_recordings_keep_the_subfolders_of_their_stacks() {
 }
 
 #[test]
-fn each_stack_is_asked_in_its_own_context_and_one_that_is_gone_is_reported_once() {
+fn each_stack_uses_its_own_context_and_a_failing_context_is_reported_once() {
     let fleet = Fleet::new();
     fleet.stack("us/search", "");
     let said = fleet.says("plan stacks -R", 1, "error: 2 stacks in context `us`: ");
@@ -178,7 +178,7 @@ fn each_stack_is_asked_in_its_own_context_and_one_that_is_gone_is_reported_once(
 }
 
 #[test]
-fn no_stack_ends_up_in_a_cluster_that_it_is_not_meant_for() {
+fn stack_with_an_ambiguous_or_mismatched_context_is_rejected() {
     let fleet = Fleet::new();
     fleet.write("stacks/free.toml", "[stack]\nname = \"free\"\nnamespace = \"etcd\"\n");
     for line in
@@ -202,7 +202,7 @@ fn no_stack_ends_up_in_a_cluster_that_it_is_not_meant_for() {
 }
 
 #[test]
-fn stacks_of_one_name_cannot_share_a_place_for_snapshots() {
+fn stacks_with_the_same_name_cannot_share_a_bucket_prefix() {
     let fleet = Fleet::new();
     fleet.write("stacks/_all.toml", "[stack]\nnamespace = \"etcd\"\n[backup]\nbucket = \"s3://backups/etcd\"\nendpoint = \"http://127.0.0.1:1\"\n");
     fleet.says("check stacks -R --json", 1, "stack::same_snapshots");
@@ -212,7 +212,7 @@ fn stacks_of_one_name_cannot_share_a_place_for_snapshots() {
 }
 
 #[test]
-fn a_branch_selects_the_stacks_whose_file_or_meaning_it_changes() {
+fn changed_since_selects_stacks_whose_file_or_merged_settings_changed() {
     let fleet = Fleet::new();
     fleet.stack("us/search", "[cluster]\nmembers = 1\n");
     fleet.commit();
@@ -248,7 +248,7 @@ fn a_branch_selects_the_stacks_whose_file_or_meaning_it_changes() {
 }
 
 #[test]
-fn a_link_that_leads_elsewhere_is_a_change_and_a_skipped_stack_keeps_no_plan() {
+fn changed_since_detects_a_retargeted_symlink_and_removes_plans_of_skipped_stacks() {
     let fleet = Fleet::new();
     let link = |to: &str| std::os::unix::fs::symlink(to, fleet.path().join("stacks/live")).expect("a link");
     link("eu");
@@ -263,7 +263,7 @@ fn a_link_that_leads_elsewhere_is_a_change_and_a_skipped_stack_keeps_no_plan() {
 }
 
 #[test]
-fn a_deleted_file_is_reported_and_a_missing_history_is_an_error() {
+fn changed_since_reports_deleted_files_and_fails_without_git_history() {
     let fleet = Fleet::new();
     fleet.stack("us/search", "");
     fleet.commit();
@@ -283,7 +283,7 @@ fn a_deleted_file_is_reported_and_a_missing_history_is_an_error() {
 }
 
 #[test]
-fn a_folder_that_does_not_exist_is_one_error_about_a_folder() {
+fn missing_stack_folder_is_reported_as_a_single_error() {
     let fleet = Fleet::new();
     fleet.commit();
     for line in [
@@ -302,7 +302,7 @@ fn a_folder_that_does_not_exist_is_one_error_about_a_folder() {
 }
 
 #[test]
-fn a_folder_that_went_with_its_last_file_is_reported_like_that_file() {
+fn changed_since_reports_a_deleted_file_whose_folder_is_also_gone() {
     let fleet = Fleet::new();
     fleet.write("few/orders.toml", "[stack]\nname = \"orders\"\nnamespace = \"shop\"\n");
     fleet.commit();
@@ -311,14 +311,14 @@ fn a_folder_that_went_with_its_last_file_is_reported_like_that_file() {
 }
 
 #[test]
-fn a_missing_folder_of_recordings_is_not_taken_for_a_recording() {
+fn missing_recordings_folder_is_not_treated_as_a_recording_file() {
     let advice = "`etcdctl-stack record stacks/eu/orders.toml`";
     let said = Fleet::new().says("plan stacks/eu --against state/", 1, advice);
     assert!(said.contains("there is no recording `state/orders.json`"), "{said}");
 }
 
 #[test]
-fn a_mistake_in_the_file_of_the_canary_holds_all_others_back() {
+fn invalid_canary_stack_file_holds_back_the_other_stacks() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\nmistake = true\n");
     let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json");
@@ -329,7 +329,7 @@ fn a_mistake_in_the_file_of_the_canary_holds_all_others_back() {
 }
 
 #[test]
-fn without_waves_a_mistake_or_a_missing_plan_holds_nothing_back() {
+fn invalid_file_or_missing_plan_holds_back_no_stack_without_waves() {
     let fleet = Fleet::new();
     fleet.says("plan stacks -R --out plans", 1, "2 with errors");
     let (_, said) = fleet.run("apply plans -R");
@@ -349,7 +349,7 @@ fn without_waves_a_mistake_or_a_missing_plan_holds_nothing_back() {
 }
 
 #[test]
-fn a_file_that_says_nothing_may_be_the_canary() {
+fn empty_or_unreadable_file_holds_back_other_stacks_as_a_possible_canary() {
     let fleet = Fleet::new();
     fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
         .expect("copied");
@@ -361,7 +361,7 @@ fn a_file_that_says_nothing_may_be_the_canary() {
 }
 
 #[test]
-fn stacks_that_are_held_back_come_with_the_ways_around() {
+fn message_about_held_back_stacks_suggests_keep_going() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\n");
     fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
@@ -371,7 +371,7 @@ fn stacks_that_are_held_back_come_with_the_ways_around() {
 }
 
 #[test]
-fn a_shared_file_that_sets_nothing_is_an_error_of_the_stacks_that_extend_it() {
+fn extending_a_shared_file_without_keys_is_an_error() {
     let fleet = Fleet::new();
     for text in ["", "# context = \"us\"\n", "[stack]\n"] {
         fleet.write("stacks/us/_here.toml", text);
@@ -383,7 +383,7 @@ fn a_shared_file_that_sets_nothing_is_an_error_of_the_stacks_that_extend_it() {
 }
 
 #[test]
-fn stacks_without_a_context_are_named_with_the_one_that_they_get() {
+fn stack_without_a_context_is_reported_with_the_context_it_will_use() {
     let fleet = Fleet::new();
     fleet.write("stacks/eu/_here.toml", "[stack]\nnamespace = \"other\"\n");
     let words =
@@ -408,7 +408,7 @@ fn check_finds_two_files_for_one_stack() {
 }
 
 #[test]
-fn the_status_of_a_file_has_its_context_even_if_it_cannot_be_read() {
+fn status_includes_the_file_and_context_of_an_unreadable_stack() {
     let fleet = Fleet::new();
     fleet.write("stacks/bro\"ken.toml", "?");
     let printed = |line: &str| out(&fleet.command(line).output().expect("it starts"));

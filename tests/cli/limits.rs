@@ -74,7 +74,7 @@ fn endless(stream: &mut TcpStream, _: &str) -> std::io::Result<()> {
 const SAVED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.0.json");
 
 #[test]
-fn endless_files_and_pipes_are_refused_with_their_limit() {
+fn endless_files_and_pipes_fail_with_an_error_naming_the_size_limit() {
     let folder = folder();
     let comment = format!("tool comment '{SAVED}' --dry-run --on github --repository a/b --number 1");
     let table = [
@@ -99,7 +99,7 @@ fn endless_files_and_pipes_are_refused_with_their_limit() {
 }
 
 #[test]
-fn a_snapshot_has_no_limit_and_so_must_be_a_file() {
+fn restore_rejects_a_snapshot_that_is_not_a_regular_file() {
     let (code, said) = script(folder().path(), "tool plan good.toml --restore /dev/zero");
     assert!(code == Some(1) && said.contains("it is not a regular file"), "{code:?} {said}");
 }
@@ -113,7 +113,7 @@ fn a_pipe_within_its_limit_is_read_like_a_file() {
 }
 
 #[test]
-fn what_a_kubeconfig_names_has_a_limit_too() {
+fn kubeconfig_credential_files_and_plugin_output_have_size_limits() {
     let folder = folder();
     let plugin = |script: &str| {
         let exec = json!({ "interactiveMode": "Never", "command": "sh", "args": ["-c", script] });
@@ -136,7 +136,7 @@ fn what_a_kubeconfig_names_has_a_limit_too() {
 }
 
 #[test]
-fn a_huge_reply_of_kubernetes_is_refused_by_its_announced_length() {
+fn oversized_kubernetes_response_is_rejected_by_its_content_length() {
     let folder = folder();
     let url = server(|stream, request| match request.contains("Bearer issued") {
         true => stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 536870913\r\n\r\n"),
@@ -152,7 +152,7 @@ fn a_huge_reply_of_kubernetes_is_refused_by_its_announced_length() {
 }
 
 #[test]
-fn an_endless_reply_of_a_bucket_or_a_forge_is_refused() {
+fn endless_response_from_a_bucket_or_gitlab_is_rejected() {
     let (folder, url) = (folder(), server(endless));
     let backups = format!(
         "printf '[backup]\\nbucket = \"s3://b\"\\nendpoint = \"{url}\"\\n' >> good.toml; \
@@ -166,7 +166,7 @@ fn an_endless_reply_of_a_bucket_or_a_forge_is_refused() {
 }
 
 #[test]
-fn utf_16_is_named_and_a_byte_order_mark_is_skipped() {
+fn utf_16_input_is_rejected_and_a_utf_8_byte_order_mark_is_skipped() {
     let folder = folder();
     let text = fs::read_to_string(folder.path().join("good.toml")).expect("it is there");
     for (mark, order) in [("\u{feff}", u16::to_le_bytes as fn(u16) -> [u8; 2]), ("", u16::to_be_bytes)] {
@@ -185,7 +185,7 @@ fn utf_16_is_named_and_a_byte_order_mark_is_skipped() {
 }
 
 #[test]
-fn what_pasting_leaves_in_the_values_of_a_chart_is_named() {
+fn init_reports_no_break_spaces_and_code_fences_in_chart_values() {
     let folder = folder();
     let table = [
         ("image:\n\u{a0}\u{a0}tag: 3.5.21\n", "line 2 contains a no-break space (U+00A0) in column 1"),
@@ -211,7 +211,7 @@ fn values_that_cannot_work_are_not_carried_over_from_a_chart() {
 }
 
 #[test]
-fn the_manual_states_every_limit() {
+fn documentation_lists_every_input_size_limit() {
     let manual =
         [include_str!("../../docs/commands.md"), include_str!("../../.github/internals/limits.md")].concat();
     for limit in limit::ALL {
@@ -256,7 +256,7 @@ const SAFE: [(&str, &str, &str); 7] = [
 ];
 
 #[test]
-fn only_input_reads_into_memory() {
+fn unbounded_reads_appear_only_in_the_input_module_or_the_allowlist() {
     let (mut todo, mut wrong) = (vec![PathBuf::from("src")], Vec::new());
     while let Some(path) = todo.pop() {
         let name = path.display().to_string();

@@ -60,7 +60,7 @@ fn a_usage_error_exits_with_1_because_2_means_changes() {
 }
 
 #[test]
-fn every_document_has_a_schema_and_stack_files_are_the_default() {
+fn schema_command_prints_each_published_schema_and_defaults_to_stack() {
     let folder = folder();
     let schema = |arguments: &[&str]| out(&run(folder.path(), &[&["schema"], arguments].concat()));
     let published = [
@@ -131,7 +131,7 @@ fn deleting_or_releasing_a_stack_cannot_be_combined_with_other_operations() {
 }
 
 #[test]
-fn release_still_answers_to_its_old_name_which_help_does_not_show() {
+fn forget_is_a_hidden_alias_of_release() {
     let folder = folder();
     for arguments in [&["forget", "good.toml", "--auto-approve"][..], &["plan", "good.toml", "--forget"]] {
         let output = run(folder.path(), &[arguments, &["--kubeconfig", "no-such-file"]].concat());
@@ -215,7 +215,7 @@ fn history_and_unlock_need_a_single_valid_stack_file() {
 }
 
 #[test]
-fn many_stacks_run_the_credential_plugin_no_more_often_than_one() {
+fn credential_plugin_runs_once_for_several_stacks() {
     let folder = folder();
     let credential = r#"{"kind":"ExecCredential","status":{"token":"t"}}"#;
     let plugin = serde_json::json!({
@@ -274,7 +274,7 @@ fn an_unreadable_file_is_reported_with_the_reason() {
 }
 
 #[test]
-fn check_reports_every_mistake_with_its_place() {
+fn check_reports_every_error_with_its_location() {
     let folder = folder();
     let output = run(folder.path(), &["check", "."]);
     assert_eq!(output.status.code(), Some(1));
@@ -314,7 +314,7 @@ fn colour_follows_flags_and_environment() {
 }
 
 #[test]
-fn apply_refuses_to_start_if_it_cannot_ask() {
+fn apply_without_a_terminal_requires_auto_approve_or_a_long_digest() {
     let folder = folder();
     let nowhere = ["--kubeconfig", "no-such-file"];
     let output = run(folder.path(), &[&["apply", "good.toml"], &nowhere[..]].concat());
@@ -328,7 +328,7 @@ fn apply_refuses_to_start_if_it_cannot_ask() {
 }
 
 #[test]
-fn an_apply_without_a_cluster_reports_that_as_json_too() {
+fn apply_json_reports_a_missing_kubeconfig_as_a_diagnostic_event() {
     let folder = folder();
     let arguments = ["apply", "good.toml", "--auto-approve", "--json", "--kubeconfig", "no-such-file"];
     let output = run(folder.path(), &arguments);
@@ -344,7 +344,7 @@ fn an_apply_without_a_cluster_reports_that_as_json_too() {
 }
 
 #[test]
-fn each_of_several_files_has_an_entry_even_if_it_fails() {
+fn plan_json_has_an_entry_for_each_stack_file_that_fails() {
     let folder = folder();
     let arguments = ["plan", ".", "--json", "--kubeconfig", "no-such-file"];
     let output = run(folder.path(), &arguments);
@@ -394,7 +394,7 @@ fn json_lists_every_mistake_even_for_a_missing_file() {
 }
 
 #[test]
-fn two_files_for_one_stack_are_refused_and_one_file_is_planned_once() {
+fn plan_rejects_two_files_for_one_stack_and_deduplicates_a_repeated_path() {
     let folder = folder();
     let stacks = folder.path().join("stacks");
     fs::create_dir(&stacks).expect("a folder");
@@ -457,7 +457,7 @@ fn a_closed_pipe_is_not_an_error_but_a_full_disk_is() {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_command_that_connect_cannot_start_is_named() {
+fn connect_exits_with_127_when_the_command_is_not_on_path() {
     let folder = folder();
     let parent = std::process::id().to_string();
     let ended = run(folder.path(), &["attached", "--to", &parent, "--", "no-such-command"]);

@@ -30,7 +30,7 @@ fn a_saved_plan_is_shown_without_a_cluster() {
 }
 
 #[test]
-fn a_file_that_is_not_a_saved_plan_is_refused_with_what_it_is() {
+fn invalid_or_misused_saved_plan_is_rejected_with_the_reason() {
     let folder = folder();
     let write = |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
     write("cut.json", &SAVED[..SAVED.len() / 2]);
@@ -76,7 +76,7 @@ fn two_plans_are_never_saved_to_the_same_file() {
 }
 
 #[test]
-fn the_reason_for_having_no_plan_is_saved_too_and_only_its_owner_can_read_it() {
+fn planning_failure_is_saved_in_a_file_only_its_owner_can_read() {
     let folder = folder();
     let output = run(folder.path(), &["plan", "broken.toml", "--out", "plan.json"]);
     assert_eq!(output.status.code(), Some(1));
@@ -111,7 +111,7 @@ fn a_short_digest_is_refused_without_a_terminal_even_with_a_saved_plan() {
 
 /// `plan` drops the whole objects that no page needs, and `show` has them all.
 #[test]
-fn a_plan_prints_what_its_saved_copy_shows() {
+fn plan_and_show_print_the_same_markdown_and_json() {
     let folder = folder();
     let stack = include_str!("../../stacks/quickstart.toml")
         .replace("[cluster]", "labels = { team = \"db\" }\n[cluster]");

@@ -77,7 +77,7 @@ fn advice(probed: &Probed) -> &str {
 }
 
 #[test]
-fn it_passes_only_if_every_request_is_answered_by_the_right_member() {
+fn probe_passes_only_if_the_expected_member_answers_every_request() {
     assert!(probed(&[ANSWER; 4]).has_passed());
     for wrong in ["CLUSTER", "MEMBER"] {
         let other = probed(&[ANSWER, ANSWER, &ANSWER.replace(wrong, "7"), ANSWER]);
@@ -87,7 +87,7 @@ fn it_passes_only_if_every_request_is_answered_by_the_right_member() {
 }
 
 #[test]
-fn the_first_failed_link_is_named_with_its_error_and_chooses_the_advice() {
+fn probe_reports_the_first_failed_stage_and_bases_its_advice_on_it() {
     let all = probed(&[DROPPED; 4]);
     assert_eq!(states(&all), "+x????");
     let seen = Seen::new("etcdctl to the Service", NOW, "dial tcp 10.96.4.7:2379: i/o timeout");
@@ -98,7 +98,7 @@ fn the_first_failed_link_is_named_with_its_error_and_chooses_the_advice() {
 }
 
 #[test]
-fn unknown_words_are_a_failure_at_no_link() {
+fn unrecognised_etcdctl_output_fails_the_probe_without_blaming_a_stage() {
     for log in ["Error: gremlins", ""] {
         let probed = probed(&[log, ANSWER, ANSWER, ANSWER]);
         assert!(probed.has_failed() && !probed.has_passed());
@@ -107,12 +107,12 @@ fn unknown_words_are_a_failure_at_no_link() {
 }
 
 #[test]
-fn a_certificate_that_cannot_be_loaded_proves_nothing_about_the_network() {
+fn probe_leaves_network_stages_unknown_if_the_certificate_cannot_be_loaded() {
     assert_eq!(states(&probed(&["Error: tls: private key does not match public key"; 4])), "??x???");
 }
 
 #[test]
-fn a_pass_says_what_it_leaves_open() {
+fn passing_probe_reports_what_it_could_not_check() {
     let passed = probed(&[ANSWER; 4]);
     assert!(advice(&passed).starts_with("if an application still fails") && passed.notes.is_empty());
     let unread = probed_among(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
@@ -120,7 +120,7 @@ fn a_pass_says_what_it_leaves_open() {
 }
 
 #[test]
-fn a_secret_in_another_namespace_is_only_mounted_if_it_is_known_to_name_this_stack() {
+fn probe_mounts_a_secret_in_another_namespace_only_if_it_belongs_to_the_stack() {
     let refusal = |bound: Result<Bound, String>| {
         let mut planned = planned(APP);
         let secret = planned.desired.stack.tls.users[0].mounted.clone().unwrap();
@@ -136,7 +136,7 @@ fn a_secret_in_another_namespace_is_only_mounted_if_it_is_known_to_name_this_sta
 }
 
 #[test]
-fn the_pod_mounts_only_the_keys_of_the_certificate() {
+fn probe_pod_mounts_only_the_tls_entries_of_the_secret() {
     let pod = from_shop(&planned(APP), |probing| pod(probing.desired, probing.sender, &[0], "a", &[]));
     let items = pod.body["spec"]["volumes"][0]["secret"]["items"].as_array().unwrap();
     let keys: BTreeSet<&str> = items.iter().filter_map(|item| item["key"].as_str()).collect();
@@ -154,7 +154,7 @@ fn probed_in(planned: &Planned, logs: &[&str]) -> Probed {
 }
 
 #[test]
-fn a_namespace_that_allow_clients_leaves_out_is_told_so() {
+fn probe_reports_that_allow_clients_excludes_its_namespace() {
     let probed = probed_in(&planned(&(admitting("bank", "") + APP)), &[DROPPED; 4]);
     assert!(advice(&probed).contains("= \"shop\" } to `network.allow_clients`"), "{}", advice(&probed));
     let refusal = from_shop(&planned(&admitting("bank", "")), pointless);
@@ -162,7 +162,7 @@ fn a_namespace_that_allow_clients_leaves_out_is_told_so() {
 }
 
 #[test]
-fn only_a_probe_that_allow_clients_admits_is_advised() {
+fn probe_command_is_suggested_only_if_allow_clients_admits_it() {
     let advised = |more: String| probes::command(&planned(&more).desired);
     let from_shop = "etcdctl-stack probe FILE --from shop";
     assert_eq!(advised(admitting("shop", "")), None);
@@ -173,7 +173,7 @@ fn only_a_probe_that_allow_clients_admits_is_advised() {
 }
 
 #[test]
-fn only_refusals_that_have_increased_are_reported() {
+fn probe_reports_only_grpc_error_counters_that_increased() {
     let after = |count: u64| {
         let line = |(code, method, kind, count)| {
             format!(
@@ -199,7 +199,7 @@ fn only_refusals_that_have_increased_are_reported() {
 }
 
 #[test]
-fn a_pass_mentions_the_handshakes_that_were_rejected_from_its_namespace() {
+fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
     let rejection = |(last, pod): (u8, &str)| Rejection {
         member: "quickstart-0".into(),
         at: NOW,
@@ -221,7 +221,7 @@ fn a_pass_mentions_the_handshakes_that_were_rejected_from_its_namespace() {
 }
 
 #[test]
-fn a_connection_that_is_merely_closed_is_not_blamed_on_certificates() {
+fn probe_blames_a_closed_connection_on_a_proxy_instead_of_certificates() {
     for error in ["error reading server preface: EOF", "authentication handshake failed: EOF"] {
         let probed = probed(&[json!({ "error": error }).to_string().as_str(); 4]);
         assert_eq!(states(&probed), "+x????");
@@ -230,7 +230,7 @@ fn a_connection_that_is_merely_closed_is_not_blamed_on_certificates() {
 }
 
 #[test]
-fn a_member_that_has_just_restarted_is_not_called_healthy() {
+fn probe_does_not_call_a_recently_restarted_member_healthy() {
     let advice_after = |seconds: i64| {
         let mut planned = planned("");
         let Lookup::Found(pods) = &mut planned.observed.live.pods else { panic!("no pods") };
@@ -243,7 +243,7 @@ fn a_member_that_has_just_restarted_is_not_called_healthy() {
 }
 
 #[test]
-fn an_edit_of_the_listen_address_is_reverted_before_the_network_is_blamed() {
+fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network() {
     let mut planned = planned("");
     let Planned { plan, desired, observed } = &mut planned;
     let Some(Lookup::Found(set)) = observed.live.objects.get_mut(&desired.names.stateful_set()) else {

@@ -81,7 +81,7 @@ const PROCESSES: &[State] = &[
 ];
 
 #[test]
-fn each_combination_of_evidence_has_its_verdicts() {
+fn member_diagnosis_matches_the_table_for_every_pvc_and_pod_state() {
     let (rows, expected) = (table(), include_str!("table.txt").lines());
     assert_eq!(rows.len(), expected.clone().count());
     let wrong = rows.iter().zip(expected).filter(|(row, expected)| row != expected);

@@ -52,7 +52,7 @@ async fn eventually_not(mut ask: impl AsyncFnMut() -> Result<(), Error>) -> Resu
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn each_change_can_be_made_twice_and_is_read_again() {
+async fn user_and_role_changes_are_idempotent_and_can_be_read_back() {
     let world = World::new();
     let etcd = world.found();
     let client = world.client(&etcd);
@@ -118,7 +118,7 @@ async fn each_change_can_be_made_twice_and_is_read_again() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn once_auth_is_enabled_the_certificate_says_who_a_client_is() {
+async fn certificate_common_name_identifies_the_client_once_auth_is_enabled() {
     let world = World::new();
     let etcd = world.found();
     let operator = world.client(&etcd);
@@ -174,7 +174,7 @@ async fn once_auth_is_enabled_the_certificate_says_who_a_client_is() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn without_tls_the_password_of_root_says_who_asks() {
+async fn etcd_client_authenticates_with_the_root_password_without_tls() {
     let world = World::new();
     let etcd = Etcd { tls: Tls::Off, ..world.founder() }.start();
     let client = |password: Option<&str>| {

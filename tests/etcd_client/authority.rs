@@ -36,7 +36,7 @@ fn operator(authority: &Pair, ca_pem: &str) -> Credentials {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_member_can_use_the_old_authority_until_it_expires_and_must_restart_then() {
+async fn member_needs_a_restart_after_ca_renewal_only_when_the_old_ca_expires() {
     let world = World::new();
     let left = SignedDuration::from_secs(15);
     let day = SignedDuration::from_hours(24);

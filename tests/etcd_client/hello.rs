@@ -21,7 +21,7 @@ use crate::{World, eventually};
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_member_names_the_authorities_that_it_has_loaded() {
+async fn tls_handshake_reveals_which_cas_a_member_has_loaded() {
     let world = World::new();
     let etcd = world.found();
     let client = world.client(&etcd);
@@ -48,7 +48,7 @@ async fn a_member_names_the_authorities_that_it_has_loaded() {
 /// The official images of etcd 3.4.15 and older were built with Go 1.12 or older. No etcd that the
 /// tests can build answers as they do.
 #[tokio::test]
-async fn an_objection_to_the_signature_is_not_one_to_the_certificate() {
+async fn handshake_signature_error_from_old_go_is_not_a_certificate_rejection() {
     let credentials = World::new().credentials();
     let certificate = CertificateDer::from_pem_slice(credentials.certificate_pem.as_bytes()).unwrap();
     let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes()).unwrap();

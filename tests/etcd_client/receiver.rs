@@ -12,7 +12,7 @@ use super::{Etcd, World, eventually};
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_transfer_that_breaks_off_leaves_nothing_and_the_next_one_arrives_whole() {
+async fn interrupted_snapshot_transfer_leaves_no_file_and_a_retry_succeeds() {
     let world = World::new();
     let etcd = Etcd { flags: vec!["--max-snapshots=0".to_owned()], ..world.founder() }.start();
     let client = world.client(&etcd);
@@ -31,7 +31,7 @@ async fn a_transfer_that_breaks_off_leaves_nothing_and_the_next_one_arrives_whol
 
 /// Answers that a healthy etcd does not give. Without one, the connection breaks off.
 #[tokio::test]
-async fn only_two_answers_mean_that_the_snapshot_was_kept() {
+async fn snapshot_transfer_succeeds_only_on_204_or_a_member_mismatch_response() {
     let etcd = World::new().founder();
     for (answer, is_kept) in [
         (Some((204, "")), true),

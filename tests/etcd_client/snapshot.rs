@@ -22,7 +22,7 @@ const VALUE: usize = 8 << 10;
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_saved_snapshot_is_what_etcdutl_accepts_and_restores() {
+async fn etcdutl_accepts_and_restores_a_saved_snapshot() {
     let world = World::new();
     let etcd = world.found();
     let client = world.client(&etcd);
@@ -77,7 +77,7 @@ async fn restores(saved: &Saved, revision: i64) {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_member_that_dies_in_the_middle_is_an_error_and_leaves_no_file() {
+async fn snapshot_fails_and_leaves_no_file_if_the_member_dies_during_it() {
     let world = World::new();
     let mut etcd = world.found();
     fill(&world.client(&etcd)).await;

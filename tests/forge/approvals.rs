@@ -39,14 +39,14 @@ fn reviewed(review: Review) -> GitHub {
 }
 
 #[test]
-fn a_review_of_the_tip_after_the_comment_approves_its_digest() {
+fn github_review_of_the_head_commit_approves_the_commented_digest() {
     let (code, out, said) = asked(approved());
     assert_eq!((code, out), (0, format!("{}\n", digest())), "{said}");
     assert!(said.contains("approved by bob"), "{said}");
 }
 
 #[test]
-fn a_saved_plan_stands_for_its_file_and_all_files_are_approved_or_none() {
+fn approved_accepts_a_saved_plan_and_fails_if_any_file_is_unapproved() {
     let here = folder(&[saved("orders.toml", 100)]);
     let server = Server::start(approved());
     let run = |arguments: &[&str]| ran(github(&server, here.path(), "reader", arguments));
@@ -57,7 +57,7 @@ fn a_saved_plan_stands_for_its_file_and_all_files_are_approved_or_none() {
 }
 
 #[test]
-fn a_push_voids_the_approval() {
+fn push_after_a_github_review_invalidates_the_approval() {
     refuses(GitHub { head: MERGE, ..approved() }, "the comment is about 41d9e0a1c2b3");
     // The plan of the new tip is there, and the review is of the old one.
     let mut forge = GitHub { head: MERGE, reviews: vec![YES], ..GitHub::default() };
@@ -66,14 +66,14 @@ fn a_push_voids_the_approval() {
 }
 
 #[test]
-fn the_comment_must_be_older_than_the_review() {
+fn approval_requires_the_plan_comment_to_be_older_than_the_review() {
     let mut forge = approved();
     forge.comments[0].updated_at = YES.at;
     refuses(forge, "approve again");
 }
 
 #[test]
-fn the_comment_must_be_ours_and_not_edited_by_anyone_else() {
+fn approval_rejects_a_forged_tampered_or_duplicate_plan_comment() {
     let mut forge = approved();
     forge.comments[0].editor = Some("mallory".into());
     refuses(forge, "the comment was edited by someone other than `github-actions[bot]`");
@@ -104,7 +104,7 @@ fn the_reviewer_needs_write_access_and_cannot_be_the_author() {
 }
 
 #[test]
-fn the_last_verdict_of_a_reviewer_counts() {
+fn only_the_latest_verdict_of_each_github_reviewer_counts() {
     let said = |states: &[&'static str]| {
         let one = |(at, state): (usize, &&'static str)| Review { state, at: YES.at + at as i64, ..YES };
         GitHub { reviews: states.iter().enumerate().map(one).collect(), ..approved() }
@@ -123,7 +123,7 @@ fn the_last_verdict_of_a_reviewer_counts() {
 }
 
 #[test]
-fn the_request_of_a_merge_commit_is_found() {
+fn approved_finds_the_pull_request_from_its_merge_commit() {
     let mut forge = approved();
     (forge.merged, forge.state) = (true, "closed");
     let (server, here) = (Server::start(forge), folder(&[]));
@@ -140,6 +140,6 @@ fn the_request_of_a_merge_commit_is_found() {
 }
 
 #[test]
-fn a_request_that_was_closed_is_not_approved() {
+fn pull_request_closed_without_merging_is_not_approved() {
     refuses(GitHub { state: "closed", ..approved() }, "closed without being merged");
 }

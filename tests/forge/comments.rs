@@ -36,7 +36,7 @@ fn a_comment_is_created_and_then_updated() {
 }
 
 #[test]
-fn an_equal_comment_is_not_sent_again() {
+fn unchanged_plan_comment_is_not_sent_again() {
     let plan = saved("orders.toml", 100);
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&plan, HEAD).replace('\n', "\r\n"));
@@ -46,7 +46,7 @@ fn an_equal_comment_is_not_sent_again() {
 }
 
 #[test]
-fn an_older_run_leaves_the_comment_of_a_newer_one() {
+fn older_ci_run_does_not_overwrite_a_newer_plan_comment() {
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&saved("orders.toml", 200), HEAD));
     let (server, here) = (Server::start(forge), folder(&[saved("orders.toml", 100)]));
@@ -57,7 +57,7 @@ fn an_older_run_leaves_the_comment_of_a_newer_one() {
 }
 
 #[test]
-fn of_two_runs_that_race_the_first_comment_is_kept_with_the_newer_plan() {
+fn racing_ci_runs_leave_one_visible_comment_with_the_newer_plan() {
     for (other, stays) in [(100, 200), (300, 300)] {
         let server = Server::start(GitHub::default());
         let plan = text(&saved("orders.toml", other), HEAD);
@@ -73,7 +73,7 @@ fn of_two_runs_that_race_the_first_comment_is_kept_with_the_newer_plan() {
 }
 
 #[test]
-fn twenty_stacks_have_a_comment_each_or_one_together() {
+fn each_stack_gets_its_own_comment_unless_combine_is_passed() {
     let plans: Vec<_> = (0..20).map(|index| saved(&format!("stacks/s{index:02}.toml"), 100)).collect();
     let (server, here) = (Server::start(GitHub::default()), folder(&plans));
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
@@ -90,7 +90,7 @@ fn twenty_stacks_have_a_comment_each_or_one_together() {
 }
 
 #[test]
-fn two_plans_of_one_file_are_two_comments_only_when_combined_under_names() {
+fn commenting_two_plans_of_one_stack_file_requires_combine() {
     let here = folder(&[saved("orders.toml", 100)]);
     fs::copy(here.path().join("plans/orders_toml.json"), here.path().join("plans/again.json"))
         .expect("copied");
@@ -106,7 +106,7 @@ fn two_plans_of_one_file_are_two_comments_only_when_combined_under_names() {
 }
 
 #[test]
-fn a_comment_is_found_among_two_hundred_and_fifty() {
+fn plan_comment_is_found_on_the_last_page_of_250_comments() {
     let mut forge = GitHub::default();
     for index in 0..249 {
         forge.add("ann", &format!("comment {index}"));
@@ -119,7 +119,7 @@ fn a_comment_is_found_among_two_hundred_and_fifty() {
 }
 
 #[test]
-fn a_marker_that_another_forged_is_not_ours() {
+fn comment_with_a_marker_forged_by_another_user_is_ignored() {
     let mut forge = GitHub::default();
     let forged = text(&saved("orders.toml", 900), HEAD);
     forge.add("mallory", &forged);
@@ -130,7 +130,7 @@ fn a_marker_that_another_forged_is_not_ours() {
 }
 
 #[test]
-fn a_hidden_comment_is_not_updated_where_nobody_sees_it() {
+fn new_plan_comment_is_created_if_the_old_one_is_hidden() {
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&saved("orders.toml", 100), HEAD));
     forge.comments[0].is_minimized = true;
@@ -141,7 +141,7 @@ fn a_hidden_comment_is_not_updated_where_nobody_sees_it() {
 }
 
 #[test]
-fn a_plan_without_changes_creates_no_comment_but_updates_one() {
+fn plan_without_changes_only_updates_an_existing_comment_by_default() {
     let server = Server::start(GitHub::default());
     let here = folder(&[nothing("orders.toml", 200)]);
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans"])).0, 0);
@@ -156,7 +156,7 @@ fn a_plan_without_changes_creates_no_comment_but_updates_one() {
 }
 
 #[test]
-fn an_outdated_plan_is_marked_if_there_is_a_comment() {
+fn comment_outdated_marks_an_existing_comment_and_creates_none() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let arguments = ["comment", "plans", "--outdated", "the head moved"];
@@ -168,7 +168,7 @@ fn an_outdated_plan_is_marked_if_there_is_a_comment() {
 }
 
 #[test]
-fn a_dry_run_prints_what_it_would_send_and_sends_nothing() {
+fn comment_dry_run_prints_the_request_without_sending_it() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let (code, out, said) = ran(github(&server, here.path(), "", &["comment", "plans", "--dry-run"]));
@@ -182,7 +182,7 @@ fn a_dry_run_prints_what_it_would_send_and_sends_nothing() {
 }
 
 #[test]
-fn later_steps_get_the_plan_as_outputs() {
+fn comment_writes_github_step_outputs_and_a_job_summary() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans", "--summary"])).0, 0);
@@ -203,7 +203,7 @@ fn later_steps_get_the_plan_as_outputs() {
 }
 
 #[test]
-fn a_summary_stays_below_a_mebibyte_including_existing_text() {
+fn job_summary_stays_below_one_mebibyte_including_existing_text() {
     // Plans that were alike would be shown once.
     let plans: Vec<_> =
         (0..120).map(|index| saved(&format!("{}{index}.toml", "€".repeat(3000)), 100 + index)).collect();

@@ -41,7 +41,7 @@ fn planned() -> Server<GitHub> {
 }
 
 #[test]
-fn the_comment_follows_the_steps_and_ends_with_the_last_state() {
+fn comment_shows_apply_progress_and_then_the_final_result() {
     let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--every", "10m"];
     let first = format!("{{\"type\":\"version\"}}\n{}", start(1));
@@ -59,7 +59,7 @@ fn the_comment_follows_the_steps_and_ends_with_the_last_state() {
 }
 
 #[test]
-fn a_stream_is_read_to_its_end_when_the_forge_fails() {
+fn comment_keeps_reading_apply_events_after_a_github_error() {
     let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--patience", "0s", "--every", "10ms"];
     server.fault(Fault::Instead(EDIT, crate::github::refusal(502, "Server Error")));
@@ -73,7 +73,7 @@ fn a_stream_is_read_to_its_end_when_the_forge_fails() {
 }
 
 #[test]
-fn a_file_of_events_is_read_once() {
+fn comment_from_an_events_file_reports_a_stopped_or_unfinished_apply() {
     let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
     let stopped = Outcome::Stopped {
         number: 2,

@@ -26,7 +26,7 @@ fn bodies(server: &Server<GitLab>) -> Vec<String> {
 }
 
 #[test]
-fn a_note_is_made_written_anew_and_left_alone() {
+fn gitlab_note_is_created_and_then_updated_only_by_a_newer_plan() {
     let server = Server::start(GitLab::default());
     let outcome = comment(&server, "writer");
     assert_eq!(outcome, (0, String::new(), String::new()));
@@ -42,7 +42,7 @@ fn a_note_is_made_written_anew_and_left_alone() {
 }
 
 #[test]
-fn a_note_is_found_behind_others_and_a_forged_one_is_not_ours() {
+fn gitlab_note_is_found_across_pages_and_a_forged_note_is_ignored() {
     let mut forge = GitLab::default();
     forge.add(ANN, &text_of(900), false);
     for index in 0..248 {
@@ -60,7 +60,7 @@ fn a_note_is_found_behind_others_and_a_forged_one_is_not_ours() {
 }
 
 #[test]
-fn of_two_notes_that_raced_the_later_becomes_one_line() {
+fn duplicate_gitlab_note_is_reduced_to_a_one_line_outdated_notice() {
     let mut forge = GitLab::default();
     forge.add(US, &text_of(100), false);
     forge.add(US, &text_of(150), false);
@@ -75,7 +75,7 @@ fn of_two_notes_that_raced_the_later_becomes_one_line() {
 }
 
 #[test]
-fn what_is_refused_is_named() {
+fn gitlab_token_project_and_note_length_errors_are_explained() {
     let said = |server: &Server<GitLab>, token: &str| {
         let (code, _, said) = comment(server, token);
         assert_eq!(code, 1, "{said}");
@@ -97,7 +97,7 @@ fn what_is_refused_is_named() {
 }
 
 #[test]
-fn a_job_of_a_fork_without_a_token_prints_the_plan() {
+fn gitlab_fork_job_without_a_token_prints_the_plan() {
     let server = Server::start(GitLab::default());
     let here = folder(&[saved("orders.toml", 200)]);
     let mut command = gitlab(&server, here.path(), "", &["comment", "plans"]);
@@ -107,7 +107,7 @@ fn a_job_of_a_fork_without_a_token_prints_the_plan() {
 }
 
 #[test]
-fn a_busy_server_is_waited_for_and_a_lost_note_is_not_created_twice() {
+fn gitlab_note_is_created_once_despite_a_rate_limit_and_a_lost_response() {
     let server = Server::start(GitLab::default());
     // https://docs.gitlab.com/administration/settings/rate_limit_on_notes_creation/
     let busy = Answer::json(
@@ -145,13 +145,13 @@ fn refuses(forge: GitLab, because: &str) {
 }
 
 #[test]
-fn an_approval_after_the_comment_and_the_last_push_approves_its_digest() {
+fn gitlab_approval_after_the_note_and_last_push_approves_the_digest() {
     let (code, out, said) = asked(GitLab { state: "merged", ..approved() });
     assert_eq!((code, out), (0, format!("{}\n", digest())), "{said}");
 }
 
 #[test]
-fn without_a_time_the_note_of_the_approval_has_it() {
+fn gitlab_approval_without_a_timestamp_uses_the_time_of_its_system_note() {
     let mut forge = GitLab { state: "merged", ..approved() };
     forge.approved_by[0].2 = None;
     forge.add(BOB, "approved this merge request", true);
@@ -164,7 +164,7 @@ fn without_a_time_the_note_of_the_approval_has_it() {
 }
 
 #[test]
-fn what_does_not_count_on_gitlab() {
+fn stale_withdrawn_or_unauthorised_gitlab_approvals_are_rejected() {
     let with = |one: (u64, &'static str, Option<i64>)| GitLab { approved_by: vec![one], ..approved() };
     let late = Some(1_795_000_000);
     refuses(with((1, "ann", late)), "`ann` approved, but also opened the request");

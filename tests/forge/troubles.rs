@@ -43,7 +43,7 @@ fn says(outcome: &(i32, String, String), words: &[&str]) {
 }
 
 #[test]
-fn a_server_that_fails_for_a_while_is_retried() {
+fn comment_retries_transient_github_server_errors() {
     let server = Server::start(GitHub::default());
     for line in ["POST /graphql", ALL, ALL] {
         server.fault(Fault::Instead(line, unavailable()));
@@ -53,7 +53,7 @@ fn a_server_that_fails_for_a_while_is_retried() {
 }
 
 #[test]
-fn a_server_that_keeps_failing_is_given_up_on() {
+fn comment_gives_up_after_five_github_server_errors() {
     let server = Server::start(GitHub::default());
     for _ in 0..9 {
         server.fault(Fault::Instead(ALL, unavailable()));
@@ -81,7 +81,7 @@ fn a_comment_whose_response_was_lost_is_not_created_twice() {
 }
 
 #[test]
-fn an_edit_whose_response_was_lost_is_sent_again() {
+fn comment_edit_is_retried_after_a_lost_response() {
     let mut forge = GitHub::default();
     forge.add(BOT, &text(&saved("orders.toml", 50), HEAD));
     let server = Server::start(forge);
@@ -92,7 +92,7 @@ fn an_edit_whose_response_was_lost_is_sent_again() {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a limit ends at a time, by the clock of the tool")]
-fn a_rate_limit_is_waited_for() {
+fn comment_waits_and_retries_after_github_rate_limits() {
     let server = Server::start(GitHub::default());
     let reset = jiff::Timestamp::now().as_second() + 1;
     let primary = refusal(403, "API rate limit exceeded for installation ID 1.")
@@ -107,7 +107,7 @@ fn a_rate_limit_is_waited_for() {
 }
 
 #[test]
-fn a_rate_limit_that_is_longer_than_our_patience_is_an_error_at_once() {
+fn comment_fails_immediately_if_the_rate_limit_outlasts_the_patience_flag() {
     for (answer, seconds) in [(secondary(403).with("retry-after", 3600), "3600 s"), (secondary(403), "60 s")]
     {
         let server = Server::start(GitHub::default());
@@ -119,7 +119,7 @@ fn a_rate_limit_that_is_longer_than_our_patience_is_an_error_at_once() {
 }
 
 #[test]
-fn what_the_token_lacks_is_named() {
+fn github_token_and_missing_pull_request_errors_are_explained() {
     let server = Server::start(GitHub::default());
     says(
         &comment(&server, "expired", &[]),
@@ -132,7 +132,7 @@ fn what_the_token_lacks_is_named() {
 }
 
 #[test]
-fn on_a_fork_the_plan_is_in_the_summary_and_all_is_well() {
+fn github_fork_job_writes_the_plan_to_the_summary_and_succeeds() {
     let server = Server::start(GitHub { is_fork: true, ..GitHub::default() });
     let here = folder(&[saved("orders.toml", 100)]);
     let (code, out, said) = ran(github(&server, here.path(), "reader", &["comment", "plans"]));
@@ -154,7 +154,7 @@ fn on_a_fork_the_plan_is_in_the_summary_and_all_is_well() {
 }
 
 #[test]
-fn a_comment_that_is_too_long_is_cut_and_a_refusal_is_told() {
+fn long_comment_is_truncated_and_a_github_length_error_is_reported() {
     let plans: Vec<_> = (0..80).map(|index| saved(&format!("stacks/{index:02}.toml"), 100)).collect();
     let here = folder(&plans);
     let server = Server::start(GitHub::default());
@@ -171,7 +171,7 @@ fn a_comment_that_is_too_long_is_cut_and_a_refusal_is_told() {
 }
 
 #[test]
-fn a_server_that_is_not_there_or_says_something_else_is_named() {
+fn comment_reports_connection_failures_unexpected_responses_and_redirects() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let mut command = github(&server, here.path(), "writer", &["comment", "plans", "--patience", "0s"]);
@@ -188,7 +188,7 @@ fn a_server_that_is_not_there_or_says_something_else_is_named() {
 }
 
 #[test]
-fn the_token_is_in_a_header_and_in_nothing_that_is_printed() {
+fn github_token_never_appears_in_output_request_paths_or_bodies() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let token = "ghs_thisIsSecret";
@@ -206,7 +206,7 @@ fn the_token_is_in_a_header_and_in_nothing_that_is_printed() {
 }
 
 #[test]
-fn a_proxy_is_used_where_one_is_set() {
+fn comment_honours_the_http_proxy_variable() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let mut command = github(&server, here.path(), "writer", &["comment", "plans", "--patience", "0s"]);
@@ -219,7 +219,7 @@ fn a_proxy_is_used_where_one_is_set() {
 }
 
 #[test]
-fn a_list_that_never_ends_is_given_up_on() {
+fn listing_comments_fails_after_500_pages() {
     let server = Server::start(GitHub::default());
     for _ in 0..600 {
         let page = Answer::json(200, json!([])).with("link", "<https://next.invalid>; rel=\"next\"");

@@ -68,7 +68,7 @@ fn choices(all: &Catalog) -> Vec<(String, i64)> {
 }
 
 #[test]
-fn a_point_is_on_one_timeline_or_the_nearest_ones_are_named() {
+fn restore_point_selects_its_timeline_or_fails_with_the_nearest_points() {
     let all = catalog(&[snapshot(2, 8), snapshot(1, 2)], &[timeline(2, 8, 9), timeline(1, 1, 5)]);
     assert_eq!(chosen(&all, Point::Revision(500)), Ok(1));
     assert_eq!(chosen(&all, Point::Time(at(8))), Ok(2));
@@ -84,7 +84,7 @@ fn a_point_is_on_one_timeline_or_the_nearest_ones_are_named() {
 }
 
 #[test]
-fn timelines_that_share_revisions_must_be_named_unless_their_segments_agree() {
+fn overlapping_timelines_are_ambiguous_unless_their_segments_match() {
     let (snapshots, mut both) = ([snapshot(1, 3), snapshot(1, 1)], [timeline(1, 3, 6), timeline(1, 1, 5)]);
     let all = catalog(&snapshots, &both);
     assert_eq!(choices(&all), [("1-3@end".into(), 600), ("1-1@end".into(), 500)]);
@@ -95,7 +95,7 @@ fn timelines_that_share_revisions_must_be_named_unless_their_segments_agree() {
 }
 
 #[test]
-fn in_format_1_a_later_timeline_wins_after_a_gap_or_a_restore_but_not_after_an_empty_start() {
+fn format_1_log_prefers_the_later_timeline_unless_its_cluster_started_empty() {
     let after = |cluster, jump| {
         let mut later = Timeline { newest: segment(jump + 900, jump + 900, 9), ..timeline(cluster, 8, 9) };
         later.name.start += jump;
@@ -106,7 +106,7 @@ fn in_format_1_a_later_timeline_wins_after_a_gap_or_a_restore_but_not_after_an_e
 }
 
 #[test]
-fn writes_after_a_gap_without_a_snapshot_are_named() {
+fn writes_after_a_log_gap_without_a_snapshot_are_reported() {
     let notes = vec![Note::Began(Origin::Gap(timeline(1, 1, 5).name.to_string()))];
     let all = catalog(&[snapshot(1, 2)], &[Timeline { notes, ..timeline(1, 6, 7) }, timeline(1, 1, 5)]);
     assert_eq!(choices(&all), [("@end".into(), 500)]);
@@ -115,7 +115,7 @@ fn writes_after_a_gap_without_a_snapshot_are_named() {
 }
 
 #[test]
-fn only_an_unbroken_chain_of_proofs_counts() {
+fn change_log_is_proven_only_up_to_the_first_failed_or_missing_proof() {
     let proven = |notes: &[Note]| {
         let all = catalog(
             &[4, 3, 2, 1].map(|hours| snapshot(1, hours)),
@@ -132,7 +132,7 @@ fn only_an_unbroken_chain_of_proofs_counts() {
 }
 
 #[test]
-fn the_latest_snapshot_is_the_proven_one_that_contains_the_others() {
+fn latest_selects_the_proven_snapshot_whose_history_includes_all_others() {
     let latest = |all: &[Kept]| catalog(all, &[]).latest().map(|one| one.map(|one| one.path)).map_err(drop);
     let unproven = Kept { proven_at: None, ..snapshot(1, 3) };
     assert_eq!(latest(&[unproven.clone(), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
@@ -146,7 +146,7 @@ fn the_latest_snapshot_is_the_proven_one_that_contains_the_others() {
 }
 
 #[test]
-fn a_proven_base_comes_before_a_newer_one() {
+fn log_replay_prefers_a_proven_base_snapshot_to_a_newer_unproven_one() {
     let snapshots =
         [snapshot(1, 4), Kept { proven_at: None, ..snapshot(1, 3) }, snapshot(1, 2), snapshot(2, 3)];
     let all = catalog(&snapshots, &[timeline(1, 1, 5)]);
@@ -157,7 +157,7 @@ fn a_proven_base_comes_before_a_newer_one() {
 }
 
 #[test]
-fn the_segments_of_two_streamers_make_one_chain_and_a_hole_ends_it() {
+fn overlapping_segments_form_one_chain_and_a_missing_revision_is_an_error() {
     let all = [(1, 4), (5, 9), (3, 7), (8, 12), (10, 11), (13, 12), (15, 20)];
     let ranges = |from, to| {
         let chain = chain(all.map(|(first, last)| segment(first, last, last)).to_vec(), from, to);
@@ -171,7 +171,7 @@ fn the_segments_of_two_streamers_make_one_chain_and_a_hole_ends_it() {
 }
 
 #[test]
-fn the_window_keeps_the_proven_snapshot_before_it_and_the_log_since() {
+fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since() {
     let mut all: Vec<Kept> = [9, 7, 5, 3, 1].map(|hours| snapshot(1, hours)).into();
     all[2].proven_at = None;
     all.push(snapshot(2, 0));
@@ -199,7 +199,7 @@ fn restored(snapshots: &[Kept], timelines: &[Timeline]) -> Option<Choice> {
 }
 
 #[test]
-fn a_choice_holds_without_the_snapshot_that_only_one_machine_had() {
+fn restore_choice_applies_even_if_a_local_only_snapshot_is_missing() {
     let choice = restored(&[5, 3, 2].map(|hours| snapshot(1, hours)), &[]);
     let before_a_backup = Catalog::new(vec![snapshot(1, 3), snapshot(1, 2)], Vec::new(), choice.clone());
     assert_eq!(choices(&before_a_backup), [("1-2".into(), 200)]);
@@ -211,7 +211,7 @@ fn a_choice_holds_without_the_snapshot_that_only_one_machine_had() {
 }
 
 #[test]
-fn a_drill_does_not_give_up_a_cluster_that_keeps_running() {
+fn cluster_that_keeps_running_after_a_drill_remains_a_restore_candidate() {
     let offered = |until| {
         let idle = Timeline { newest: segment(501, 500, until), ..timeline(1, 1, 5) };
         let choice = restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
@@ -221,7 +221,7 @@ fn a_drill_does_not_give_up_a_cluster_that_keeps_running() {
 }
 
 #[test]
-fn an_old_drill_only_raises_a_question_if_it_has_writes_of_its_own() {
+fn old_drill_makes_a_restore_ambiguous_only_if_it_has_its_own_writes() {
     let offered = |drill: Option<i64>, stack: Option<u64>| {
         let choice = restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
         let drill = drill.map(|writes| Kept { revision: 200 + JUMP + writes, ..snapshot(2, 7) });
@@ -235,7 +235,7 @@ fn an_old_drill_only_raises_a_question_if_it_has_writes_of_its_own() {
 }
 
 #[test]
-fn a_revision_of_the_running_cluster_is_refused_if_another_one_has_it_too() {
+fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
     let replacement = Timeline { name: TimelineName::new(Id(2), 100, at(7)), ..timeline(2, 1, 9) };
     let snapshots = vec![Kept { revision: 100, ..snapshot(2, 7) }, snapshot(1, 2)];
     let timelines = vec![replacement, timeline(1, 1, 5)];

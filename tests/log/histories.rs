@@ -362,7 +362,7 @@ impl History {
 }
 
 #[test]
-fn whatever_is_chosen_without_a_question_has_every_write_that_nobody_gave_up() {
+fn automatically_chosen_backup_has_every_write_that_was_not_abandoned() {
     let (mut chosen, mut obscure, mut all) = (0, 0, 0);
     for seed in 0..std::env::var("CASES").map_or(100_u32, |cases| cases.parse().expect("a number")) {
         let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(8));

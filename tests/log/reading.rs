@@ -97,7 +97,7 @@ fn seeded() -> TestRng {
 }
 
 #[test]
-fn a_log_of_format_1_gives_what_etcd_had() {
+fn replaying_a_format_1_change_log_reproduces_the_etcd_hash() {
     let (stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
     assert_eq!((stored.hash(-1).expect("a hash"), stored.hash(LAST).expect("a hash")), HASHES);
     let built = folder.path().join("built.db");
@@ -107,7 +107,7 @@ fn a_log_of_format_1_gives_what_etcd_had() {
 }
 
 #[test]
-fn the_log_of_each_release_gives_what_etcd_had() {
+fn replaying_the_change_log_of_each_release_reproduces_the_etcd_hash() {
     let mut releases = files(Path::new("tests/releases"));
     releases.retain(|release| release.join("log").exists());
     assert!(!releases.is_empty());
@@ -123,7 +123,7 @@ fn the_log_of_each_release_gives_what_etcd_had() {
 }
 
 #[test]
-fn no_segment_passes_with_other_contents_or_under_another_name() {
+fn corrupted_or_misnamed_log_segment_is_rejected() {
     let (Stored { cluster, segments, .. }, mut random) = (Stored::new(), seeded());
     for (name, packed) in &segments {
         let whole = Segment::decode(packed, cluster, name).expect("a segment");
@@ -151,7 +151,7 @@ fn no_segment_passes_with_other_contents_or_under_another_name() {
 }
 
 #[test]
-fn a_missing_or_damaged_segment_names_the_last_revision_before_it() {
+fn missing_or_damaged_segment_error_names_the_last_restorable_revision() {
     for at in 1..Stored::new().segments.len() {
         let mut stored = Stored::new();
         let reaches = format!("`@{}`", stored.segments[at].0.first - 1);
@@ -163,7 +163,7 @@ fn a_missing_or_damaged_segment_names_the_last_revision_before_it() {
 }
 
 #[test]
-fn no_damaged_snapshot_passes_its_check_or_makes_a_reader_panic() {
+fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
     let (mut stored, folder, mut random) = (Stored::new(), tempfile::tempdir().expect("a folder"), seeded());
     let whole = fs::read(&stored.base).expect("a snapshot");
     // Most of a page is empty.
@@ -189,7 +189,7 @@ fn no_damaged_snapshot_passes_its_check_or_makes_a_reader_panic() {
 }
 
 #[test]
-fn a_snapshot_of_another_history_is_not_continued() {
+fn change_log_is_not_replayed_onto_a_snapshot_from_another_history() {
     let (mut stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
     let mut bytes = fs::read(&stored.base).expect("a snapshot");
     while let Some(at) = bytes.windows(8).position(|found| found == b"the last") {

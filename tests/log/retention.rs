@@ -80,7 +80,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(7), ..ProptestConfig::with_cases(200) })]
 
     #[test]
-    fn no_history_loses_a_snapshot_that_should_be_kept(
+    fn retention_never_deletes_a_needed_snapshot_in_random_histories(
         jobs in vec(job(), 1..50),
         keep in 1..4_usize,
         keep_daily in option::weighted(0.8, 1..6_usize),

@@ -80,7 +80,7 @@ fn structs_are_built_from_others() {
 }
 
 #[test]
-fn every_release_is_checked_and_no_exception_is_added() {
+fn public_api_of_every_release_is_checked_without_new_exceptions() {
     for release in crate::releases() {
         let name = release.file_name().expect("a name").to_string_lossy();
         assert!(include_str!("library.rs").contains(&format!("include!(\"{name}/library.rs\")")), "{name}");

@@ -123,7 +123,7 @@ fn none(source: &Path, problems: impl IntoIterator<Item = String>) {
 }
 
 #[test]
-fn no_fixture_has_a_key_or_names_a_machine() {
+fn release_fixtures_contain_no_private_keys_or_machine_details() {
     let mut left = releases();
     while let Some(path) = left.pop() {
         if path.is_dir() {

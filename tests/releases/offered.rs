@@ -24,7 +24,7 @@ fn is_known(line: &str) -> bool {
 }
 
 #[test]
-fn every_command_flag_and_variable_is_still_known() {
+fn commands_flags_and_variables_of_earlier_releases_are_still_accepted() {
     for unknown in ["plot", "plan --jason", "plan --json VALUE", "plan --format=xml", "plan $ESTACK_NONE"] {
         assert!(!is_known(unknown), "{unknown}");
     }
@@ -43,7 +43,7 @@ fn every_command_flag_and_variable_is_still_known() {
 }
 
 #[test]
-fn the_action_still_has_every_input_and_output() {
+fn github_action_keeps_the_inputs_and_outputs_of_earlier_releases() {
     let action: Value = serde_saphyr::from_str(include_str!("../../action.yml")).expect("YAML");
     let is_there =
         |line: &&str| line.split_once(' ').is_some_and(|(part, name)| action[part][name].is_object());

@@ -55,7 +55,7 @@ fn gone(old: &Value, new: &Value, collect: impl Fn(&Value, &mut BTreeSet<String>
 }
 
 #[test]
-fn the_schemas_still_have_every_field_type_and_value() {
+fn schemas_keep_every_field_type_and_value_of_earlier_releases() {
     for release in releases() {
         for of in ["stack", "plan", "events"] {
             let file = release.join(format!("schemas/{of}.json"));
@@ -69,7 +69,7 @@ fn the_schemas_still_have_every_field_type_and_value() {
 }
 
 #[test]
-fn the_chart_still_takes_every_value_and_has_its_defaults() {
+fn helm_chart_keeps_the_values_and_defaults_of_earlier_releases() {
     let today = Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy/chart");
     for chart in in_later_releases("chart") {
         let [old, new] = [&chart, &today].map(|chart| json(&chart.join("values.schema.json")));
@@ -101,7 +101,7 @@ fn plan_status_check_and_history_still_print_every_field() {
 }
 
 #[test]
-fn a_saved_plan_is_shown_with_the_values_that_its_release_showed() {
+fn show_prints_the_same_json_values_for_plans_saved_by_earlier_releases() {
     for release in releases() {
         for plan in entries(&release.join("plans")) {
             let name = plan.file_name().expect("a name").to_string_lossy();
@@ -118,7 +118,7 @@ fn a_saved_plan_is_shown_with_the_values_that_its_release_showed() {
 }
 
 #[test]
-fn the_events_of_a_run_are_valid_by_todays_schema() {
+fn events_from_earlier_releases_match_the_current_schema() {
     let schema = answer(Path::new("/"), &["schema", "--of", "events"]);
     let schema = jsonschema::validator_for(&schema).expect("a schema");
     for file in releases().iter().map(|release| release.join("output/events.jsonl")) {
@@ -130,7 +130,7 @@ fn the_events_of_a_run_are_valid_by_todays_schema() {
 }
 
 #[test]
-fn stepwise_counts_the_objects_that_only_change_as_members_come_and_go() {
+fn stepwise_counts_objects_that_change_only_because_of_scaling() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let stepwise = |members: &str| {
         let state = tempfile::tempdir().expect("a folder");

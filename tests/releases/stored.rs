@@ -61,7 +61,7 @@ fn moves_of(plan: &Value) -> Vec<&Value> {
 }
 
 #[test]
-fn stack_files_are_valid() {
+fn stack_files_from_earlier_releases_are_still_valid() {
     for file in releases().iter().flat_map(|release| entries(&release.join("stacks"))) {
         if file.extension().is_some_and(|extension| extension == "toml") {
             let checked = crate::run(Path::new("/"), &["check", &file.to_string_lossy()]);
@@ -71,7 +71,7 @@ fn stack_files_are_valid() {
 }
 
 #[test]
-fn recordings_open_whole() {
+fn recordings_from_earlier_releases_load_without_losing_fields() {
     for state in healthy().into_iter().chain(unfinished()) {
         let file = state.join("recording.json");
         let read = Recording::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
@@ -89,7 +89,7 @@ fn recordings_open_whole() {
 }
 
 #[test]
-fn journals_open_whole() {
+fn journals_from_earlier_releases_load_without_losing_fields() {
     for state in created().into_iter().chain(unfinished()) {
         let file = state.join("journal.json");
         let stored = &json(&file)["journal"];
@@ -101,7 +101,7 @@ fn journals_open_whole() {
 }
 
 #[test]
-fn the_record_on_a_pvc_leads_back_to_the_previous_data_without_the_journal() {
+fn pvc_annotation_from_an_earlier_release_locates_previous_data_without_the_journal() {
     for state in in_later_releases("restored") {
         let stack =
             parse_and_check("stack.toml", &text(&state.join("stack.toml"))).expect("a valid file").stack;
@@ -119,7 +119,7 @@ fn the_record_on_a_pvc_leads_back_to_the_previous_data_without_the_journal() {
 }
 
 #[test]
-fn saved_plans_open_whole() {
+fn saved_plans_from_earlier_releases_load_without_losing_fields() {
     for file in releases().iter().flat_map(|release| entries(&release.join("plans"))) {
         let read = Saved::read(&text(&file)).unwrap_or_else(|error| panic!("{file:?}: {error}"));
         let mut stored = json(&file);
@@ -134,7 +134,7 @@ fn saved_plans_open_whole() {
 }
 
 #[test]
-fn a_healthy_stack_is_healthy_and_its_certificates_stay() {
+fn healthy_stack_from_an_earlier_release_stays_healthy_and_keeps_its_certificates() {
     for state in healthy() {
         let plan = offline(&state, "plan", &[]);
         none(&state, reasons(&plan));
@@ -153,7 +153,7 @@ fn resumed(state: &Path) -> (Value, Value) {
 }
 
 #[test]
-fn an_unfinished_run_is_resumed_with_the_steps_that_its_release_would_take() {
+fn unfinished_run_from_an_earlier_release_resumes_with_its_original_steps() {
     for state in unfinished() {
         let (steps, plan) = resumed(&state);
         none(&state, reasons(&plan));
@@ -168,7 +168,7 @@ fn an_unfinished_run_is_resumed_with_the_steps_that_its_release_would_take() {
 }
 
 #[test]
-fn a_newer_tool_restarts_no_member_by_itself() {
+fn upgrading_the_tool_causes_no_extra_member_restarts() {
     let healthy = healthy().into_iter().map(|state| ((json!([]), offline(&state, "plan", &[])), state));
     let unfinished = unfinished().into_iter().map(|state| (resumed(&state), state));
     let problems = healthy.chain(unfinished).filter_map(|((steps, plan), state)| {
@@ -194,7 +194,7 @@ fn a_snapshot_that_was_recorded_without_its_hash_is_found_if_it_is_complete() {
 }
 
 #[test]
-fn a_broken_certificate_in_a_recording_of_the_first_release_is_still_broken() {
+fn broken_certificate_is_still_detected_in_a_recording_from_the_first_release() {
     let state = releases()[0].with_file_name("4fbea02/example");
     let plan = |secret: &str, field: &str, value: Value| {
         let mut recording = json(&state.join("recording.json"));

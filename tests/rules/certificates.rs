@@ -22,7 +22,7 @@ fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
 }
 
 #[test]
-fn a_misfit_is_only_certain_if_no_chain_can_join_the_secrets() {
+fn trust_mismatch_is_certain_only_if_no_certificate_chain_can_link_the_secrets() {
     let is_certain = |server: (ObjectKey, SecretFacts), operator: (ObjectKey, SecretFacts)| {
         misfit((&server.0, &server.1), (&operator.0, &operator.1), true).map(|misfit| misfit.is_certain)
     };

@@ -13,7 +13,7 @@ fn quickstart() -> Desired {
 }
 
 #[test]
-fn members_that_all_stop_return_if_a_later_step_waits_for_their_start() {
+fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
     let Desired { names, stateful_set, .. } = quickstart();
     let action = Action::StopMembers { object: stateful_set, expects: Expects::MadeBefore, take: Vec::new() };
     let steps = [
@@ -25,7 +25,7 @@ fn members_that_all_stop_return_if_a_later_step_waits_for_their_start() {
 }
 
 #[test]
-fn admission_is_asked_about_the_first_pod_that_exists_and_must_come_back() {
+fn dry_run_uses_the_lowest_ordinal_whose_pod_is_recreated() {
     let observed = Recording::read(include_str!("../../state/quickstart.json")).unwrap().observed();
     let stop = |ordinal: usize, returns: bool| {
         let name = quickstart().names.member(ordinal);

@@ -34,7 +34,7 @@ fn allow_nulls(schema: &mut Value) {
 }
 
 #[test]
-fn the_schema_of_the_values_is_that_of_stack_files() {
+fn chart_values_schema_is_derived_from_the_stack_file_schema() {
     let mut schema: Value = serde_json::from_str(&read("stack.schema.json")).unwrap();
     // The chart fills these in.
     for place in ["", "/properties/stack", "/definitions/GuardSection"] {
@@ -98,7 +98,7 @@ fn granted<'a>(rules: impl Iterator<Item = &'a Value>) -> BTreeSet<String> {
 }
 
 #[test]
-fn its_role_is_that_of_a_deployer_within_one_namespace() {
+fn chart_role_matches_the_namespaced_roles_in_deploy() {
     let mut roles =
         ["apply", "apply-guard", "streamer"].map(|name| documents(&format!("deploy/{name}.yaml"))).concat();
     roles.retain(|role| role["metadata"]["name"] != "etcdctl-stack-apply-cluster");
@@ -108,7 +108,7 @@ fn its_role_is_that_of_a_deployer_within_one_namespace() {
 }
 
 #[test]
-fn it_has_the_version_of_the_tool() {
+fn chart_version_matches_the_crate_version() {
     let chart = &documents("deploy/chart/Chart.yaml")[0];
     assert_eq!([&chart["version"], &chart["appVersion"]], [env!("CARGO_PKG_VERSION"); 2]);
 }

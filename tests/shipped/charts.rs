@@ -103,13 +103,13 @@ fn mistakes(Table { chart, file, rows, anyway }: &Table) -> Vec<String> {
 }
 
 #[test]
-fn each_option_of_the_older_charts_has_a_place() {
+fn every_older_chart_option_is_converted_or_listed_as_not_carried_over() {
     let wrong: Vec<String> = TABLES.iter().flat_map(mistakes).collect();
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
 #[test]
-fn clients_and_members_connect_as_before() {
+fn chart_conversion_keeps_client_and_peer_tls_settings() {
     let made = |auth: Value| made_of(&stack_file("incubator/etcd", &json!({ "auth": auth })));
     // Whether clients need a certificate.
     let clients = |asks: bool| {
@@ -125,7 +125,7 @@ fn clients_and_members_connect_as_before() {
 }
 
 #[test]
-fn the_defaults_of_a_chart_that_clients_rely_on_are_carried_over() {
+fn chart_conversion_keeps_the_default_ports_of_the_chart() {
     let all = made_of(&stack_file("etcd-cluster", &json!({})));
     for flag in [
         "--listen-client-urls=https://0.0.0.0:32379",
@@ -137,7 +137,7 @@ fn the_defaults_of_a_chart_that_clients_rely_on_are_carried_over() {
 }
 
 #[test]
-fn a_value_that_is_left_out_gives_the_same_stack_as_its_default() {
+fn omitted_chart_value_gives_the_same_stack_as_its_default() {
     let mut compared = 0;
     for Table { chart, file, .. } in TABLES {
         let known = CHARTS.into_iter().find(|known| known.name == chart).expect("a known chart");
@@ -163,7 +163,7 @@ fn a_value_that_is_left_out_gives_the_same_stack_as_its_default() {
 }
 
 #[test]
-fn members_get_a_volume_unless_their_data_was_meant_to_be_in_memory() {
+fn chart_conversion_uses_volumes_unless_memory_mode_is_set() {
     let made = |values: Value| stack_file("incubator/etcd", &values);
     let volume = "kind = \"volume\"  # persistentVolume.enabled: without volumes, members lost their data";
     assert!(made(json!({ "persistentVolume": { "enabled": false } })).contains(volume));
@@ -171,7 +171,7 @@ fn members_get_a_volume_unless_their_data_was_meant_to_be_in_memory() {
 }
 
 #[test]
-fn members_that_had_no_volumes_get_a_guard() {
+fn chart_conversion_adds_a_guard_if_members_had_no_volumes() {
     let repairs = |values: Value| {
         let stack = parse_and_check("chart.toml", &stack_file("incubator/etcd", &values)).unwrap().stack;
         stack.guard.map(|guard| json!(guard.repairs))
@@ -184,7 +184,7 @@ fn members_that_had_no_volumes_get_a_guard() {
 }
 
 #[test]
-fn no_value_can_break_the_stack_file() {
+fn malformed_chart_values_still_produce_a_stack_file() {
     let strange = [
         json!("\n[x]\u{7f}\"'"),
         json!([null, { "a": null }, 1.5]),

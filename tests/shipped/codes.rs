@@ -31,7 +31,7 @@ fn codes_in(path: &Path) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_code_in_the_source_can_be_looked_up() {
+fn codes_page_documents_every_diagnostic_code_in_the_source() {
     let (root, meanings) = (Path::new(env!("CARGO_MANIFEST_DIR")), read("tests/shipped/codes.txt"));
     let row = |code: String| {
         let line = meanings.lines().find_map(|line| line.strip_prefix(&format!("{code} "))?.split_once(' '));

@@ -24,7 +24,7 @@ fn permissions(path: &str) -> BTreeSet<String> {
 
 /// A plan asks whether it could be applied, so both need the same.
 #[test]
-fn who_only_plans_has_the_rights_of_who_applies_in_two_files() {
+fn plan_only_roles_together_match_the_apply_role_except_for_listing_events() {
     let both = [permissions("deploy/plan-only.yaml"), permissions("deploy/plan-only-members.yaml")];
     assert_eq!(both[0].intersection(&both[1]).next(), None);
     let mut planner: BTreeSet<String> = both.into_iter().flatten().collect();
@@ -35,7 +35,7 @@ fn who_only_plans_has_the_rights_of_who_applies_in_two_files() {
 
 /// A dry-run of a patch answers with the whole object.
 #[test]
-fn without_the_second_file_no_secret_can_be_read_in_any_way() {
+fn base_plan_only_role_cannot_read_secrets_or_port_forward() {
     let first = permissions("deploy/plan-only.yaml");
     let ways = ["get", "list", "watch", "patch", "update"].map(|verb| format!("{verb} secrets."));
     assert!(!ways.iter().any(|way| first.contains(way)), "{first:?}");
@@ -43,7 +43,7 @@ fn without_the_second_file_no_secret_can_be_read_in_any_way() {
 }
 
 #[test]
-fn nothing_is_granted_by_a_star_and_nobody_gets_more_rights_by_these() {
+fn shipped_roles_grant_no_wildcards_or_privilege_escalation() {
     for path in ["deploy/apply.yaml", "deploy/plan-only.yaml", "deploy/plan-only-members.yaml"] {
         for one in permissions(path) {
             let words =
@@ -55,7 +55,7 @@ fn nothing_is_granted_by_a_star_and_nobody_gets_more_rights_by_these() {
 
 /// The policy holds for one identity, and for all that it could write.
 #[test]
-fn the_policy_stands_before_the_rights_and_fails_closed() {
+fn plan_only_admission_policy_precedes_the_roles_and_fails_closed() {
     let all = documents("deploy/plan-only.yaml");
     let kinds: Vec<&str> = all.iter().filter_map(|one| one["kind"].as_str()).collect();
     assert_eq!(kinds[..2], ["ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"]);

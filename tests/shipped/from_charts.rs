@@ -38,7 +38,7 @@ fn cluster(chart: &str, version: &str) -> Theirs {
 }
 
 #[test]
-fn a_running_cluster_keeps_its_names_and_options() {
+fn init_from_a_cluster_keeps_its_names_and_options() {
     let rows: [(&str, &str, &[&str]); 6] = [
         (
             "incubator-0.4",
@@ -74,13 +74,13 @@ fn a_running_cluster_keeps_its_names_and_options() {
 }
 
 #[test]
-fn versions_that_cannot_be_adopted_are_named() {
+fn init_from_a_cluster_rejects_an_etcd_version_that_cannot_be_adopted() {
     let error = from_cluster(&cluster("incubator-0.4", "2.3.8")).expect_err("etcd 2");
     assert_eq!(error, "its members run etcd 2.3.8, and only 3.2 to 3.7 can be adopted");
 }
 
 #[test]
-fn members_that_requested_nothing_still_fit_on_their_nodes() {
+fn init_sets_low_resource_requests_if_the_pods_had_none() {
     let mut theirs = cluster("bitnami", "3.5.35");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["resources"] = Value::Null;
     let text = from_cluster(&theirs).expect("a stack file");
@@ -88,7 +88,7 @@ fn members_that_requested_nothing_still_fit_on_their_nodes() {
 }
 
 #[test]
-fn options_that_are_not_spelled_out_are_not_lost_silently() {
+fn init_keeps_implicit_etcd_defaults_and_reports_unread_env_from() {
     let mut theirs = cluster("incubator-0.7", "3.3.27");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
         json!([{ "configMapRef": { "name": "tuning" } }]);
@@ -97,7 +97,7 @@ fn options_that_are_not_spelled_out_are_not_lost_silently() {
 }
 
 #[test]
-fn files_of_newer_bitnami_charts_are_found() {
+fn init_detects_password_and_config_files_of_newer_bitnami_charts() {
     let mut theirs = cluster("bitnami", "3.5.35");
     let spec = &mut theirs.stateful_set.body["spec"]["template"]["spec"];
     spec["volumes"] =
@@ -125,7 +125,7 @@ fn bitnami_with(arguments: &[&str], change: impl FnOnce(&mut Value)) -> String {
 }
 
 #[test]
-fn limits_on_who_may_connect_are_kept_or_listed() {
+fn init_keeps_or_reports_allowed_cn_and_hostname_flags() {
     let limits = ["--peer-cert-allowed-cn=member", "--client-cert-allowed-hostname=app"];
     let tls = ["--listen-peer-urls=https://0.0.0.0:2380", "--peer-cert-file=/opt/token/tls.crt"];
     let text = bitnami_with(&[limits, tls].concat(), |_| {});
@@ -134,7 +134,7 @@ fn limits_on_who_may_connect_are_kept_or_listed() {
 }
 
 #[test]
-fn an_option_with_a_variable_is_not_taken_for_the_default() {
+fn init_reports_etcd_flags_whose_value_contains_a_variable() {
     let text = bitnami_with(&["--auto-compaction-retention=$(KEEP)", "--snapshot-count=$COUNT"], |_| {});
     for option in ["auto-compaction-retention", "snapshot-count"] {
         assert!(text.contains(&format!("#   --{option}: it contains a variable")), "{text}");
@@ -143,7 +143,7 @@ fn an_option_with_a_variable_is_not_taken_for_the_default() {
 }
 
 #[test]
-fn whatever_else_the_pods_have_is_kept_or_listed() {
+fn init_keeps_or_reports_extra_containers_and_pod_settings() {
     let text = bitnami_with(&[], |spec| {
         spec["initContainers"] = json!([{ "name": "chown" }]);
         spec["containers"].as_array_mut().expect("a list").push(json!({ "name": "backup" }));
@@ -159,7 +159,7 @@ fn whatever_else_the_pods_have_is_kept_or_listed() {
 }
 
 #[test]
-fn a_file_in_a_folder_of_the_tool_is_mounted_elsewhere() {
+fn init_relocates_a_mount_inside_a_directory_reserved_by_the_tool() {
     let text = bitnami_with(&["--auth-token=jwt,priv-key=/etc/etcd/jwt/key"], |spec| {
         spec["containers"][0]["volumeMounts"][2]["mountPath"] = json!("/etc/etcd/jwt");
     });

@@ -57,7 +57,7 @@ fn argo_cd(chart: &str, helm: &str) -> String {
 }
 
 #[test]
-fn values_are_found_wherever_they_are_kept() {
+fn chart_values_are_found_under_parent_keys_and_inside_resources() {
     let others = flux("web", "nginx", "values: {replicaCount: 2}") + &object("Namespace", "shop", "spec: {}");
     let parameters = "[{name: etcd.replicaCount, value: '5'}, {name: etcd.auth.rbac.create, value: 'false'}]";
     let sources = "[{ref: git}, {chart: web, helm: {values: 'replicaCount: 2'}}, \
@@ -126,14 +126,14 @@ fn values_are_found_wherever_they_are_kept() {
 }
 
 #[test]
-fn the_chart_of_a_helm_release_may_be_named_by_its_source() {
+fn helm_release_chart_is_identified_through_its_chart_ref() {
     let release = "spec: {chartRef: {kind: OCIRepository, name: kv}, values: {replicaCount: 5}}";
     let source = object("OCIRepository", "kv", "spec: {url: 'oci://example.com/charts/etcd'}");
     same_stack(&[&(object("HelmRelease", "kv", release) + &source)], "replicaCount: 5");
 }
 
 #[test]
-fn later_files_override_earlier_ones_as_in_helm() {
+fn later_values_files_override_earlier_ones_as_in_helm() {
     let base = "{replicaCount: 3, persistence: {size: 30Gi, storageClass: slow}, tolerations: [{key: a, operator: Exists}]}";
     let later =
         "{replicaCount: 5, persistence: {storageClass: null}, tolerations: [], auth: {rbac: {create: null}}}";
@@ -146,7 +146,7 @@ fn later_files_override_earlier_ones_as_in_helm() {
 }
 
 #[test]
-fn parameters_are_read_as_helm_set_reads_them() {
+fn application_helm_parameters_are_parsed_like_helm_set() {
     let parameters = json!([
         { "name": r"podAnnotations.example\.com/owner", "value": r"a\,b" },
         { "name": "image.pullSecrets", "value": "{one,two}" },
@@ -172,7 +172,7 @@ fn a_subchart_gets_the_global_values_of_its_parents() {
 }
 
 #[test]
-fn the_keys_of_older_releases_mean_what_they_meant() {
+fn keys_of_older_chart_versions_convert_like_their_replacements() {
     let rows = [
         ("{statefulset: {replicaCount: 5}, etcd: {initialClusterState: new}}", "replicaCount: 5"),
         (
@@ -204,7 +204,7 @@ fn the_keys_of_older_releases_mean_what_they_meant() {
 }
 
 #[test]
-fn whatever_is_not_carried_over_as_it_was_is_said() {
+fn chart_conversion_explains_values_that_it_changes_or_drops() {
     let secret = object("Secret", "more", "stringData: {values.yaml: 'podLabels: {a: hunter2}'}");
     let rows = [
         ("statefulset: {replicaCount: 5}", "members = 5 # statefulset.replicaCount"),
@@ -247,7 +247,7 @@ fn whatever_is_not_carried_over_as_it_was_is_said() {
 }
 
 #[test]
-fn a_refusal_names_its_cause_and_what_it_offers_works() {
+fn rejected_chart_values_name_the_cause_and_the_suggested_flags_work() {
     let two = flux("one", "etcd", "values: ETCD") + &flux("two", "milvus", "values: {etcd: ETCD}");
     let rows: [(&str, &str, &[&str]); 24] = [
         ("{replicaCount: 2, global: {etcd: {port: 1}}}", "bitnami/etcd has no `global.etcd`", &["."]),
@@ -317,7 +317,7 @@ fn a_refusal_names_its_cause_and_what_it_offers_works() {
 }
 
 #[test]
-fn what_is_wrong_with_a_resource_or_a_flag_is_named() {
+fn chart_conversion_explains_an_unusable_resource_or_values_flag() {
     let rows: [(&str, &str, &str); 8] = [
         (
             &argo_cd("etcd", "{valueFiles: [prod.yaml]}"),
@@ -348,7 +348,7 @@ fn what_is_wrong_with_a_resource_or_a_flag_is_named() {
 }
 
 #[test]
-fn a_single_text_is_searched_in_the_same_way() {
+fn from_values_finds_nested_etcd_values_and_rejects_a_disabled_subchart() {
     let made = |values: Value| from_values(CHARTS[3], &values.to_string(), names());
     assert!(made(json!({ "etcd": { "replicaCount": 5 } })).expect("a stack file").contains("members = 5"));
     let (reason, _) = made(json!({ "etcd": { "enabled": false } })).expect_err("switched off");
@@ -356,7 +356,7 @@ fn a_single_text_is_searched_in_the_same_way() {
 }
 
 #[test]
-fn what_would_give_another_cluster_is_refused_with_its_cause_whatever_the_path() {
+fn values_that_would_convert_incorrectly_are_rejected_even_with_values_path() {
     let kustomize = "{apiVersion: v1, kind: Kustomization, helmCharts: [{name: etcd, valuesInline: ETCD}]}";
     let operator =
         object("Milvus", "a", "spec: {dependencies: {etcd: {inCluster: {values: {replicaCount: 5}}}}}");
@@ -402,7 +402,7 @@ fn what_would_give_another_cluster_is_refused_with_its_cause_whatever_the_path()
 }
 
 #[test]
-fn a_version_survives_a_digest_and_a_wrong_mode_is_named() {
+fn chart_conversion_parses_tags_with_digests_and_reports_a_bad_compaction_mode() {
     for (values, words) in [
         ("image: {tag: 'v3.7.1@sha256:00'}", "version = \"3.7."),
         ("image: {tag: '3.5.21@sha256:00'}", "version = \"3.5."),
@@ -415,7 +415,7 @@ fn a_version_survives_a_digest_and_a_wrong_mode_is_named() {
 }
 
 #[test]
-fn what_is_not_the_charts_is_called_what_it_is_and_no_path_reads_it() {
+fn input_not_meant_for_the_chart_is_identified_without_suggesting_values_path() {
     let druid = object("Etcd", "store", "spec: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}");
     let cases = [
         ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
@@ -449,7 +449,7 @@ fn what_is_not_the_charts_is_called_what_it_is_and_no_path_reads_it() {
 }
 
 #[test]
-fn assumed_defaults_name_their_chart_version_and_unwritten_keys_are_not_listed() {
+fn assumed_defaults_name_the_chart_version_and_unset_keys_are_not_listed() {
     let converted = made(&["{replicaCount: 3, image: {name: 'etcd:3.5.16'}}"], "");
     assert!(
         converted.notes.concat().contains("no version was read from image.name"),
@@ -462,7 +462,7 @@ fn assumed_defaults_name_their_chart_version_and_unwritten_keys_are_not_listed()
 }
 
 #[test]
-fn a_memory_limit_keeps_the_default_quota_of_etcd() {
+fn chart_conversion_with_a_memory_limit_keeps_the_default_etcd_quota() {
     let text = made(&["{replicaCount: 3, resources: {limits: {memory: 1Gi}}}"], "").text;
     assert!(text.contains("quota = \"2Gi\""), "{text}");
 }

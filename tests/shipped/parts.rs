@@ -53,7 +53,7 @@ fn every_ignored_test_belongs_to_a_part() {
 }
 
 #[test]
-fn a_test_runs_where_its_name_says() {
+fn tests_prefixed_soak_or_alone_run_only_in_the_matching_parts() {
     let of_soak: Vec<String> = run(&["list", "soak"], &[]).into_iter().map(|(part, _)| part).collect();
     for (part, test) in run(&["which"], &ignored()) {
         assert!(!test.contains("::soak_") || of_soak.contains(&part), "{part} runs {test}");

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::read;
 
 #[test]
-fn the_policy_selects_every_pod_of_a_stack_and_has_every_port_that_they_use() {
+fn documented_network_policy_covers_the_pods_and_ports_of_a_stack() {
     let page = read("docs/production.md");
     let yaml = page.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("a policy");
     let policy: Value = serde_saphyr::from_str(yaml).expect("YAML");

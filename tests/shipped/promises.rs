@@ -4,7 +4,7 @@
 use crate::read;
 
 #[test]
-fn every_test_that_the_page_names_exists() {
+fn every_test_named_on_the_promises_page_exists() {
     let page = read(".github/promises.md");
     let links = page.split("[`").filter_map(|link| link.split_once("`](../tests/"));
     let tests: Vec<_> = links.filter(|(name, _)| !name.contains(['.', '/'])).collect();

@@ -91,7 +91,7 @@ fn kind(value: &Value) -> String {
 }
 
 #[test]
-fn the_reference_of_the_stack_file_is_made_from_its_schema() {
+fn stack_file_reference_page_matches_the_schema() {
     let schema = serde_json::to_value(stack::schema()).expect("plain data");
     let extends = schema["properties"]["extends"]["description"].as_str().expect("a description");
     let extends = extends.replace('\n', " ");

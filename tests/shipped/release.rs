@@ -55,7 +55,7 @@ fn a_release_is_installed_with_man_pages_and_completions() {
 }
 
 #[test]
-fn an_archive_that_was_changed_or_has_no_checksum_is_not_installed() {
+fn installer_rejects_a_modified_archive_or_a_missing_checksum() {
     let folder = released();
     for (damage, reason) in [
         ("for archive in dist/*.gz; do echo >> $archive; done", "but should be"),
@@ -70,7 +70,7 @@ fn an_archive_that_was_changed_or_has_no_checksum_is_not_installed() {
 }
 
 #[test]
-fn manifests_name_each_archive_with_its_checksum_and_leave_nothing_to_fill_in() {
+fn release_manifests_list_every_archive_checksum_and_have_no_placeholders() {
     let folder = released();
     let read =
         |name: &str| fs::read_to_string(folder.path().join("dist").join(name)).expect("it was written");
@@ -95,7 +95,7 @@ fn manifests_name_each_archive_with_its_checksum_and_leave_nothing_to_fill_in() 
 }
 
 #[test]
-fn every_default_image_of_etcd_is_looked_up_and_a_missing_one_stops_the_release() {
+fn missing_default_etcd_image_blocks_publishing_a_release() {
     let folder = tempfile::tempdir().expect("a folder");
     let check = |missing: &str| {
         let skopeo = format!("skopeo() {{ [ \"${{*: -1}}\" != 'docker://{missing}' ]; }}; export -f skopeo");

@@ -46,7 +46,7 @@ fn commands(ran: &Ran) -> Vec<String> {
 }
 
 #[test]
-fn our_program_takes_every_command_line_of_the_workflows() {
+fn cli_accepts_every_command_line_in_the_workflows() {
     let mut seen = Vec::new();
     for script in scripts::all() {
         let runner = Runner::new(&["orders.toml"]);
@@ -64,7 +64,7 @@ fn our_program_takes_every_command_line_of_the_workflows() {
 /// Whatever a title, a branch, a URL or the name of a file holds, it stays
 /// one argument.
 #[test]
-fn nothing_from_outside_is_run() {
+fn workflow_scripts_do_not_execute_untrusted_input() {
     let hostile = "\"; touch pwned; $(touch pwned) `touch pwned` ' && touch pwned #\n::error::x";
     let files = ["$(touch pwned).toml", "a b;touch pwned;.toml", "`touch pwned`.toml", "orders.toml"];
     for script in scripts::all() {
@@ -84,14 +84,14 @@ fn nothing_from_outside_is_run() {
 }
 
 #[test]
-fn expressions_stand_in_the_environment_and_never_in_a_script() {
+fn workflow_scripts_contain_no_inline_github_expressions() {
     for script in scripts::all() {
         assert!(!script.text.contains("${{"), "{}", script.name);
     }
 }
 
 #[test]
-fn a_binary_with_another_checksum_is_not_installed() {
+fn workflows_do_not_install_a_binary_with_the_wrong_checksum() {
     for name in ["github-plan.yaml plan: Install", "gitlab-ci.yaml drift"] {
         let runner = Runner::new(&["orders.toml"]);
         let other = "0".repeat(64);
@@ -115,7 +115,7 @@ fn the_action_refuses_an_unknown_command_and_a_missing_secret() {
 
 /// Git drops a folder with its last file.
 #[test]
-fn without_a_stack_file_every_job_passes_and_says_that_nothing_is_deleted() {
+fn workflows_pass_without_stack_files_and_say_that_nothing_is_deleted() {
     let runner = Runner::new(&[".gitkeep"]);
     let check = |runner: &Runner| {
         let ran = run(
@@ -150,7 +150,7 @@ fn without_a_stack_file_every_job_passes_and_says_that_nothing_is_deleted() {
 
 /// The advice for a missing recording then names the repository's folder, and not one of the runner.
 #[test]
-fn a_fork_is_planned_against_the_recordings_of_the_base_under_their_usual_name() {
+fn fork_is_planned_against_base_branch_recordings_in_the_state_folder() {
     let runner = Runner::new(&["a.toml"]);
     let plan = || {
         fs::write(runner.path("work/state/of-the-fork.json"), "{}").expect("a writable folder");
@@ -169,7 +169,7 @@ const APPLIES: [&str; 2] = ["github-apply.yaml apply: Apply", "gitlab-ci.yaml ap
 
 /// One command for all stacks, or waves would not hold.
 #[test]
-fn only_what_was_approved_is_applied_and_a_failure_fails_the_job() {
+fn apply_job_runs_one_approved_apply_and_fails_if_it_fails() {
     for name in APPLIES {
         let runner = Runner::new(&["_shared.toml", "a.toml", "b.toml"]);
         let ran = run(&runner, name, &[]);
@@ -180,7 +180,7 @@ fn only_what_was_approved_is_applied_and_a_failure_fails_the_job() {
 }
 
 #[test]
-fn a_plan_on_a_pull_request_is_shown_and_ends_the_job_with_its_code() {
+fn plan_job_posts_the_plan_and_exits_with_its_exit_code() {
     let runner = Runner::new(&["a.toml"]);
     let planned = run(&runner, "github-plan.yaml plan: Plan", &[("CODE_plan", "3")]);
     assert_eq!(planned.code, 0, "{}", planned.said);
@@ -193,7 +193,7 @@ fn a_plan_on_a_pull_request_is_shown_and_ends_the_job_with_its_code() {
 }
 
 #[test]
-fn enterprise_server_gets_its_comment_without_an_artifact() {
+fn github_enterprise_server_gets_a_comment_without_an_artifact() {
     for (_, job) in GITHUB.into_iter().flat_map(scripts::jobs) {
         let uploads = |step: &&Value| step["uses"].as_str().is_some_and(|it| it.contains("upload-artifact"));
         for step in scripts::steps(&job).iter().filter(uploads) {
@@ -215,7 +215,7 @@ fn enterprise_server_gets_its_comment_without_an_artifact() {
 }
 
 #[test]
-fn a_plan_that_was_committed_is_never_posted() {
+fn plan_job_discards_plan_files_committed_to_the_repository() {
     for name in ["github-plan.yaml plan: Plan", "gitlab-ci.yaml plan"] {
         let runner = Runner::new(&["a.toml"]);
         fs::write(runner.path("work/plans/a.json"), "{}").expect("a writable folder");
@@ -225,7 +225,7 @@ fn a_plan_that_was_committed_is_never_posted() {
 }
 
 #[test]
-fn drift_fails_the_job() {
+fn drift_job_fails_when_drift_is_detected() {
     for name in ["github-drift.yaml drift: Drift", "gitlab-ci.yaml drift"] {
         let runner = Runner::new(&["a.toml"]);
         assert_eq!(run(&runner, name, &[("CODE_plan", "2")]).code, 2, "{name}");
@@ -238,7 +238,7 @@ const WITH_A_CLUSTER: [&str; 3] =
 
 /// What the tool prints of a cluster is not a command to GitHub's runner.
 #[test]
-fn commands_to_the_runner_are_off_while_a_cluster_is_printed() {
+fn github_workflow_commands_are_disabled_while_cluster_data_is_printed() {
     for name in WITH_A_CLUSTER {
         let said = run(&Runner::new(&["a.toml"]), name, &[]).said;
         let (_, rest) = said.split_once("::stop-commands::").expect("they are turned off");
@@ -262,7 +262,7 @@ fn a_kubeconfig_is_private_and_is_removed_when_its_step_ends() {
 
 /// Every job of GitHub's, what its token may do, and which secrets it gets.
 #[test]
-fn each_job_may_do_what_it_does_and_no_more() {
+fn each_github_job_gets_only_the_permissions_and_secrets_it_needs() {
     let comments = json!({ "contents": "read", "pull-requests": "write" });
     let reads = json!({ "contents": "read" });
     let table = [
@@ -286,7 +286,7 @@ fn each_job_may_do_what_it_does_and_no_more() {
 }
 
 #[test]
-fn actions_are_pinned_and_leave_no_token_behind() {
+fn actions_are_pinned_and_checkout_does_not_persist_credentials() {
     for file in GITHUB {
         let text = read(&format!("docs/workflows/{file}")) + &read("action.yml");
         for line in text.lines().filter(|line| line.contains("uses:")) {
@@ -307,7 +307,7 @@ fn actions_are_pinned_and_leave_no_token_behind() {
 }
 
 #[test]
-fn two_applies_never_run_at_once() {
+fn workflows_never_run_two_apply_jobs_at_once() {
     let group = &scripts::workflow("github-apply.yaml")["concurrency"];
     assert_eq!(group["cancel-in-progress"], false);
     assert!(!group["group"].as_str().expect("a name").contains("${{"), "{group}");
@@ -322,7 +322,7 @@ fn two_applies_never_run_at_once() {
 
 /// GitLab's default cancels every job of a pipeline in which nothing has started.
 #[test]
-fn a_later_push_does_not_cancel_an_apply_that_waits() {
+fn later_push_does_not_cancel_a_pending_gitlab_apply_job() {
     let file = scripts::workflow(GITLAB);
     assert_eq!(file["workflow"]["auto_cancel"]["on_new_commit"], "interruptible");
     assert_eq!(file["apply"]["interruptible"], false);
@@ -330,7 +330,7 @@ fn a_later_push_does_not_cancel_an_apply_that_waits() {
 
 /// A fork's job has no part in what the others get.
 #[test]
-fn a_pull_request_is_planned_by_one_job_or_by_the_other() {
+fn live_and_offline_plan_jobs_have_mutually_exclusive_conditions() {
     let condition = |job: &str| {
         let (_, body) =
             scripts::jobs("github-plan.yaml").into_iter().find(|(name, _)| name == job).expect("a job");
@@ -349,7 +349,7 @@ fn a_pull_request_is_planned_by_one_job_or_by_the_other() {
 }
 
 #[test]
-fn shellcheck_finds_nothing() {
+fn workflow_scripts_pass_shellcheck() {
     if Command::new("shellcheck").arg("--version").output().is_err() {
         assert!(std::env::var_os("CI").is_none(), "`make lint` installs shellcheck");
         println!("left out: shellcheck is not installed");
@@ -365,7 +365,7 @@ fn shellcheck_finds_nothing() {
 }
 
 #[test]
-fn no_link_leads_from_the_checkout_to_the_credentials() {
+fn workflows_reject_a_symlink_from_the_checkout_to_the_kubeconfig() {
     let jobs = |job| {
         [(job, format!("github-{job}.yaml {job}: Check the inputs")), (job, format!("gitlab-ci.yaml {job}"))]
     };

@@ -25,7 +25,7 @@ fn found(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn etcd_3_5_needs_its_probes_however_the_version_is_given() {
+fn etcd_3_5_before_3_5_11_is_rejected_as_a_version_or_an_image_tag() {
     for (table, key) in [("cluster", "version"), ("image", "tag")] {
         for inherited in ["", "[inherited]\nlabels = { app = \"etcd\" }\n"] {
             let file = |version: &str| format!("{START}{inherited}[{table}]\n{key} = \"{version}\"\n");
@@ -38,7 +38,7 @@ fn etcd_3_5_needs_its_probes_however_the_version_is_given() {
 }
 
 #[test]
-fn what_an_earlier_release_has_stored_is_still_read() {
+fn stored_stack_file_that_fails_newer_checks_is_read_with_warnings() {
     let text = format!("{START}[cluster]\nversion = \"3.5.9\"\n[maintenance]\ndefragment = \"0 0 30 2 *\"\n");
     assert!(parse_and_check("a.toml", &text).is_err());
     let stored = parse_stored("a.toml", &text).expect("it was accepted once");
@@ -48,7 +48,7 @@ fn what_an_earlier_release_has_stored_is_still_read() {
 }
 
 #[test]
-fn annotations_are_counted_as_each_object_gets_them() {
+fn annotation_size_limit_applies_to_the_merged_annotations_of_each_object() {
     let table = |name: &str, key: &str, bytes: usize| {
         format!("[{name}.annotations]\n{key} = \"{}\"\n", "x".repeat(bytes - key.len()))
     };
@@ -68,7 +68,7 @@ fn annotations_are_counted_as_each_object_gets_them() {
 }
 
 #[test]
-fn a_variable_or_flag_must_be_short_enough_for_linux() {
+fn extra_env_and_extra_args_must_fit_the_linux_argument_length_limit() {
     for (table, name, before) in [("extra_env", "A", "A="), ("extra_args", "cors", "--cors=")] {
         let file = |bytes: usize| {
             format!("{START}[etcd.{table}]\n{name} = \"{}\"\n", "x".repeat(bytes - before.len()))
@@ -78,7 +78,7 @@ fn a_variable_or_flag_must_be_short_enough_for_linux() {
 }
 
 #[test]
-fn a_file_is_measured_as_the_journal_stores_it() {
+fn stack_file_size_limit_includes_json_escaping_in_the_journal() {
     let with_comment = |comment: String| findings(&format!("{START}#{comment}"));
     // `START` has 4 quotes and 3 line breaks.
     let room = limit::STACK_FILE.most as usize - START.len() - 7 - "#".len();
@@ -90,7 +90,7 @@ fn a_file_is_measured_as_the_journal_stores_it() {
 }
 
 #[test]
-fn the_longest_file_leaves_room_for_the_rest_of_the_journal() {
+fn journal_with_the_largest_stack_file_fits_in_a_config_map() {
     let recording = Recording::read(include_str!("../../state/quickstart.json")).expect("a recording");
     let mut journal = recording.observed().live.journal.found().expect("a journal").clone();
     let run = journal.run.as_mut().expect("a run");
@@ -107,13 +107,13 @@ fn the_longest_file_leaves_room_for_the_rest_of_the_journal() {
 }
 
 #[test]
-fn a_mistake_far_into_a_line_is_shown_by_its_place() {
+fn error_in_a_very_long_line_shows_its_location_without_the_line() {
     let shown = rendered(&findings(&format!("{START}[cluster]\nmembers = {}true\n", " ".repeat(70_000))));
     assert!(shown.contains("a.toml:5:70011: this is a boolean") && shown.len() < 1000, "{shown}");
 }
 
 #[test]
-fn what_cannot_be_seen_is_named_with_its_place() {
+fn invisible_and_typographic_characters_are_reported_with_their_location() {
     let table = [
         ("name =", "name\u{a0}=", "2:5 this line contains a no-break space (U+00A0): here"),
         ("= \"etcd\"", "=\u{202f}\"etcd\"", "3:12 this line contains a no-break space (U+202F): here"),

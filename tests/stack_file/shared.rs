@@ -28,7 +28,7 @@ fn found(own: &str, a: &str, b: &str) -> Vec<String> {
 }
 
 #[test]
-fn later_files_win_tables_merge_and_lists_are_replaced() {
+fn extends_prefers_later_files_merges_tables_and_replaces_lists() {
     let a = format!(
         "{NAMESPACE}labels = {{ team = \"a\", tier = \"1\" }}\n[cluster]\nmembers = 5\n[tls.server]\nextra_dns_names = [\"a\", \"b\"]\n"
     );
@@ -65,7 +65,7 @@ fn a_wave_is_not_part_of_the_digest() {
 }
 
 #[test]
-fn each_mistake_is_shown_in_the_file_that_made_it() {
+fn errors_point_to_the_shared_or_stack_file_that_contains_them() {
     let table: [(&str, &str, &[&str]); 8] = [
         ("", "\n[cluster]\nmembrs = 3\n", &["_b.toml:3 stack::unknown_key"]),
         ("", "[storage]\nsize = \"lots\"\n", &["_b.toml:2 stack::bad_quantity"]),
@@ -88,7 +88,7 @@ fn each_mistake_is_shown_in_the_file_that_made_it() {
 }
 
 #[test]
-fn a_file_that_cannot_be_extended_is_the_only_error() {
+fn invalid_extends_path_is_reported_without_follow_on_errors() {
     for paths in ["'_c.toml'", "'a.toml'", "'/_a.toml'", "'_a.yaml'", "'..\\_a.toml'", "'_b.toml', '_b.toml'"]
     {
         let own = format!("extends = [{paths}]\n[stack]\nname = \"orders\"\n");
