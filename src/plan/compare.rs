@@ -201,7 +201,7 @@ impl Comparison {
             Some(Lookup::Absent) | None if !desired.stack.create_namespace => self.block(
                 Code::NamespaceMissing,
                 format!("`{key}` does not exist, and `create_namespace` is false"),
-                "create it, or leave `create_namespace` out",
+                &format!("run `kubectl create namespace {}`, then plan again", key.name),
             ),
             Some(Lookup::Absent) | None => {
                 let body = &desired.namespace.body;

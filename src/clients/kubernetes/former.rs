@@ -10,7 +10,7 @@ use crate::{
     desired::Names,
     value::{
         git_ops::Mark,
-        object::{Kind, Object, ObjectKey, selects},
+        object::{Kind, Object, ObjectKey, items, selects},
         options::Started,
     },
     world::{
@@ -31,11 +31,11 @@ impl Reader {
     async fn read_former(&self, names: &Names, set: &Object) -> Result<Former, Error> {
         let owners = async {
             let (git_ops, storage_namespace) = self.git_ops(set).await.unzip();
-            let (release, charts) = match self.helm_release(names, set, storage_namespace.flatten()).await? {
-                Some((release, chart)) => (Some(release), [chart].into()),
-                None if git_ops.is_some() => (None, self.charts_from_labels(names, set).await?),
-                None => (None, BTreeSet::new()),
-            };
+            let (release, installed) = self.helm_release(names, set, storage_namespace.flatten()).await?.unzip();
+            let mut charts = self.charts_from_labels(names, set).await?;
+            if let Some(installed) = installed {
+                charts.retain(|chart| *chart == installed);
+            }
             Ok::<_, Error>(Former { release, git_ops, charts, ..Former::default() })
         };
         let (former, budgets, starts, policies, pvcs_without_fs_group) = tokio::try_join!(
@@ -53,16 +53,12 @@ impl Reader {
     /// stores no Helm release.
     async fn charts_from_labels(&self, names: &Names, set: &Object) -> Result<BTreeSet<String>, Error> {
         const INSTANCE: &str = "app.kubernetes.io/instance";
-        let chart = |service: &Value| {
-            let labels = &service["metadata"]["labels"];
-            if labels[INSTANCE] != set.label(INSTANCE)? {
-                return None;
-            }
-            labels["helm.sh/chart"].as_str().map(str::to_owned)
-        };
+        let Some(instance) = set.label(INSTANCE) else { return Ok(BTreeSet::new()) };
+        let of_instance =
+            |service: &Value| (service["metadata"]["labels"][INSTANCE] == instance).then(|| service.clone());
         let path = path::collection(Kind::Service, Some(&names.namespace));
-        let charts = self.http.optional(&path, "Services", chart).await?;
-        Ok(charts.found().into_iter().flatten().cloned().collect())
+        let services = self.http.optional(&path, "Services", of_instance).await?;
+        Ok(services.found().map(|services| possible_parents(services)).unwrap_or_default())
     }
 
     /// Lists the members' NetworkPolicies that Argo CD or Flux could prune along with the StatefulSet.
@@ -95,5 +91,43 @@ impl Reader {
         let budget_names =
             all.iter().filter(selects_members).filter_map(|budget| budget["metadata"]["name"].as_str());
         Ok(budget_names.filter(|name| *name != names.budget().name).map(str::to_owned).collect())
+    }
+}
+
+/// Returns the charts of a release's Services. Returns none if the release has several etcd clusters, because the
+/// labels do not say which application uses which.
+///
+/// Bitnami has its own charts named `apisix` and `milvus`, with different values. Their Services have the label
+/// `part-of`, and are skipped.
+fn possible_parents(services: &[Value]) -> BTreeSet<String> {
+    let is_for_etcd_peers = |service: &&Value| {
+        service["spec"]["clusterIP"] == "None"
+            && items(&service["spec"]["ports"]).any(|port| port["port"] == 2380)
+    };
+    if services.iter().filter(is_for_etcd_peers).count() > 1 {
+        return BTreeSet::new();
+    }
+    services
+        .iter()
+        .map(|service| &service["metadata"]["labels"])
+        .filter(|labels| labels["app.kubernetes.io/part-of"].is_null())
+        .filter_map(|labels| labels["helm.sh/chart"].as_str().map(str::to_owned))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn bitnami_parents_and_releases_with_two_etcd_clusters_are_not_recognised() {
+        let peers = json!({ "spec": { "clusterIP": "None", "ports": [{ "port": 2380 }] } });
+        let mut parent = json!({ "metadata": { "labels": { "helm.sh/chart": "milvus-4.0.0" } } });
+        assert_eq!(possible_parents(&[parent.clone(), peers.clone()]), ["milvus-4.0.0".to_owned()].into());
+        assert!(possible_parents(&[parent.clone(), peers.clone(), peers.clone()]).is_empty());
+        parent["metadata"]["labels"]["app.kubernetes.io/part-of"] = json!("milvus");
+        assert!(possible_parents(&[parent, peers]).is_empty());
     }
 }

@@ -64,6 +64,9 @@ struct Shell<'a> {
     proc_dir: String,
 }
 
+/// This option is never hidden: the member list shows the same URLs, and `release` may have to restore them.
+const ADVERTISED_PEER_URLS: &str = "initial-advertise-peer-urls";
+
 impl Reader {
     /// Returns the options that etcd was started with in each pod.
     pub(super) async fn starts(&self, pods: &[Value]) -> Starts {
@@ -81,7 +84,7 @@ impl Reader {
             && let Ok(started) = self.started(&pod).await
         {
             pod["spec"] = started.pod(&pod["spec"]);
-            peer_urls = started.options.get("initial-advertise-peer-urls").cloned();
+            peer_urls = started.options.get(ADVERTISED_PEER_URLS).cloned();
         }
         let lacks = |(name, value): &(String, String)| pod["metadata"]["labels"][name] != *value;
         let missing_labels =
@@ -274,7 +277,8 @@ fn redact_and_add_defaults(
     let reveals =
         |value: &str, secret: &String| value == secret || secret.len() >= 6 && value.contains(secret);
     for (name, value) in &mut options {
-        if !NEVER_SECRET.contains(&name.as_str()) && secrets.iter().any(|secret| reveals(value, secret)) {
+        let is_public = NEVER_SECRET.contains(&name.as_str()) || name == ADVERTISED_PEER_URLS;
+        if !is_public && secrets.iter().any(|secret| reveals(value, secret)) {
             *value = NOT_SHOWN.to_owned();
         }
     }

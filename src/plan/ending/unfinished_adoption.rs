@@ -41,7 +41,8 @@ pub fn undo(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     } else {
         plan.warnings.push(
             "the peer URLs that the adoption may have changed are not restored, because that needs a quorum and a pod \
-             for every member. To return the cluster to its chart, release it once the members are back"
+             for every member. A second `release` cannot restore them either. To return the cluster to its chart, \
+             do not approve this plan, and run `release` when the members are back"
                 .to_owned(),
         );
     }

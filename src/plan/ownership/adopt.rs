@@ -197,7 +197,8 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
     if can_adopt && is_policy_of_adopted_cluster(desired, &observed.live, found) {
         let reason =
             format!("`{key}` is left over from the adoption of this cluster, which kept it for the members");
-        let help = "adopt it to replace its rules with those of `[network]`, or remove `network.policy` to keep it as it is";
+        let help = "if no chart applies it any more, list your clients in `network.allow_clients`, and adopt it to replace \
+                    its rules. To keep it as it is, remove `network.policy`";
         return Blocked::because(Code::ForeignObject, reason, help).with_facts([adoption_fact]);
     }
     let reason = format!("`{key}` exists and does not belong to this stack: {whose}");

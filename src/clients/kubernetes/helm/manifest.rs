@@ -124,6 +124,7 @@ impl<'a> Manifest<'a> {
         ["name", "version"]
             .map(|field| self.release["chart"]["metadata"][field].as_str().unwrap_or_default())
             .join("-")
+            .replace('+', "_")
     }
 
     /// Whether the manifest contains the stack's StatefulSet.

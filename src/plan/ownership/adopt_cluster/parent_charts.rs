@@ -78,8 +78,18 @@ struct ParentValues<'a> {
 impl<'a> ParentValues<'a> {
     /// Returns `None` unless we know the chart, its version, and how clients connect and authenticate.
     fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
-        let (chart, version) =
-            observed.live.former.found()?.charts.iter().find_map(|chart| known_chart(chart))?;
+        let former = observed.live.former.found()?;
+        let [(chart, version)] =
+            Vec::from_iter(former.charts.iter().filter_map(|chart| known_chart(chart)))[..]
+        else {
+            return None;
+        };
+        // A wrapper chart may have the same name and version, but nests the values.
+        if let Some(release) = &former.release
+            && release.part.as_ref()?.switch.as_deref() != Some("etcd.enabled")
+        {
+            return None;
+        }
         // With TLS, the address would also have to match the members' certificate.
         if observed.live.pods.found()?.iter().any(|pod| !pod.plain.contains(&Side::Client)) {
             return None;
@@ -154,7 +164,7 @@ pub fn with_helm(
             "{rule}. This command does that, and keeps the application connected (replace CHART): `{helm} upgrade \
              {name} CHART --version {} --reuse-values {}`\n\
              For later upgrades, merge the same values into your values file: {}",
-            quoted(parent.version),
+            quoted(&parent.version.replace('_', "+")),
             parent.helm_flags(),
             parent.document()
         ),

@@ -237,12 +237,14 @@ impl Transfer {
 
     /// Renders the stack file, listing the unconsumed values as not carried over.
     pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<String, String> {
-        // The members ran with etcd's default quota. A stack derives its quota from the volume size, and a
+        // The members probably ran with etcd's default quota. A stack derives its quota from the volume size, and a
         // larger database might exceed the memory limit.
         let limits = self.draft.get("resources", "limits");
         if limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\"")) {
-            let default =
-                ("2147483648".to_owned(), "etcd's default, kept because of the memory limit".to_owned());
+            let default = (
+                "2147483648".to_owned(),
+                "assumed, as etcd's default; raise it if the database is larger".to_owned(),
+            );
             self.options.entry("quota-backend-bytes".to_owned()).or_insert(default);
         }
         self.draft.add("etcd", etcd_rows(&mut self.options));

@@ -67,6 +67,13 @@ fn unknown_parent_chart_gets_the_etcd_address_but_no_upgrade_command() {
 }
 
 #[test]
+fn no_values_are_printed_if_two_known_charts_could_be_the_parent() {
+    let mut world = helm_release_of("apisix-2.14.0");
+    former(&mut world).charts.insert("milvus-5.0.19".to_owned());
+    assert!(!world.plan().warnings.concat().contains("externalEtcd"));
+}
+
+#[test]
 fn network_policies_are_protected_from_pruning_or_reported_as_unread() {
     let mut world =
         owned_by(Some("argocd.argoproj.io/instance"), Some(GitOps::Applies("git/shop".into())), None);
@@ -83,6 +90,9 @@ fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "etcd" } });
     assert!(world.plan().blocked[0].reason.contains("left over from the adoption"));
+    world.body(&key)["metadata"]["creationTimestamp"] = json!("2999-01-01T00:00:00Z");
+    assert!(world.plan().blocked[0].reason.contains("does not belong to this stack"));
+    world.body(&key)["metadata"]["creationTimestamp"] = json!(null);
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "web" } });
     assert!(world.plan().blocked[0].reason.contains("does not belong to this stack"));
 }

@@ -27,7 +27,7 @@ fn reviewed(place: &Place, chart: &str) -> String {
 fn assert_refused_without_retry(place: &Place, reason: &str) {
     says(&place.by_name("status", ""), &[reason, "etcd.tool.expect="]);
     let jobs = place.kubectl(&["get", "jobs", "-o", "jsonpath={.items[*].status.failed}"]).expect(0).stdout;
-    assert!(jobs.split_whitespace().all(|failures| failures == "1"), "{jobs}");
+    assert!(!jobs.trim().is_empty() && jobs.split_whitespace().all(|failures| failures == "1"), "{jobs}");
 }
 
 fn replicas(place: &Place) -> serde_json::Value {
