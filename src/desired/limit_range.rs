@@ -1,4 +1,4 @@
-//! Raises the resources of helper containers to satisfy a namespace's LimitRanges.
+//! Adjusts the resources of helper containers to satisfy a namespace's LimitRanges.
 //!
 //! For example, `etcdctl` requests 10m CPU. A minimum of 100m would admit the members but reject the
 //! defragmentation pod, so we raise its request to 100m. Members always get exactly what `[resources]` says.
@@ -9,8 +9,9 @@ use serde_json::{Value, json};
 use crate::value::{object::DISK, quantity::Quantity};
 
 /// Returns true if the API server rejected a pod for a reason that [`fit`] can fix.
-pub fn demands_more(refusal: &str) -> bool {
+pub fn can_fit(refusal: &str) -> bool {
     refusal.contains("minimum ") && refusal.contains(" usage per ")
+        || refusal.contains("maximum cpu usage per Container")
         || refusal.contains("limit to request ratio")
 }
 
@@ -31,6 +32,14 @@ pub fn fit(spec: &mut Value, ranges: &[Value]) -> bool {
 /// Amounts that the container does not specify are left to the LimitRange's defaults.
 fn fit_resource(container: &mut Value, resource: &str, ranges: &[Value]) {
     let rules = |rule: &'static str| ranges.iter().filter_map(move |range| quantity(&range[rule][resource]));
+    // Less CPU only slows a container down. With less memory or disk, it could be killed.
+    if resource == "cpu"
+        && let Some(maximum) = rules("max").min()
+        && let Some(limit) = container.pointer_mut("/resources/limits/cpu")
+        && quantity(limit) > Some(maximum)
+    {
+        *limit = json!(maximum);
+    }
     let minimum = rules("min").max();
     raise(container, "limits", resource, minimum);
     let limit = quantity(&container["resources"]["limits"][resource]).or_else(|| rules("default").max());
@@ -70,6 +79,14 @@ mod tests {
         let resources =
             json!({ "requests": { "cpu": cpu, "memory": memory }, "limits": { "memory": limit } });
         json!({ "containers": [{ "resources": resources }] })
+    }
+
+    #[test]
+    fn a_maximum_lowers_the_cpu_limit_but_not_the_memory_limit() {
+        let mut spec =
+            json!({ "containers": [{ "resources": { "limits": { "cpu": "250m", "memory": "128Mi" } } }] });
+        assert!(fit(&mut spec, &[json!({ "max": { "cpu": "200m", "memory": "64Mi" } })]));
+        assert_eq!(spec["containers"][0]["resources"]["limits"], json!({ "cpu": "200m", "memory": "128Mi" }));
     }
 
     #[test]

@@ -247,7 +247,8 @@ impl History {
         self.bucket.insert(0, saved.clone());
         let catalog = self.catalog();
         let before = writes(&self.copies(&catalog));
-        let retention = Retention { keep: Some(1), keep_daily: None, since: Some(since) };
+        let keep_daily = self.story.len().is_multiple_of(2).then_some(2);
+        let retention = Retention { keep: Some(1), keep_daily, since: Some(since) };
         let gone = retention.outdated(&catalog, name(&saved));
         self.bucket.retain(|kept| !gone.contains(kept));
         let catalog = self.catalog();

@@ -79,6 +79,15 @@ pub fn description_in(tail: &[u8]) -> Option<Described> {
     serde_json::from_slice(&tail[start + MARKER.len()..]).ok()
 }
 
+/// Whether the last bytes of an object have the marker of a later version of this format.
+pub fn has_newer_format(tail: &[u8]) -> bool {
+    let unversioned = b"etcdctl-stack/";
+    tail.windows(8 + MARKER.len()).any(|frame| {
+        let marker = &frame[8..];
+        frame.starts_with(&SKIPPABLE.to_le_bytes()) && marker.starts_with(unversioned) && marker != MARKER
+    })
+}
+
 /// Returns the error for a compressed snapshot that is itself at fault, so that no other network path is tried.
 pub fn damaged(snapshot: &Address, why: impl Display) -> Error {
     let reason = io::Error::new(io::ErrorKind::InvalidData, format!("it is cut short or damaged: {why}"));
@@ -167,6 +176,15 @@ mod tests {
         for piece_size in [1, 7, stored.len()] {
             assert!(decompressed(&stored, piece_size).await.unwrap() == data(), "{piece_size}");
         }
+    }
+
+    #[test]
+    fn a_newer_format_is_not_mistaken_for_damage() {
+        let (_, mut stored) = compressed(&data());
+        assert!(!has_newer_format(&stored));
+        let marker = stored.windows(MARKER.len()).rposition(|window| window == MARKER).unwrap();
+        stored[marker + MARKER.len() - 2] = b'2';
+        assert!(has_newer_format(&stored));
     }
 
     #[tokio::test]

@@ -112,9 +112,12 @@ impl Bucket {
 
     /// Reads the description that a compressed snapshot of this size ends with; `None` if it is truncated.
     async fn description_at_end(&self, snapshot: &Address, size: u64) -> Result<Option<Described>, Error> {
-        Ok(compression::description_in(
-            &self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?,
-        ))
+        let tail = self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?;
+        if compression::has_newer_format(&tail) {
+            let reason = "a later release of etcdctl-stack wrote it; use that release".to_owned();
+            return Err(Error::Refused { what: format!("reading {snapshot}"), reason });
+        }
+        Ok(compression::description_in(&tail))
     }
 
     /// Returns a snapshot's SHA-256 without verifying it. If an unencrypted snapshot is truncated, the result

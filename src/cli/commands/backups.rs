@@ -81,6 +81,9 @@ struct SnapshotRow<'a> {
     kept_for: Option<Vec<Reason>>,
 }
 
+/// A snapshot that is dated further ahead than this is not taken for the latest.
+const CLOCK_SKEW: Duration = Duration::from_secs(600);
+
 /// Returns why each snapshot is kept. Returns `None` if `backup.keep` is unset or no snapshot has passed a
 /// drill.
 fn reasons_to_keep(stack: &Stack, catalog: &Catalog, now: Timestamp) -> Option<Vec<Vec<Reason>>> {
@@ -90,7 +93,10 @@ fn reasons_to_keep(stack: &Stack, catalog: &Catalog, now: Timestamp) -> Option<V
         keep_daily: schedule.keep_daily.map(|days| days as usize),
         since: schedule.continuous.map(|seconds| now - Duration::from_secs(seconds)),
     };
-    let newest = catalog.snapshots.iter().find(|snapshot| snapshot.proven_at.is_some())?;
+    let newest = catalog
+        .snapshots
+        .iter()
+        .find(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= now + CLOCK_SKEW)?;
     Some(retention.reasons(catalog, name(newest)))
 }
 

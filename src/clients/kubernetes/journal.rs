@@ -18,13 +18,16 @@ use crate::{
     },
     world::observed::{
         Journal, Lookup,
-        journal::{FIFTH_FORMAT, FIRST_FORMAT, FORMAT_VERSION, FOURTH_FORMAT, SECOND_FORMAT, THIRD_FORMAT},
+        journal::{
+            FIFTH_FORMAT, FIRST_FORMAT, FORMAT_VERSION, FOURTH_FORMAT, SECOND_FORMAT, SIXTH_FORMAT,
+            THIRD_FORMAT,
+        },
     },
 };
 
 /// The formats that this release can read. A journal without a format version is in the first format.
-const KNOWN_FORMATS: [&str; 6] =
-    [FIRST_FORMAT, SECOND_FORMAT, THIRD_FORMAT, FOURTH_FORMAT, FIFTH_FORMAT, FORMAT_VERSION];
+const KNOWN_FORMATS: [&str; 7] =
+    [FIRST_FORMAT, SECOND_FORMAT, THIRD_FORMAT, FOURTH_FORMAT, FIFTH_FORMAT, SIXTH_FORMAT, FORMAT_VERSION];
 
 /// The resource version of the journal's ConfigMap.
 #[derive(Clone, Debug, PartialEq, Eq)]

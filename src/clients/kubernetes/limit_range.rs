@@ -27,7 +27,7 @@ impl Http {
     /// `None` for any other object or error, and if the LimitRanges cannot be listed.
     pub(super) async fn fit_refused_pod(&self, pod: &Object, refusal: &Error) -> Option<Value> {
         let is_short_lived = pod.key.kind == Kind::Pod && pod.body["spec"]["restartPolicy"] == "Never";
-        if !is_short_lived || !limit_range::demands_more(&refusal.to_string()) {
+        if !is_short_lived || !limit_range::can_fit(&refusal.to_string()) {
             return None;
         }
         let ranges = self.limit_ranges(pod.key.namespace.as_deref()?).await.ok()?;

@@ -33,7 +33,7 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Stri
                         size plus 150Mi";
             blocked.push(Blocked::because(Code::PodRefused, reason, help));
         } else if let Lookup::Failed(why) = &observed.live.limit_ranges
-            && limit_range::demands_more(message)
+            && limit_range::can_fit(message)
         {
             warnings.push(format!("{reason}. Their resources could not be raised to fit: {why}"));
         } else {

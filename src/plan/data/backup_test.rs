@@ -80,9 +80,14 @@ pub fn older_image_failure(desired: &Desired) -> Option<String> {
     } else {
         backup.schedule.as_ref()?.keep_daily.and(Some("backup.keep_daily"))?
     };
+    let log = if backup.compress && desired.streamer.is_some() {
+        ". Until then, the change log may not be written either"
+    } else {
+        ""
+    };
     Some(format!(
         "{OLDER_IMAGE}, which does not know `{key}`, so its backups fail, and delete nothing. Update \
-         `backup.image` to an image of this release"
+         `backup.image` to an image of this release{log}"
     ))
 }
 

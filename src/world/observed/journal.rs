@@ -29,12 +29,16 @@ use crate::value::{
     object::{Kind, ObjectKey},
     point,
     put_back::PutBack,
+    snapshot_name::is_compressed,
     source::Moving,
 };
 
 /// The format version, `MAJOR.MINOR`. Increment it whenever you add a field or a value, or change what one means.
 /// A run rewrites the whole journal, so a release must not modify a journal that it only partly understands.
-pub const FORMAT_VERSION: &str = "1.5";
+pub const FORMAT_VERSION: &str = "1.6";
+
+/// The last format without compressed snapshots.
+pub(crate) const SIXTH_FORMAT: &str = "1.5";
 
 /// The last format without moves and snapshots on PVCs.
 pub(crate) const FIFTH_FORMAT: &str = "1.4";
@@ -146,8 +150,16 @@ impl Journal {
             Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
             _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
         };
-        if self.moving.is_some() || self.run.as_ref().is_some_and(moves_or_uses_pvc) {
+        // An older release would call such a snapshot damaged, possibly while the members are stopped.
+        let uses_compressed_snapshot =
+            |run: &Run| match run.intended.restore.as_ref().map(|restore| &restore.source) {
+                Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
+                _ => run.snapshot.as_ref().is_some_and(|saved| is_compressed(&saved.path)),
+            };
+        if self.run.as_ref().is_some_and(uses_compressed_snapshot) {
             FORMAT_VERSION
+        } else if self.moving.is_some() || self.run.as_ref().is_some_and(moves_or_uses_pvc) {
+            SIXTH_FORMAT
         } else if self.run.as_ref().is_some_and(restores_point_or_keys) {
             FIFTH_FORMAT
         } else if self.has_guard_state() {

@@ -76,11 +76,13 @@ fn soak_all_helper_pods_run_under_pod_security_quota_and_limit_range() {
     let snapshot = place.tool("backup", &[]).expect(0).stdout.trim().to_owned();
     place.tool("drill", &[&snapshot]).expect(0);
     for flags in [&[][..], &["--stop-first"]] {
+        place.put(&["key", "overwritten"]);
         let restored = place.apply(&[&["--restore", &snapshot], flags, &ALLOWED].concat());
         assert!(
             !restored.stderr.contains("this machine") && !restored.stderr.contains("not recorded"),
             "{restored:?}"
         );
+        assert_eq!(has(&place, "key"), "kept");
     }
     destroy_log(&place);
     place.apply(&[&["--recover", "--allow-data-loss=all"], &ALLOWED[..]].concat());

@@ -101,8 +101,9 @@ impl LiveWorld {
         if why.as_deref() == Some(OLDER_IMAGE) {
             why = older_image_failure(self.pods().ok()?.desired);
             if why.is_none() {
+                drop(self.writer.record_backup_test(&self.names, None).await);
                 return Some(format!(
-                    "the backup was not tested, because {OLDER_IMAGE}: push an image of this release"
+                    "the backup was not fully tested, because {OLDER_IMAGE}: push an image of this release"
                 ));
             }
         } else if let Some(why) = &mut why
@@ -133,7 +134,13 @@ impl LiveWorld {
             let listed = async { store.list_in_passing().await.map(drop).map_err(refused) };
             return self.while_renewing_lock(listed).await;
         };
-        self.ask_pod(&pod).await?;
+        if let Err(failure) = self.ask_pod(&pod).await {
+            // An older image may still find wrong credentials, although it can outrun a NetworkPolicy.
+            if failure.to_string() == OLDER_IMAGE && older_image_failure(self.pods()?.desired).is_none() {
+                self.ask_pod(&without_delay(pod)).await?;
+            }
+            return Err(failure);
+        }
         let end = end.min(Instant::now() + TEST_TIMEOUT);
         if stack.hibernate {
             return Ok(());
@@ -169,4 +176,12 @@ impl LiveWorld {
             done => done.map_err(refused),
         }
     }
+}
+
+/// Removes the argument of the test pod that older images do not know.
+fn without_delay(mut pod: Object) -> Object {
+    if let Some(arguments) = pod.body["spec"]["containers"][0]["args"].as_array_mut() {
+        arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with("--delay=")));
+    }
+    pod
 }
