@@ -216,6 +216,6 @@ async fn gzipped_snapshot_is_detected_by_content_regardless_of_its_name() {
         let plan = String::from_utf8_lossy(&ended.stdout);
         // A restore needs allowances.
         assert_eq!(ended.status.code(), Some(3), "{name}: {}", String::from_utf8_lossy(&ended.stderr));
-        assert_eq!(plan.contains("is now the snapshot"), *bytes == packed, "{name}: {plan}");
+        assert_eq!(plan.contains("was converted to the snapshot"), *bytes == packed, "{name}: {plan}");
     }
 }

@@ -93,7 +93,7 @@ fn probe_reports_the_first_failed_stage_and_bases_its_advice_on_it() {
     let seen = Seen::new("etcdctl to the Service", NOW, "dial tcp 10.96.4.7:2379: i/o timeout");
     assert_eq!(all.path[1].failures()[0].seen, [seen]);
     assert!(advice(&all).starts_with("have port 2379 opened from pods in shop"), "{}", advice(&all));
-    assert!(advice(&all).ends_with("restart and replace none"));
+    assert!(advice(&all).ends_with("do not restart or replace them"));
     assert!(advice(&probed(&[DROPPED, ANSWER, ANSWER, ANSWER])).starts_with("check kube-proxy"));
 }
 
@@ -193,7 +193,7 @@ fn probe_reports_only_grpc_error_counters_that_increased() {
         observed
     };
     let note = notes::refused_requests(&after(2), &after(9)).unwrap();
-    assert!(note.ends_with(": 21 Put with NotFound (as for a lease that has expired)"), "{note}");
+    assert!(note.ends_with(": 21 Put with NotFound (for example, an expired lease)"), "{note}");
     assert_eq!(notes::refused_requests(&after(9), &after(2)), None);
     assert!(notes::refused_requests(&planned("").observed, &after(9)).unwrap().contains("is unknown"));
 }

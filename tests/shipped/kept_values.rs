@@ -334,7 +334,7 @@ fn chart_conversion_explains_an_unusable_resource_or_values_flag() {
         (
             "etcd: ETCD",
             "--values-path store",
-            "no `store`; name the place of etcd's values, perhaps with `--values-path etcd`",
+            "no `store`; specify the path of etcd's values, perhaps with `--values-path etcd`",
         ),
         ("etcd: ETCD", "--values-path etcd.replicaCount", "`etcd.replicaCount` is not a table"),
         ("etcd: ETCD", "--values-path a..b", "`a..b` is not a path"),

@@ -339,7 +339,7 @@ fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine(
     ));
     world.journal().run = None;
     assert!(help(&world).starts_with(
-        "bring the members back with `etcdctl-stack apply FILE` first, or delete the data without a copy"
+        "bring the members back with `etcdctl-stack apply FILE` first, or delete the data without a snapshot"
     ));
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());

@@ -283,7 +283,7 @@ fn status_is_unknown_if_only_this_tool_cannot_reach_ready_members() {
     says(
         &world,
         State::Unknown,
-        &["does not answer this tool, although its pod is Ready", "replace nothing"],
+        &["does not answer this tool, although its pod is Ready", "do not restart or replace any member"],
     );
     let unknown = status(&world);
     assert!(unknown.problems.is_empty() && unknown.healthy.is_none() && unknown.members[1].healthy.is_none());

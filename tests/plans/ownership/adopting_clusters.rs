@@ -144,8 +144,8 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
     // etcd before 3.5 refuses to say.
     let is_refused = auth(Lookup::Failed("user name is empty".to_owned()));
     let table: [(Change<'_>, &str); 21] = [
-        (&is_enabled, "its members check passwords, and this tool has none"),
-        (&is_refused, "its members check passwords, and this tool has none"),
+        (&is_enabled, "its members require a password, and this tool has none"),
+        (&is_refused, "its members require a password, and this tool has none"),
         (
             &|world| world.body(&set)["spec"]["serviceName"] = json!("other"),
             "its headless Service is `other`, not `orders`",
@@ -359,7 +359,7 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     for replicas in [1, 3] {
         world.body(&key)["spec"]["replicas"] = json!(replicas);
         let help = help(&world);
-        assert!(help.contains("save what orders-0 has") && help.contains("--restore SNAPSHOT"), "{help}");
+        assert!(help.contains("save a snapshot of orders-0") && help.contains("--restore SNAPSHOT"), "{help}");
     }
 }
 

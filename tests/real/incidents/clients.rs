@@ -62,7 +62,7 @@ fn probe_from_the_application_namespace_detects_dropped_connections() {
         let words = [
             "connection: the pod gets no working connection to the Service, s-0",
             "i/o timeout",
-            "replace none",
+            "do not restart or replace them",
         ];
         says(&probe(&place, &shop, 2), &words);
     }
@@ -76,7 +76,7 @@ fn probe_from_the_application_namespace_detects_dropped_connections() {
 fn soak_probe_reports_setup_and_login_failures_and_leaves_no_pod() {
     let shop = shop();
     let (place, _) = serving(&shop, 1, "login = \"password\"\n", "");
-    says(&place.tool("probe", &["--from", "default"]).expect(1), &["gives no application a Secret"]);
+    says(&place.tool("probe", &["--from", "default"]).expect(1), &["defines no application Secret"]);
     place.tool("probe", &["--from", &place.namespace]).expect(0);
     let deployer = Identity::beside(&place, "deployer", &["apply.yaml"]);
     says(&deployer.tool("probe", &["--from", &shop.namespace]).expect(1), &["not checked", "create pods"]);
@@ -135,7 +135,7 @@ fn soak_status_prints_fixes_for_a_missing_pod_label_and_a_foreign_endpoint_slice
         "ports": [{ "name": "client", "port": 2379 }], "endpoints": [{ "addresses": [address] }],
     });
     place.gets(&slice.to_string());
-    let status = place.sees(&["UNHEALTHY", ":2379, which is no member", "EndpointSlice s-old"]);
+    let status = place.sees(&["UNHEALTHY", ":2379, which is not an etcd member", "EndpointSlice s-old"]);
     place.types(last_resort(&status.stdout)).expect(0);
     place.tool("status", &["--detailed-exitcode"]).expect(0);
 }
