@@ -63,7 +63,7 @@ pub(crate) use by_pod::Reported;
 pub(crate) use changes::{Changes, Keys, Row};
 pub use drill::Drill;
 pub(crate) use failure::Failure;
-pub(crate) use follow::{as_nodes_allow, transfer_in};
+pub(crate) use follow::{transfer_in, with_schedulable_disk_request};
 pub(crate) use on_request::{Taken, Work};
 pub use scheduled::Members;
 pub(crate) use scheduled::certificate_in;

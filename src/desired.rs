@@ -51,7 +51,7 @@ pub(crate) use jobs::backup::{
     Saving, recording_pod, relay_pod, saver, saving_pod, storing_pod, testing_pod,
 };
 pub use jobs::disk::with_disk;
-pub(crate) use jobs::disk::{DISK, disk_of, reserve_nothing};
+pub(crate) use jobs::disk::{DISK, disk_request_and_limit, reserve_nothing};
 pub use jobs::drill::{COPY_PORT, drill_pod};
 pub(crate) use jobs::probe;
 pub(crate) use jobs::read::{reading_pod, volume_reader};
@@ -266,7 +266,7 @@ impl Desired {
     }
 
     /// The objects besides the StatefulSet that depend on the number of members.
-    pub(crate) fn following_the_size(&self) -> impl Iterator<Item = ObjectKey> {
+    pub(crate) fn size_dependent_objects(&self) -> impl Iterator<Item = ObjectKey> {
         let alerts = self.monitoring.iter().filter(|object| object.key.kind == Kind::PrometheusRule);
         self.budget.iter().chain(&self.schedules).chain(alerts).map(|object| object.key.clone())
     }

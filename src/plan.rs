@@ -114,7 +114,7 @@ pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
 pub(crate) use ownership::renamed_stack::beside_adopted;
 pub use ownership::renamed_stack::renamed;
-pub(crate) use remedy::{Advice, advice, last_resort, rollback_caveat, template_of_the_unwell};
+pub(crate) use remedy::{Advice, advice, last_resort, rollback_caveat, unhealthy_template_difference};
 pub use remedy::{LastResort, Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};

@@ -37,7 +37,7 @@ use encryption::{Keys, is_encrypted};
 pub(crate) use relay::Relay;
 pub use snapshots::Described;
 pub(crate) use snapshots::plain_name;
-pub(crate) use stored::may_get_database;
+pub(crate) use stored::require_safe_for_snapshots;
 
 /// How long a new pod waits for the server's first response before it retries.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -176,7 +176,7 @@ impl Bucket {
     }
 
     /// Checks that the private keys can decrypt what this client writes. Sends no request.
-    pub(crate) fn can_read_back(&self, below: &Address) -> Result<(), Error> {
+    pub(crate) fn require_decryptable(&self, below: &Address) -> Result<(), Error> {
         let address = below.below(&self.name_for("*"));
         let bytes = self.encrypt_if_needed(&address, b"")?;
         if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }

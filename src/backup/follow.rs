@@ -38,7 +38,7 @@ pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
 
 /// Returns the pod, minus its ephemeral storage request if the nodes report no such capacity. With the request, the
 /// pod could never be scheduled.
-pub async fn as_nodes_allow(reader: &Reader, pod: &Object) -> Object {
+pub async fn with_schedulable_disk_request(reader: &Reader, pod: &Object) -> Object {
     let mut pod = pod.clone();
     if !reader.nodes_count_disk().await {
         reserve_nothing(&mut pod.body["spec"]);
@@ -99,7 +99,7 @@ impl Source<'_> {
         finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
     ) -> Result<T, Error> {
         super::store::pod::end().await;
-        self.writer.create(&as_nodes_allow(&self.reader, pod).await).await?;
+        self.writer.create(&with_schedulable_disk_request(&self.reader, pod).await).await?;
         let key = &pod.key;
         let name = &pod.key.name;
         let mut last = String::new();

@@ -15,7 +15,7 @@ use super::{
     bucket::{self, Bucket},
     log::{self, recipe::Recipe, upkeep::Verdict},
     snapshot::{self, Confirmed, Place},
-    store::{self, Location, Store, Stored, authority_in_pod},
+    store::{self, Location, Store, Stored, bucket_ca_path},
 };
 use crate::{
     clients::{input, kubernetes::Clock},
@@ -115,7 +115,7 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
 
 /// Builds the snapshot of a revision from the change log, at the path where the receiver would have saved it.
 pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, Failure> {
-    let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
+    let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
     let built = async {
         let recipe = Recipe::of(&bucket, from, revision).await?;
         let base = bucket.fetch(from, Path::new(SHARED)).await?;
@@ -136,7 +136,7 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
 /// snapshot itself is at fault, so that sending it from the user's machine would not help.
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
-    let bucket = Bucket::open(from, None, Some(&authority_in_pod()))?;
+    let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
     match bucket.download(from, &file).await {
         Err(bucket::Error::Snapshot(error)) if error.is_damage() => return Err(Failure::Damaged(error)),
         downloaded => downloaded?,
@@ -151,7 +151,7 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
 pub async fn forward(to: &Address, encoding: Encoding<'_>) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
-    Ok(Bucket::open(to, None, Some(&authority_in_pod()))?.with_encoding(encoding).store_as(&file, to).await?)
+    Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?.with_encoding(encoding).store_as(&file, to).await?)
 }
 
 /// Records a choice on behalf of a machine that cannot write to the bucket. That machine may not have listed the
@@ -163,7 +163,7 @@ pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
 
 /// Waits until this pod can reach the bucket. A NetworkPolicy may take a while to admit a new pod.
 pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<(), Failure> {
-    Bucket::open(address, None, Some(&authority_in_pod()))?.await_admission(address, say).await;
+    Bucket::open(address, None, Some(&bucket_ca_path()))?.await_admission(address, say).await;
     Ok(())
 }
 
@@ -176,9 +176,9 @@ pub async fn test(
     encrypt_to: &[String],
 ) -> Result<(), Failure> {
     let encoding = Encoding { encrypt_to, ..Encoding::default() };
-    let bucket = Bucket::open(below, None, Some(&authority_in_pod()))?.with_encoding(encoding);
+    let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?.with_encoding(encoding);
     let address = below.below(name);
-    bucket.can_read_back(below)?;
+    bucket.require_decryptable(below)?;
     if let Some(members) = members {
         members.test().await?;
     }
@@ -192,7 +192,7 @@ pub async fn test(
 
 /// Serves the bucket to the process that created this pod, which connects through a port-forward.
 pub async fn relay(below: &Address, hash: &str) -> Result<(), Failure> {
-    let bucket = Bucket::open(below, None, Some(&authority_in_pod()))?;
+    let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?;
     let serve = async {
         bucket.serve(below, tokio::net::TcpListener::bind(("127.0.0.1", PROGRESS_PORT)).await?, hash).await
     };

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 
 use super::{
     Backup, Copy, Drill, Error, Failure, Source,
-    bucket::{Described, may_get_database},
+    bucket::{Described, require_safe_for_snapshots},
     failure,
     log::build,
     route::Route,
@@ -62,7 +62,7 @@ impl<'a> Work<'a> {
         if route != Route::Folder
             && let Some(backup) = &self.source.desired.stack.backup
         {
-            may_get_database(backup)?;
+            require_safe_for_snapshots(backup)?;
         }
         if let Route::ByPod(_) = route {
             let names = &self.source.desired.names;

@@ -231,7 +231,7 @@ impl Location {
     /// points and read-only PVCs.
     pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
         let Location::Bucket(address) = self else { return Ok(()) };
-        if stack.only_reads(address) {
+        if stack.is_read_only_pvc(address) {
             return Ok(());
         }
         with_stack_bucket(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
@@ -286,7 +286,7 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
         return Ok(None);
     }
     // An unreadable bucket is not an error, because restoring from etcd's own history does not need it.
-    match Box::pin(store.list_in_passing()).await {
+    match Box::pin(store.best_effort_catalog()).await {
         Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
         Err(why) => Ok(Some(format!(
             "the change log was not read, so it is unknown whether another cluster also has this revision: {why}"
@@ -312,7 +312,7 @@ async fn own_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let mut all = Snapshots::default();
     for store in folder.into_iter().chain(Store::in_bucket(stack)) {
         let place = store.place().to_string();
-        all.add(match Box::pin(store.list_in_passing()).await {
+        all.add(match Box::pin(store.best_effort_catalog()).await {
             Ok(catalog) => Snapshots { places: vec![place], ..catalog.known },
             Err(why) => Snapshots {
                 unread: Some(format!("`{place}` was not searched for snapshots: {why}")),
@@ -373,7 +373,7 @@ pub async fn upload(file: &Path, stack: &Stack) -> Result<Location, Error> {
 
 /// Opens a stack's bucket directly, without a relay pod.
 pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
-    Bucket::open(&backup.bucket, Some(backup), Some(&authority_in_pod()))
+    Bucket::open(&backup.bucket, Some(backup), Some(&bucket_ca_path()))
 }
 
 /// Whether an object is another tool's archive. No request is needed if it has one of this tool's own suffixes.
@@ -439,7 +439,7 @@ impl TryFrom<String> for Location {
 }
 
 /// Returns the path of the bucket's CA in a pod. It is trusted in addition to the image's CAs.
-pub fn authority_in_pod() -> PathBuf {
+pub fn bucket_ca_path() -> PathBuf {
     Path::new(BUCKET_SECRET).join("ca.crt")
 }
 
@@ -471,7 +471,7 @@ impl<'a> Store<'a> {
     /// The store in a bucket, for a CronJob pod, which has no stack file.
     pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
         let place = Location::Bucket(below);
-        let extra_ca = Some(authority_in_pod());
+        let extra_ca = Some(bucket_ca_path());
         Store { namespace, stack, place, settings: None, extra_ca, encoding, is_optional: false }
     }
 
@@ -551,7 +551,7 @@ impl<'a> Store<'a> {
 
     /// A best-effort [`catalog`](Self::catalog), for commands that can do without it. Unless a relay pod is already
     /// in use, it has a short timeout. It never asks this machine's metadata service for credentials.
-    pub async fn list_in_passing(&self) -> Result<Catalog, String> {
+    pub async fn best_effort_catalog(&self) -> Result<Catalog, String> {
         if matches!(self.place, Location::Bucket(_)) && pod::was_needed().await {
             return self.catalog().await.map_err(|error| error.to_string());
         }

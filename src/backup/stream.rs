@@ -84,7 +84,7 @@ impl<'a> Streamer<'a> {
         say: &'a dyn Fn(&str),
     ) -> Result<Self, String> {
         bucket
-            .can_read_back(below)
+            .require_decryptable(below)
             .map_err(|error| format!("the change log would not be restorable: {error}"))?;
         let spool = Spool::open(&place.folder.join("segments"))
             .map_err(|error| disk_error_message(place.folder, &error))?;

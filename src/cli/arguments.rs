@@ -27,7 +27,7 @@ mod recording;
 pub mod snapshot_folder;
 
 pub use applying::{Applies, Apply, Destroy, Release, Unlock};
-pub use backing_up::{Backup, Backups, Changes, Drill, Folder, Image, OfMembers, Scheduled, Stream};
+pub use backing_up::{Backup, Backups, Changes, Drill, Folder, Image, MemberOptions, Scheduled, Stream};
 pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;

@@ -16,7 +16,7 @@ use tokio::{net::TcpListener, task::AbortHandle, time::timeout};
 use crate::{
     output::render,
     report::metrics::Sample,
-    world::observed::guard::{OBSTACLES, Obstacle},
+    world::observed::guard::{OBSTACLES_PATH, Obstacle},
 };
 
 /// The maximum lifetime of a connection, so that a vanished client cannot hold one open. Keep-alive is off.
@@ -82,7 +82,7 @@ fn handle_request(
     let is_forwarded = from.to_canonical() == Ipv4Addr::LOCALHOST || from == Ipv6Addr::LOCALHOST;
     let (code, text) = match (request.uri().path(), trouble) {
         ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),
-        (OBSTACLES, _) if is_forwarded => (StatusCode::OK, serde_json::json!(obstacles).to_string()),
+        (OBSTACLES_PATH, _) if is_forwarded => (StatusCode::OK, serde_json::json!(obstacles).to_string()),
         ("/readyz", None) => (StatusCode::OK, "ok\n".to_owned()),
         ("/readyz", Some(why)) => (StatusCode::SERVICE_UNAVAILABLE, format!("{why}; its log says why\n")),
         _ => (StatusCode::NOT_FOUND, "there are only /metrics and /readyz\n".to_owned()),

@@ -84,7 +84,7 @@ impl Desired {
 
 /// Returns the copy in another namespace that a live Secret's annotation points to. The result has no values, and
 /// is only meant for emptying that copy.
-pub(crate) fn named_by(names: &Names, original: &Object) -> Option<Binding> {
+pub(crate) fn binding_for_annotated_copy(names: &Names, original: &Object) -> Option<Binding> {
     let key = copy_of(original).filter(|key| key.namespace != original.key.namespace)?;
     Some(Binding {
         object: bare_copy(names, &key),

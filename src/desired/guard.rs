@@ -17,7 +17,7 @@ pub(crate) use deployment::{PORT, SNAPSHOTS, pod_labels};
 pub(super) use deployment::{configure_long_running, long_running_pod};
 pub use mandate::approved;
 pub(crate) use role::{Rule, rules_to_repair};
-pub(crate) use view::{VIEW, how_to_grant, repairs_with_a_view};
+pub(crate) use view::{VIEW, how_to_grant, repairs_needing_cluster_view};
 
 /// Returns the guard's objects in creation order, or nothing if the stack has no guard.
 pub(super) fn objects(desired: &Desired) -> Vec<Object> {

@@ -67,7 +67,7 @@ impl Mesh {
     }
 
     /// Returns true if the pod's annotations let etcd see the real source address of connections to `port`.
-    pub fn shows_callers(&self, pod: &Object, port: u16) -> bool {
+    pub fn preserves_source_address(&self, pod: &Object, port: u16) -> bool {
         let includes_port = |ports: &str| {
             ports.split(',').any(|entry| entry.trim() == "*" || entry.trim().parse() == Ok(port))
         };

@@ -166,7 +166,7 @@ pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {
         ordinal,
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),
-        claim: (!names.data_in_pods).then(|| bare_claim(inputs, ordinal)),
+        claim: (!names.data_in_pods).then(|| pvc_without_spec(inputs, ordinal)),
     }
 }
 
@@ -178,7 +178,7 @@ pub fn restart_pod(inputs: &Inputs<'_>, ordinal: usize, why: RestartReason, hand
 }
 
 /// Returns a member's PVC without a spec, for applying annotations.
-pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
+pub fn pvc_without_spec(inputs: &Inputs<'_>, ordinal: usize) -> Object {
     let key = inputs.desired.names.claim(ordinal);
     let mut body = json!({
         "apiVersion": key.kind.api_version(),
@@ -193,7 +193,7 @@ pub fn bare_claim(inputs: &Inputs<'_>, ordinal: usize) -> Object {
 
 /// Requires that the object has gained no foreign fields since planning. Deleting an object loses its foreign
 /// fields, and the user has only approved the losses that the plan showed.
-pub fn same_managers(inputs: &Inputs<'_>, key: &ObjectKey) -> Precondition {
+pub fn no_new_foreign_fields(inputs: &Inputs<'_>, key: &ObjectKey) -> Precondition {
     let live = inputs.live.object(key);
     let these = live.map(|live| takeover::others(&live.body)).unwrap_or_default();
     Precondition::SetByThese { key: key.clone(), these }

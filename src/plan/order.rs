@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Action, Expects, IssueReason, Precondition, Step,
-    actions::{Inputs, apply, as_between_moves, issue, same_managers},
+    actions::{Inputs, apply, as_between_moves, issue, no_new_foreign_fields},
     members::{
         budget::Schedule,
         peer_urls::PeerUrls,
@@ -104,7 +104,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
 }
 
 /// Returns the steps of a repair. Unlike `steps`, this never creates the namespace, or adopts or prunes objects.
-pub fn of_a_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
+pub fn steps_for_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved]) -> Vec<Step> {
     let move_steps = (0..)
         .zip(moves)
         .flat_map(|(index, moved)| budget.with_budget_steps(inputs, index, moved.step.clone()));
@@ -170,7 +170,7 @@ fn certificates_step(inputs: &Inputs<'_>, is_selected: impl Fn(&ObjectKey) -> bo
     let actions: Vec<Action> = inputs.desired.secrets.iter().filter_map(issued).flatten().collect();
     let recreated = inputs.desired.secrets.iter().map(|secret| &secret.object.key);
     let recreated = recreated.filter(|key| issues.contains_key(key) && inputs.recreated.contains_key(key));
-    let unchanged = recreated.map(|key| same_managers(inputs, key));
+    let unchanged = recreated.map(|key| no_new_foreign_fields(inputs, key));
     (!issues.is_empty())
         .then(|| Step::new(certificates_title(inputs.desired, &issues), actions).requires(unchanged))
 }
@@ -272,7 +272,7 @@ fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
 /// Returns true if a new client Service must wait until the cluster is sealed. The exception is a migration from
 /// another cluster, where clients are pointed at the Service before any member starts.
 fn is_client_service_deferred(inputs: &Inputs<'_>) -> bool {
-    inputs.intended.moves_in().is_none()
+    inputs.intended.move_source_id().is_none()
 }
 
 fn applied_key(action: &Action) -> Option<&ObjectKey> {

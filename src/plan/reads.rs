@@ -207,7 +207,7 @@ pub(crate) fn lacking(
     let is_unhealthy = matches!(&observed.members, Members::Read(reading)
         if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
-    let is_stranded = troubles.any(|trouble| trouble.is_of_stranded_volume());
+    let is_stranded = troubles.any(|trouble| trouble.is_volume_affinity_conflict());
     // We may advise a restore, which stops all pods. An autoscaler could then remove nodes with local volumes.
     let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
     let mut reads = select_reads([

@@ -60,7 +60,7 @@ pub(crate) use advice::Advice;
 pub use advice::LastResort;
 pub(crate) use caveats::rollback as rollback_caveat;
 pub(crate) use last_resort::last_resort;
-pub(crate) use template::describe_difference as template_of_the_unwell;
+pub(crate) use template::describe_difference as unhealthy_template_difference;
 
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -141,7 +141,7 @@ pub(crate) fn advice(
         || is_ending
         || desired.stack.hibernate
         || plain_plan.against.is_some()
-        || !live.shows_what_is_left()
+        || !live.has_read_pvcs_pods_and_journal()
     {
         return None;
     }

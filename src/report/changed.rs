@@ -70,7 +70,9 @@ pub fn recent_changes(
     let policies =
         ["Ingress", "Egress"].into_iter().flat_map(|direction| foreign_policies(desired, live, direction));
     changes.extend(policies.map(|policy| policy_change(policy, "the members")));
-    changes.extend(plan::template_of_the_unwell(observed, &roster).map(|text| Changed { at: None, text }));
+    changes.extend(
+        plan::unhealthy_template_difference(observed, &roster).map(|text| Changed { at: None, text }),
+    );
 
     let if_recent = |at: Timestamp, text: String| {
         (now.duration_since(at) < RECENT_EVENT_WINDOW).then_some(Changed { at: Some(at), text })

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Whether this stack file name belongs to a Helm release, whose plans are applied by `helm upgrade`.
-pub fn is_of_release(file: &str) -> bool {
+pub fn is_helm_release_file(file: &str) -> bool {
     file == IN_JOBS || file.starts_with(RENDERED)
 }
 
@@ -32,7 +32,7 @@ pub fn last_release(live: &Live) -> Option<Release> {
 ///
 /// `once` holds the token that grants them. It is derived from the stack and from the UIDs of everything that the
 /// plan deletes or stops, so it cannot approve a different change or a repeat of this one.
-pub fn to_allow(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
+pub fn required_helm_allowances(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let needs = needed(plan);
     let data_loss = needs.claims();
     let downtime = !needs.downtime.is_empty();
@@ -60,7 +60,7 @@ pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Al
         let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
         Release::of(&run.stack)?.settings?.granted
     };
-    to_allow(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
+    required_helm_allowances(stack, plan, live).into_iter().chain(resumed()).find(|allow| allow.once == once)
 }
 
 /// Describes an upgrade's destructive effects and the `--set` flag that approves them. `values` is the prefix of
@@ -130,7 +130,7 @@ pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String
 /// Returns Helm-related warnings for a plan. For a release's stack file, these are the release's own warnings. For
 /// any other file, warns if the next `helm upgrade` would undo its changes.
 pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<String> {
-    if is_of_release(file) {
+    if is_helm_release_file(file) {
         return Release::of(text).iter().flat_map(Release::warnings).collect();
     }
     let changed = last_release(live).filter(|release| !matches_stack_file(stack, &release.text()));

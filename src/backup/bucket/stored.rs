@@ -5,7 +5,7 @@ use super::{Error, connect::environment};
 use crate::stack::{Backup, Cloud};
 
 /// Checks that the server may receive a snapshot: it must be the cloud's default, or named by the user.
-pub fn may_get_database(backup: &Backup) -> Result<(), Error> {
+pub fn require_safe_for_snapshots(backup: &Backup) -> Result<(), Error> {
     require_confirmed_server("the database", backup, &environment())
 }
 

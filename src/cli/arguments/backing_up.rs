@@ -122,7 +122,7 @@ pub enum Scheduled {
     /// Save a snapshot of a healthy member.
     Save {
         #[command(flatten)]
-        of: OfMembers,
+        of: MemberOptions,
         /// Use the first endpoint even if it has no quorum
         #[arg(long)]
         no_quorum: bool,
@@ -151,7 +151,7 @@ pub enum Scheduled {
     /// Verify the trial restore and store the snapshot.
     Store {
         #[command(flatten)]
-        of: OfMembers,
+        of: MemberOptions,
         #[arg(long)]
         bucket: Address,
         #[command(flatten)]
@@ -171,7 +171,7 @@ pub enum Scheduled {
     /// Test that a backup pod can use the bucket.
     Test {
         #[command(flatten)]
-        of: OfMembers,
+        of: MemberOptions,
         #[arg(long)]
         bucket: Address,
         /// Also check that data encrypted to these recipients can be decrypted
@@ -187,7 +187,7 @@ pub enum Scheduled {
     /// Record in the bucket which data the user chose.
     Record {
         #[command(flatten)]
-        of: OfMembers,
+        of: MemberOptions,
         #[arg(long)]
         bucket: Address,
         #[arg(long, value_parser = |json: &str| serde_json::from_str::<Choice>(json))]
@@ -223,7 +223,7 @@ impl Scheduled {
 #[derive(Debug, Args)]
 pub struct Stream {
     #[command(flatten)]
-    pub of: OfMembers,
+    pub of: MemberOptions,
     /// The DNS name that resolves to all members
     #[arg(long)]
     pub service: Option<String>,
@@ -256,7 +256,7 @@ impl StorageOptions {
 
 /// The stack and the members to connect to.
 #[derive(Debug, Args)]
-pub struct OfMembers {
+pub struct MemberOptions {
     #[arg(long)]
     pub namespace: String,
     #[arg(long)]

@@ -85,7 +85,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                 (findings.all, verdict)
             }
         };
-        let findings = reported.new_ones(&findings);
+        let findings = reported.take_unreported(&findings);
         text.push_str(&format!("{}{name}: {verdict}\n", stacks::diagnostics(&findings, style)));
         all.extend(findings.iter().map(|finding| json!(finding)));
     }

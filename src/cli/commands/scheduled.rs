@@ -20,7 +20,7 @@ use crate::{
         store::Store,
     },
     cli::{
-        arguments::{Color, Global, OfMembers, Scheduled},
+        arguments::{Color, Global, MemberOptions, Scheduled},
         exit::Exit,
         process, runtime,
         terminal::{output::Output, signal::Signals},
@@ -143,6 +143,6 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
     Ok(Reported::default())
 }
 
-fn load_credentials(of: &OfMembers, output: &Output) -> Result<Option<Credentials>, Exit> {
+fn load_credentials(of: &MemberOptions, output: &Output) -> Result<Option<Credentials>, Exit> {
     of.certificate.as_deref().map(certificate_in).transpose().map_err(|why| output.error(&why, None))
 }

@@ -63,7 +63,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             let scope = if arguments.all_namespaces { None } else { namespace.as_deref() };
             let entries = fleet::running::all(scope, global, output).await?;
             if let Some(namespace) = namespace {
-                applied::say_refusals(namespace, None, global, output).await;
+                applied::print_helm_failures(namespace, None, global, output).await;
             }
             // Setting a namespace, even an empty one, makes suggested commands use each stack's own
             // namespace.
@@ -73,7 +73,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
         (Some(namespace), names) => {
             let loaded = applied::one(names, namespace, global, output).await;
             let name = names.first().and_then(|name| name.to_str());
-            applied::say_refusals(namespace, name, global, output).await;
+            applied::print_helm_failures(namespace, name, global, output).await;
             let loaded = loaded?;
             output.is_about(Commands::of(&loaded, global));
             return status_of_one(loaded, arguments, global, output).await;

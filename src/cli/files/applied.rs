@@ -90,7 +90,7 @@ pub async fn find(
 
 /// Prints the failures that the Helm chart's Jobs recorded for one stack or the whole namespace. This includes
 /// stacks that were never created.
-pub async fn say_refusals(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
+pub async fn print_helm_failures(namespace: &str, stack: Option<&str>, global: &Global, output: &Output) {
     let has_valid_names = is_valid_name(namespace) && stack.is_none_or(is_valid_name);
     let Ok(cluster) = global.cluster().await else { return };
     if !has_valid_names {

@@ -8,7 +8,7 @@ use crate::{
     backup::asked::{Asked, Data},
     backup::{
         asked::{self, Finder},
-        bucket::may_get_database,
+        bucket::require_safe_for_snapshots,
         log::catalog::Catalog,
         route::{Fallback, FolderFrom, Risk, Route, Saver},
         store::{self, pod::Pods},
@@ -67,7 +67,7 @@ pub fn check_folder(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>)
     let route = Route::of(stack, Saver::Run(folder_from(snapshot_dir), Risk::of(plan, |_| true)));
     plan.blocked.extend(route.refusal(plan, folder(snapshot_dir).as_deref()));
     let is_sent = route != Route::Folder && plan.steps.iter().any(Step::saves_snapshot);
-    if is_sent && let Some(Err(why)) = stack.backup.as_ref().map(may_get_database) {
+    if is_sent && let Some(Err(why)) = stack.backup.as_ref().map(require_safe_for_snapshots) {
         let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
         plan.blocked.push(Blocked::because(Code::NoSnapshot, why.to_string(), help));
     }
@@ -199,7 +199,7 @@ pub async fn resolved(
 /// the plan reports them.
 async fn restore_started_at(loaded: &StackFile, global: &Global) -> Option<Timestamp> {
     let journal = global.cluster_for(loaded).await.ok()?.reader().journal(&loaded.names()).await.ok()?;
-    journal.found()?.0.rescued_since()
+    journal.found()?.0.restore_started_at()
 }
 
 /// Prints why the requested backup could not be found or used.

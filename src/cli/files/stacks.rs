@@ -138,7 +138,7 @@ pub fn checked(
     }
     match StackFile::of(file, text) {
         Ok(loaded) => {
-            let warnings = reported.new_ones(&loaded.checked.warnings);
+            let warnings = reported.take_unreported(&loaded.checked.warnings);
             if !warnings.is_empty() && !reported.is_quiet {
                 output.say(&diagnostics(&warnings, output.progress));
             }
@@ -146,7 +146,7 @@ pub fn checked(
         }
         Err(_) if is_shared_file(Path::new(file)) => Err(vec![not_a_stack(file, output)]),
         Err(findings) => {
-            let shown = diagnostics(&reported.new_ones(&findings.all), output.progress);
+            let shown = diagnostics(&reported.take_unreported(&findings.all), output.progress);
             output.say(&format!("{shown}{file}: {}. Nothing was changed.", verdict(file, &findings)));
             Err(findings.all.iter().map(|finding| json!(finding)).collect())
         }
@@ -186,7 +186,7 @@ impl Reported {
     }
 
     /// Returns the findings that have not been reported yet, and marks them as reported.
-    pub fn new_ones(&mut self, findings: &[Finding]) -> Vec<Finding> {
+    pub fn take_unreported(&mut self, findings: &[Finding]) -> Vec<Finding> {
         let key =
             |finding: &Finding| (finding.file().to_owned(), finding.span.start, finding.message.clone());
         let new: Vec<Finding> =

@@ -41,7 +41,7 @@ impl Reader {
     pub(crate) async fn changed(&self, Since(watches): &Since) {
         let wait_for_event = async |url: &String| {
             let min_interval = tokio::time::sleep(MIN_WATCH_INTERVAL);
-            if !self.http.sends_anything(url).await {
+            if !self.http.wait_for_first_bytes(url).await {
                 min_interval.await;
             }
         };

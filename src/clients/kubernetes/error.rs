@@ -131,7 +131,7 @@ impl Error {
     }
 
     /// Converts `NotFound` to `Stale`, for requests about an object that we have already seen.
-    pub(super) fn or_gone(self) -> Self {
+    pub(super) fn stale_if_not_found(self) -> Self {
         match self {
             Error::NotFound(message) => Error::Stale(message),
             other => other,

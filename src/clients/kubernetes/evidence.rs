@@ -62,7 +62,7 @@ impl Reader {
     }
 
     /// Returns the Events that say why the StatefulSet failed to create `pod`, such as a quota, policy or webhook.
-    pub(crate) async fn events_of_no_pod(&self, set: &Object, pod: &str) -> Result<Vec<Event>, Error> {
+    pub(crate) async fn pod_creation_failures(&self, set: &Object, pod: &str) -> Result<Vec<Event>, Error> {
         let mut events = self.events_since(&set.key, set.uid().unwrap_or_default(), "").await?;
         events.retain(|event| event.message.contains(pod));
         Ok(events)
@@ -85,7 +85,7 @@ impl Reader {
             // Warnings from before the container last started no longer apply.
             Some(pod) => self.events_since(&key, parse::metadata(pod, "uid"), last_start(pod)).await?,
             None => match self.object(&names.stateful_set()).await.found() {
-                Some(set) => self.events_of_no_pod(set, &key.name).await?,
+                Some(set) => self.pod_creation_failures(set, &key.name).await?,
                 None => Vec::new(),
             },
         };

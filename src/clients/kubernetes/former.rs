@@ -31,7 +31,8 @@ impl Reader {
     async fn read_former(&self, names: &Names, set: &Object) -> Result<Former, Error> {
         let owners = async {
             let (git_ops, storage_namespace) = self.git_ops(set).await.unzip();
-            let (release, installed) = self.helm_release(names, set, storage_namespace.flatten()).await?.unzip();
+            let (release, installed) =
+                self.helm_release(names, set, storage_namespace.flatten()).await?.unzip();
             let mut charts = self.charts_from_labels(names, set).await?;
             if let Some(installed) = installed {
                 charts.retain(|chart| *chart == installed);

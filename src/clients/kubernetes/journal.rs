@@ -181,7 +181,7 @@ impl Writer {
                 self.http
                     .send(Method::PUT, &path::object(&key), Content::Json(&body))
                     .await
-                    .map_err(Error::or_gone)?
+                    .map_err(Error::stale_if_not_found)?
             }
         };
         Ok(version(&response.body))

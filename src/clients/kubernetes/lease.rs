@@ -206,7 +206,7 @@ impl Writer {
         let key = names.lease();
         let mut attempt = 0;
         loop {
-            let mut body = self.http.get(&path::object(&key)).await.map_err(Error::or_gone)?.body;
+            let mut body = self.http.get(&path::object(&key)).await.map_err(Error::stale_if_not_found)?.body;
             is_ours(names, &body)?;
             if !held(&body).is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken) {
                 return Err(Error::Stale(format!("`{key}` was released or taken by another run")));
@@ -244,7 +244,7 @@ impl Writer {
                 Err(error) if error.is_stale() && attempt < 3 => error,
                 response => return response,
             };
-            body = self.http.get(&path::object(&lock.key)).await.map_err(Error::or_gone)?.body;
+            body = self.http.get(&path::object(&lock.key)).await.map_err(Error::stale_if_not_found)?.body;
             let is_unchanged = |field: &str| body.pointer(field) == lock.body.pointer(field);
             if !["/metadata/uid", "/spec/holderIdentity", "/spec/acquireTime"].into_iter().all(is_unchanged) {
                 return Err(error);
@@ -269,7 +269,7 @@ impl Writer {
 
     pub(super) async fn replace(&self, key: &ObjectKey, body: &Value) -> Result<Value, Error> {
         let response = self.http.send(Method::PUT, &path::object(key), Content::Json(body)).await;
-        Ok(response.map_err(Error::or_gone)?.body)
+        Ok(response.map_err(Error::stale_if_not_found)?.body)
     }
 }
 

@@ -32,7 +32,7 @@ impl Reader {
     ///
     /// The live template may contain values that must not appear in a plan, so success is reported as
     /// `Proposal::Exists`, which carries no object.
-    pub(crate) async fn ask_for_successor(&self, names: &Names, ordinal: usize) -> Proposal {
+    pub(crate) async fn dry_run_replacement_pod(&self, names: &Names, ordinal: usize) -> Proposal {
         let key = names.stateful_set();
         let set = match self.get(&key).await {
             Ok(Some(body)) => Object { key, body },
@@ -58,14 +58,18 @@ impl Reader {
     }
 
     /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.
-    pub(crate) async fn unreached_by(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
+    pub(crate) async fn peers_logged_unreachable(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
         let log = self.log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
         vitals::unreached(&log.unwrap_or_default())
     }
 
     /// Returns the `peers` that this member has not recently warned about. Empty if the log is unreadable or
     /// truncated. etcd logs a lost connection immediately, and again within 30 s.
-    pub(crate) async fn heard_by(&self, pod: &ObjectKey, mut peers: BTreeSet<Id>) -> BTreeSet<Id> {
+    pub(crate) async fn peers_without_warnings(
+        &self,
+        pod: &ObjectKey,
+        mut peers: BTreeSet<Id>,
+    ) -> BTreeSet<Id> {
         let log = self.log(pod, &format!("sinceSeconds=40&tailLines={LOG_LINES}")).await;
         let is_lost = |line: &str, id: &Id| {
             line.contains("\"warn\"")

@@ -10,7 +10,7 @@ use super::{Error, Reader, content::Content, request::Http};
 use crate::{
     desired::{
         Desired, Names,
-        guard::{Rule, VIEW, repairs_with_a_view},
+        guard::{Rule, VIEW, repairs_needing_cluster_view},
     },
     value::object::Kind,
     world::observed::{Permission, guard::ClusterView},
@@ -110,7 +110,7 @@ impl Reader {
 
     /// Checks whether the guard may list nodes, if any of its repairs needs that. The other cluster-wide
     /// permissions are not checked, to save requests during planning.
-    pub(crate) async fn view_of_guard(&self, desired: &Desired) -> ClusterView {
+    pub(crate) async fn guard_node_access(&self, desired: &Desired) -> ClusterView {
         check_cluster_view(desired, &VIEW[..1], |requested| {
             review_guard_access(&self.http, &desired.names, requested)
         })
@@ -118,15 +118,15 @@ impl Reader {
     }
 
     /// Whether the guard may list nodes, volumes and storage classes.
-    pub(crate) async fn whole_view_of_guard(&self, desired: &Desired) -> ClusterView {
+    pub(crate) async fn guard_cluster_access(&self, desired: &Desired) -> ClusterView {
         check_cluster_view(desired, &VIEW, |requested| {
             review_guard_access(&self.http, &desired.names, requested)
         })
         .await
     }
 
-    /// Like [`Reader::whole_view_of_guard`], but checks our own permissions. The guard itself calls this.
-    pub(crate) async fn own_view(&self, desired: &Desired) -> ClusterView {
+    /// Like [`Reader::guard_cluster_access`], but checks our own permissions. The guard itself calls this.
+    pub(crate) async fn own_cluster_access(&self, desired: &Desired) -> ClusterView {
         check_cluster_view(desired, &VIEW, |requested| review_own_access(&self.http, requested)).await
     }
 }
@@ -136,7 +136,7 @@ async fn check_cluster_view<Answer: Future<Output = Result<Permission, Error>>>(
     listed: &[(&str, &str)],
     check_access: impl Fn(Permission) -> Answer,
 ) -> ClusterView {
-    if repairs_with_a_view(&desired.stack).next().is_none() {
+    if repairs_needing_cluster_view(&desired.stack).next().is_none() {
         return ClusterView::NotAsked;
     }
     let answers =

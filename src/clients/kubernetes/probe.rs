@@ -45,7 +45,7 @@ pub(crate) struct Printed {
 impl Reader {
     /// Returns the permissions for running a probe pod in `namespace` that are denied or could not be checked, each
     /// as `VERB RESOURCE`.
-    pub(crate) async fn lacking_to_probe(&self, namespace: &str) -> Vec<String> {
+    pub(crate) async fn missing_probe_permissions(&self, namespace: &str) -> Vec<String> {
         let needed = [("create", "pods"), ("get", "pods"), ("delete", "pods"), ("get", "pods/log")];
         let asked = needed.map(async |(verb, resource)| {
             (!may(&self.http, verb, resource, Some(namespace), "").await)
@@ -56,7 +56,11 @@ impl Reader {
 
     /// Waits for `containers` to exit and returns their logs. Other containers, such as sidecars, may keep running.
     /// The error explains why the containers did not finish, or why their logs cannot be read.
-    pub(crate) async fn printed_by(&self, key: &ObjectKey, containers: &[String]) -> Result<Printed, String> {
+    pub(crate) async fn wait_for_probe_logs(
+        &self,
+        key: &ObjectKey,
+        containers: &[String],
+    ) -> Result<Printed, String> {
         let began = Instant::now();
         let pod = loop {
             let pod = self

@@ -24,7 +24,10 @@ impl Writer {
     pub async fn release(&self, object: &Object) -> Result<(), Error> {
         let Some(patch) = release_patch(object) else { return Ok(()) };
         let path = format!("{}?fieldManager={FIELD_MANAGER}", path::object(&object.key));
-        self.http.send(Method::PATCH, &path, Content::Merge(&patch)).await.map_err(Error::or_gone)?;
+        self.http
+            .send(Method::PATCH, &path, Content::Merge(&patch))
+            .await
+            .map_err(Error::stale_if_not_found)?;
         Ok(())
     }
 }

@@ -138,7 +138,7 @@ impl Http {
 
     /// Waits for the first bytes of a response body, without a timeout. Returns `false` if the request fails or the
     /// body is empty.
-    pub async fn sends_anything(&self, path: &str) -> bool {
+    pub async fn wait_for_first_bytes(&self, path: &str) -> bool {
         let Ok(request) = build_request(&Method::GET, path, &Content::None) else { return false };
         match self.session.send(request).await {
             Ok(response) if response.status().is_success() => {

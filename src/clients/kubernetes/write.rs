@@ -71,7 +71,8 @@ impl Writer {
     pub async fn apply(&self, object: &Object, expect: &Expect) -> Result<Object, Error> {
         let body = match (object.key.kind, expect) {
             (Kind::Secret, Expect::Present { .. }) => {
-                let live = self.http.get(&path::object(&object.key)).await.map_err(Error::or_gone)?.body;
+                let live =
+                    self.http.get(&path::object(&object.key)).await.map_err(Error::stale_if_not_found)?.body;
                 secret::apply_body(object, &live)
             }
             _ => object.body.clone(),
@@ -97,7 +98,7 @@ impl Writer {
         let Expect::Present { uid, resource_version } = expect else {
             return self.apply(object, expect).await;
         };
-        let live = self.http.get(&path::object(&object.key)).await.map_err(Error::or_gone)?.body;
+        let live = self.http.get(&path::object(&object.key)).await.map_err(Error::stale_if_not_found)?.body;
         let version = &live["metadata"]["resourceVersion"];
         if live["metadata"]["uid"] != *uid {
             return Err(Error::Stale(format!("`{}` was recreated", object.key)));
@@ -130,11 +131,11 @@ impl Writer {
     ///
     /// If the request fails.
     pub async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Error> {
-        self.delete_within(key, uid, None).await
+        self.delete_with_grace_period(key, uid, None).await
     }
 
     /// Like [`Writer::delete`], but `seconds` overrides the object's grace period.
-    pub(crate) async fn delete_within(
+    pub(crate) async fn delete_with_grace_period(
         &self,
         key: &ObjectKey,
         uid: &str,
@@ -197,7 +198,7 @@ impl Writer {
             "spec": { "resources": { "requests": { "storage": size } } },
         });
         let grown = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&body)).await;
-        grown.map(drop).map_err(Error::or_gone)
+        grown.map(drop).map_err(Error::stale_if_not_found)
     }
 
     /// Sets annotations on the object with this UID. This is not an apply, because the next apply
@@ -225,7 +226,7 @@ impl Writer {
         patch["uid"] = json!(uid);
         let body = json!({ "metadata": patch });
         let annotated = self.http.send(Method::PATCH, &path::patch(key), Content::Merge(&body)).await;
-        annotated.map(drop).map_err(Error::or_gone)
+        annotated.map(drop).map_err(Error::stale_if_not_found)
     }
 
     /// Checks that the Secret with this UID still exists, or creates an empty Secret if `uid` is `None`.
@@ -240,7 +241,7 @@ impl Writer {
     pub async fn claim_secret(&self, object: &Object, uid: Option<&str>) -> Result<Claimed, Error> {
         let key = &object.key;
         let body = match uid {
-            Some(_) => self.http.get(&path::object(key)).await.map_err(Error::or_gone)?.body,
+            Some(_) => self.http.get(&path::object(key)).await.map_err(Error::stale_if_not_found)?.body,
             None => {
                 let path = path::collection(key.kind, key.namespace.as_deref());
                 let path = format!("{path}?fieldManager={FIELD_MANAGER}");

@@ -106,7 +106,7 @@ pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repa
         }
         patch.extend(repair.scales().then(|| names.stateful_set()));
         if repair == Repair::Sizes {
-            patch.extend(desired.following_the_size());
+            patch.extend(desired.size_dependent_objects());
         }
     }
     let all: [(&[&str], _); 3] = [(&["update"], update), (&["patch"], patch), (&["delete"], delete)];

@@ -11,7 +11,7 @@ pub const VIEW: [(&str, &str); 3] =
     [("", "nodes"), ("", "persistentvolumes"), ("storage.k8s.io", "storageclasses")];
 
 /// Returns the configured repairs that need permission to list the resources in [`VIEW`].
-pub fn repairs_with_a_view(stack: &Stack) -> impl Iterator<Item = Repair> {
+pub fn repairs_needing_cluster_view(stack: &Stack) -> impl Iterator<Item = Repair> {
     stack.guard.iter().flat_map(|guard| &guard.repairs).copied().filter(|repair| repair.replaces())
 }
 

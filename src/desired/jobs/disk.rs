@@ -58,7 +58,7 @@ pub fn reserve_nothing(spec: &mut Value) {
 }
 
 /// Returns a pod's `ephemeral-storage` request and limit.
-pub fn disk_of(spec: &Value) -> [Option<Quantity>; 2] {
+pub fn disk_request_and_limit(spec: &Value) -> [Option<Quantity>; 2] {
     ["requests", "limits"].map(|kind| spec["containers"][0]["resources"][kind][DISK].as_str()?.parse().ok())
 }
 

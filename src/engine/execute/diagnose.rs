@@ -54,7 +54,7 @@ impl<W: World> Run<'_, W> {
             Some(trouble) => trouble.describe(),
             None if pod.phase == "Pending" => {
                 let events = self.world.events(ordinal).await;
-                let why = events.into_iter().find(|event| event.adds_to(&pod));
+                let why = events.into_iter().find(|event| event.adds_information_to(&pod));
                 why.map_or(pod.phase, |why| format!("Pending: {why}"))
             }
             None => describe_phase(&pod),
@@ -303,7 +303,7 @@ mod tests {
         ] {
             let event =
                 Event { at: None, claim: None, reason: reason.to_owned(), message: message.to_owned() };
-            assert_eq!(event.adds_to(pod), wanted, "{event}");
+            assert_eq!(event.adds_information_to(pod), wanted, "{event}");
         }
     }
 

@@ -259,7 +259,7 @@ impl World for LiveWorld {
     }
 
     async fn successor(&self, ordinal: usize) -> Proposal {
-        self.reader.ask_for_successor(&self.names, ordinal).await
+        self.reader.dry_run_replacement_pod(&self.names, ordinal).await
     }
 
     async fn create(&self, object: &Object) -> Result<(), Failure> {
@@ -311,7 +311,7 @@ impl World for LiveWorld {
         let Lookup::Found(pods) = self.reader.pods(&self.names).await? else { return Ok(()) };
         let delete = async |pod: &Pod| {
             let key = ObjectKey::new(Kind::Pod, &self.names.namespace, &pod.name);
-            self.writer.delete_within(&key, &pod.uid, Some(2)).await
+            self.writer.delete_with_grace_period(&key, &pod.uid, Some(2)).await
         };
         let members = pods.iter().filter(|pod| self.names.ordinal_named(&pod.name).is_some());
         Ok(futures::future::try_join_all(members.map(delete)).await.map(drop)?)
@@ -446,7 +446,7 @@ impl World for LiveWorld {
     }
 
     async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
-        self.reader.unreached_by(&self.names.pod(ordinal)).await
+        self.reader.peers_logged_unreachable(&self.names.pod(ordinal)).await
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {

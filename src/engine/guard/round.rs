@@ -11,7 +11,7 @@ use crate::{
     clients::kubernetes::{Error, Since},
     desired::{
         Desired, Names,
-        guard::{SNAPSHOTS, approved, repairs_with_a_view, rules_to_repair},
+        guard::{SNAPSHOTS, approved, repairs_needing_cluster_view, rules_to_repair},
     },
     engine::{
         execute::{LiveWorld, Stop},
@@ -127,11 +127,11 @@ impl Guard<'_> {
     /// not rechecked during a fault, because the list requests would reveal their loss.
     async fn check_view(&mut self, desired: &Desired, decision: &mut Decision) {
         if decision.is_calm || self.view != ClusterView::Granted {
-            self.view = self.reader.own_view(desired).await;
+            self.view = self.reader.own_cluster_access(desired).await;
         }
         if let ClusterView::Lacks(lacks) = &self.view {
             let notice = |repair| Notice::without_view(repair, lacks, &desired.names);
-            decision.notices.extend(repairs_with_a_view(&desired.stack).map(notice));
+            decision.notices.extend(repairs_needing_cluster_view(&desired.stack).map(notice));
         }
     }
 

@@ -9,7 +9,7 @@ use crate::{
     value::shell::inert,
     world::observed::{
         Lookup,
-        guard::{OBSTACLES, Obstacle},
+        guard::{OBSTACLES_PATH, Obstacle},
     },
 };
 
@@ -20,7 +20,7 @@ pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> 
         Ok(None) => return Lookup::Absent,
         Err(error) => return Lookup::Failed(error.to_string()),
     };
-    match etcd::page(tunnel::dial(reader, pod, PORT)(), OBSTACLES).await {
+    match etcd::page(tunnel::dial(reader, pod, PORT)(), OBSTACLES_PATH).await {
         Ok(page) => serde_json::from_slice(&page)
             .map_or_else(|error| Lookup::Failed(inert(&error.to_string())), Lookup::Found),
         Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is from an earlier release".to_owned()),

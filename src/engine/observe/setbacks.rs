@@ -40,7 +40,7 @@ async fn refusals(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey
     let Some(set) = live.object(&names.stateful_set()) else { return Vec::new() };
     let expected = (0..set.replicas().unwrap_or(1)).map(|ordinal| names.pod(ordinal));
     let refusals = expected.filter(|pod| live.pod(&pod.name).is_none()).map(async |pod| {
-        let events = reader.events_of_no_pod(set, &pod.name).await.ok()?;
+        let events = reader.pod_creation_failures(set, &pod.name).await.ok()?;
         let event = events.into_iter().find(|event| event.reason == "FailedCreate")?;
         let message =
             event.message.split_once("failed error: ").map_or(event.message.as_str(), |(_, why)| why);

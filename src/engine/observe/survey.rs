@@ -198,10 +198,10 @@ impl<'a> Survey<'a> {
                 to.live.limit_ranges = ranges
             }),
             Read::GuardView => {
-                update(reader.view_of_guard(desired).await, |to, value| to.live.guard_view = value)
+                update(reader.guard_node_access(desired).await, |to, value| to.live.guard_view = value)
             }
             Read::WholeGuardView => {
-                update(reader.whole_view_of_guard(desired).await, |to, value| to.live.guard_view = value)
+                update(reader.guard_cluster_access(desired).await, |to, value| to.live.guard_view = value)
             }
             Read::GuardObstacles => update(super::guard::obstacles(reader, names).await, |to, value| {
                 to.live.guard_obstacles = value
@@ -324,7 +324,7 @@ impl<'a> Survey<'a> {
                 update(reader.ask(&pod).await, |to, value| to.proposals.extend(value))
             }
             Read::Successor(ordinal) => {
-                let proposal = (names.pod(ordinal), reader.ask_for_successor(names, ordinal).await);
+                let proposal = (names.pod(ordinal), reader.dry_run_replacement_pod(names, ordinal).await);
                 update(proposal, |to, value| to.proposals.extend([value]))
             }
             Read::Nodes => update(reader.nodes().await?, |to, value| to.live.nodes = value),

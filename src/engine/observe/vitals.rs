@@ -40,7 +40,7 @@ pub async fn read(
     for name in links::witnesses(&reading) {
         if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
         {
-            vitals.unreached = reader.unreached_by(&names.pod(ordinal)).await;
+            vitals.unreached = reader.peers_logged_unreachable(&names.pod(ordinal)).await;
         }
     }
     let answering: BTreeSet<Id> = links::answering(&reading).map(|(_, status)| status.member_id).collect();
@@ -56,7 +56,7 @@ pub async fn read(
             (names.ordinal_named(name), vitals)
             && !connected.is_disjoint(&unresponsive)
         {
-            *heard = reader.heard_by(&names.pod(ordinal), &*connected & &unresponsive).await;
+            *heard = reader.peers_without_warnings(&names.pod(ordinal), &*connected & &unresponsive).await;
         }
     }
     reading.vitals

@@ -1,7 +1,7 @@
 //! Reports the dry runs of the CronJobs' pods. The API server accepts a CronJob even if it refuses all its pods.
 
 use crate::{
-    desired::{DISK, disk_of, limit_range, scheduled_pod},
+    desired::{DISK, disk_request_and_limit, limit_range, scheduled_pod},
     plan::{
         Blocked, Code,
         model::{admission_help, given::Given},
@@ -26,7 +26,9 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Stri
             _ => continue,
         };
         let reason = format!("the API server would reject the pods of `{}`: {message}", job.key);
-        let disk = |job: &Object| disk_of(&job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"]);
+        let disk = |job: &Object| {
+            disk_request_and_limit(&job.body["spec"]["jobTemplate"]["spec"]["template"]["spec"])
+        };
         let has_new_disk = observed.live.object(&job.key).map(disk) != Some(disk(job));
         if job.key == desired.names.backup() && has_new_disk && message.contains(DISK) {
             let help = "set `backup.disk` to an amount that the namespace allows. A backup needs twice the database \

@@ -8,7 +8,7 @@ use super::placement::are_statically_provisioned;
 use crate::{
     desired::{
         Desired,
-        guard::{how_to_grant, repairs_with_a_view},
+        guard::{how_to_grant, repairs_needing_cluster_view},
     },
     value::{
         object::{Kind, items},
@@ -75,7 +75,7 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
 /// Warns if the guard lacks the cluster-wide list permissions that its repairs will need.
 fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String> {
     let repairs: Vec<String> =
-        repairs_with_a_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
+        repairs_needing_cluster_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
     let repairs = repairs.join(" or ");
     let grant = how_to_grant(&desired.names);
     match &live.guard_view {

@@ -65,7 +65,7 @@ fn peers_can_connect(Given { desired, observed, .. }: Given<'_>, mesh: &Mesh) ->
     };
     is_alone
         || !desired.checks_peer_addresses()
-        || mesh.shows_callers(&desired.pod, desired.stack.ports.peer)
+        || mesh.preserves_source_address(&desired.pod, desired.stack.ports.peer)
         || addresses.is_some_and(|all| SIDECAR_ADDRESSES.iter().any(|address| all.contains(address)))
 }
 

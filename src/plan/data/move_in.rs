@@ -48,7 +48,10 @@ fn recorded_phase(live: &Live) -> Phase {
 /// Returns true if the journal's unfinished run is a move. The source may be fenced even if this returns false,
 /// because the journal records the fence separately from the run.
 fn has_unfinished_move_run(live: &Live) -> bool {
-    live.journal.found().and_then(Journal::unfinished).is_some_and(|run| run.intended.moves_in().is_some())
+    live.journal
+        .found()
+        .and_then(Journal::unfinished)
+        .is_some_and(|run| run.intended.move_source_id().is_some())
 }
 
 /// Returns true if the user passed `--move-in`, or if the plan resumes an interrupted move.
@@ -217,7 +220,7 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
         return None;
     }
     let is_unchecked = unfinished.moving.phase >= Phase::Stopping && unfinished.source.is_none();
-    let id = intended.moves_in()?;
+    let id = intended.move_source_id()?;
     let revision = unfinished.copied_revision()?;
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
         format!(
@@ -230,7 +233,7 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
 /// Returns the remaining parts of the move that must finish before any member starts, or nothing if the plan is not a
 /// move. A resumed move fences and copies the source again, unless the user has already been asked to stop it.
 pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
-    match intended.moves_in().map(|_| recorded_phase(&observed.live)) {
+    match intended.move_source_id().map(|_| recorded_phase(&observed.live)) {
         Some(Phase::Fenced) if has_unfinished_move_run(&observed.live) => {
             vec![MovePart::Fence, MovePart::Copy, MovePart::Stop]
         }
@@ -254,7 +257,7 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
             "wait until you have stopped the source: from then on, there is no way back".to_owned()
         }
     };
-    let action = intended.moves_in().zip(desired.claim_of(0));
+    let action = intended.move_source_id().zip(desired.claim_of(0));
     Step::new(
         title,
         Vec::from_iter(action.map(|(source, claim)| Action::MoveIn { part, source, claim, pod })),
@@ -274,7 +277,7 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
              before you go on, or the writes since then are lost"
         )];
     }
-    let Some((id, source)) = intended.moves_in().zip(require_source_status(&observed.live).ok()) else {
+    let Some((id, source)) = intended.move_source_id().zip(require_source_status(&observed.live).ok()) else {
         return Vec::new();
     };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();

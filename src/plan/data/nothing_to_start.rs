@@ -58,7 +58,7 @@ fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) 
             Command::apply(intent)
         );
     }
-    if journal.unfinished().is_some_and(|run| run.intended.moves_in().is_some()) {
+    if journal.unfinished().is_some_and(|run| run.intended.move_source_id().is_some()) {
         return move_in::back_to_source(move_in::CopyWrites::Possible);
     }
     way_back::help(desired, &observed.live)

@@ -57,7 +57,7 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     match freshness {
         Freshness::Agree => {}
         Freshness::JournalIsNewer => {
-            record.served = Served::by_journal(&journal, annotations.active_folder(&journal))
+            record.served = Served::infer_from_journal(&journal, annotations.active_folder(&journal))
         }
         Freshness::RecordIsNewer => {
             let Journal { run, history, inventory, guard, auth, .. } = journal;

@@ -28,7 +28,7 @@ pub fn snapshot(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
 fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
     let has_begun = live.journal.found().and_then(|journal| journal.founding.as_ref()).is_some();
     live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent)
-        && live.shows_what_is_left()
+        && live.has_read_pvcs_pods_and_journal()
         && !has_begun
         && matches!(recorded_cluster(desired, live), Ok(None))
 }

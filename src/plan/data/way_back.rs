@@ -29,7 +29,7 @@ fn recorded_cluster_id(desired: &Desired, live: &Live) -> Option<Id> {
 /// Returns a `Judge` that compares this stack's backups. It takes into account the recorded cluster ID, and the time
 /// at which any unfinished restore began saving the members' data.
 pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
-    let rescued = live.journal.found().and_then(Journal::rescued_since);
+    let rescued = live.journal.found().and_then(Journal::restore_started_at);
     Judge::knowing(&live.snapshots, recorded_cluster_id(desired, live), rescued)
 }
 

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::{
     value::repair::Repair,
-    world::observed::guard::{Counted, DAY, FAILURES},
+    world::observed::guard::{CONSECUTIVE_FAILURE_LIMIT, Counted, DAY},
 };
 
 const HOUR: SignedDuration = SignedDuration::from_hours(1);
@@ -77,8 +77,11 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
     };
     let after_failure = || {
         let failures = journal.guard.failures.get(&repair)?;
-        let time =
-            if failures.count >= FAILURES { REPEATED_FAILURE_DELAY } else { required_wait(context, repair) };
+        let time = if failures.count >= CONSECUTIVE_FAILURE_LIMIT {
+            REPEATED_FAILURE_DELAY
+        } else {
+            required_wait(context, repair)
+        };
         wait_after(failures.at, time, "the last attempt at this repair failed")
     };
     let too_soon = || {

@@ -103,7 +103,7 @@ fn repair_allows(
             repair == Repair::Sizes && leaving.any(|known| names.claim(known.ordinal) == object.key)
         }
         Action::Apply { object, .. } => {
-            repair == Repair::Sizes && desired.following_the_size().any(|key| key == object.key)
+            repair == Repair::Sizes && desired.size_dependent_objects().any(|key| key == object.key)
         }
         Action::Restart { ordinal, .. } => repair == Repair::LostVolume && scope.recreate == Some(*ordinal),
         Action::Snapshot => repair.needs_snapshot(names.data_in_pods),

@@ -61,7 +61,9 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
     let (reason, way_on) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
         Some(moving) => (moving.describe(), moving.way_on()),
-        None if run.intended.moves_in().is_some() || Roster::of(&desired.names, observed).has_quorum() => {
+        None if run.intended.move_source_id().is_some()
+            || Roster::of(&desired.names, observed).has_quorum() =>
+        {
             return None;
         }
         None => {

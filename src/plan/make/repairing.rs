@@ -15,7 +15,7 @@ use crate::{
     plan::{
         Action, Blocked, Change, Code, Expects, Fill, IssueReason, Plan, Precondition, RestartReason, Scope,
         Step, Verb,
-        actions::{Inputs, bare_claim, restart_pod},
+        actions::{Inputs, pvc_without_spec, restart_pod},
         check,
         compare::{self, Comparison},
         data::{snapshot::Snapshot, unused::is_unused},
@@ -49,7 +49,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     } else if scope.is_about_members() {
         plan_members(&mut plan, given, scope, &inputs, &mut comparison);
     } else {
-        plan.steps = order::of_a_repair(&inputs, &budget::Schedule::default(), &[]);
+        plan.steps = order::steps_for_repair(&inputs, &budget::Schedule::default(), &[]);
     }
     if scope.is_about_members() {
         require_expected_replicas(given, &mut plan.steps);
@@ -100,7 +100,7 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     intended.maintain = scope.any(Repair::defragments) && (is_full || !roster.has_quorum());
     if intended.maintain && !scope.has(Repair::History) {
         // `space` defragments without deleting history.
-        intended.pass_compaction();
+        intended.mark_compaction_done();
     }
 }
 
@@ -118,7 +118,7 @@ fn compare_in_scope(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> C
         keys.extend(member_objects.clone());
     }
     if scope.has(Repair::Sizes) {
-        keys.extend(desired.following_the_size());
+        keys.extend(desired.size_dependent_objects());
     }
     let mut comparison = compare::only(given, &keys);
     comparison.blocked.extend(request.repair_blockers(&keys));
@@ -191,7 +191,7 @@ fn plan_members(
     } else {
         Default::default()
     };
-    let mut steps = order::of_a_repair(inputs, &budget, &moves);
+    let mut steps = order::steps_for_repair(inputs, &budget, &moves);
     let compaction_index = steps.iter().position(|step| step.actions.contains(&Action::Compact));
     if inputs.snapshot.is_owed()
         && let Some(index) = compaction_index
@@ -261,7 +261,7 @@ fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
             return None;
         }
         let claim = known.claim.filter(|claim| claim.cluster_id.is_none() && known.record.is_none())?;
-        let object = bare_claim(inputs, known.ordinal);
+        let object = pvc_without_spec(inputs, known.ordinal);
         let expects = Expects::Uid(claim.uid.clone());
         Some(Action::Apply { object, expects, fill: vec![Fill::ClusterId], take: Vec::new() })
     };

@@ -99,7 +99,7 @@ fn plan_membership(
     });
     let warnings = [
         // `--move-in` has its own check, which compares the CA with the source cluster's.
-        (has_new_authority && given.desired.uses_tls() && given.intended.moves_in().is_none())
+        (has_new_authority && given.desired.uses_tls() && given.intended.move_source_id().is_none())
             .then(|| lost_authority::what_clients_need(given.desired)),
         if state.known().is_some() { restore::room_needed(given, intent) } else { None },
         draft.to_revert(),

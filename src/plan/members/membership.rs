@@ -166,7 +166,7 @@ impl<'a> DraftMoves<'a> {
         });
         warnings.extend(adopt_cluster::former_owners::warnings(given));
         warnings.extend(adopt_cluster::dropped(given).into_iter().chain(adopt_cluster::dropped_ports(given)));
-        warnings.extend(adopt_cluster::unchecked_folder(given));
+        warnings.extend(adopt_cluster::unchecked_data_dir_warning(given));
         warnings.extend(adopt_cluster::process_user::warning(given));
         warnings.extend(lost_in_pods::warning(given));
         warnings

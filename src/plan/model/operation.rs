@@ -190,8 +190,8 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.restore == Some(Restore::Moved)),
-        recorded: |run| text_if(run.moves_in().is_some(), ""),
-        describe: |run| to_strings(run.moves_in().map(|id| format!("move cluster {id} in"))),
+        recorded: |run| text_if(run.move_source_id().is_some(), ""),
+        describe: |run| to_strings(run.move_source_id().map(|id| format!("move cluster {id} in"))),
     },
 ];
 

@@ -26,7 +26,7 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
         steps.push(record.requires([Precondition::VotersHealthy]));
     }
     if theirs.is_some() {
-        steps.extend(former_owners::helm_lets_go(live));
+        steps.extend(former_owners::detach_from_helm_step(live));
     }
     steps.extend(disarm_stop_hooks_step(inputs));
     steps

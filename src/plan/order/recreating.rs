@@ -4,7 +4,7 @@ use super::Inputs;
 use crate::{
     plan::{
         Action, Step,
-        actions::{apply, same_managers, uid},
+        actions::{apply, no_new_foreign_fields, uid},
     },
     value::object::{Object, ObjectKey},
 };
@@ -13,7 +13,7 @@ pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     let what = &inputs.recreated.get(&service.key)?.what;
     let actions = delete_action(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);
     let step = Step::new(format!("recreate {}: {what}", service.key), actions.collect());
-    Some(step.requires([same_managers(inputs, &service.key)]))
+    Some(step.requires([no_new_foreign_fields(inputs, &service.key)]))
 }
 
 /// Returns the action that deletes the object, or `None` if the object is not being recreated.

@@ -83,11 +83,11 @@ pub fn was_deleted_early(desired: &Desired, live: &Live) -> bool {
         [] => journal.members.is_empty(),
         pods => pods.iter().all(|pod| pod.plain.len() == Side::BOTH.len()),
     };
-    is_unused && deleted_during(desired, live).is_some()
+    is_unused && adoption_of_deleted_set(desired, live).is_some()
 }
 
 /// If the StatefulSet is gone, returns the unfinished run that was adopting it.
-pub fn deleted_during<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
+pub fn adoption_of_deleted_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Run> {
     let key = desired.names.stateful_set();
     let run = live.journal.found()?.unfinished()?;
     (live.object(&key).is_none() && run.intended.adopt.iter().any(|adopted| adopted.object == key))
@@ -213,7 +213,7 @@ pub fn dropped_ports(Given { desired, observed, intended, .. }: Given<'_>) -> Op
 }
 
 /// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
-pub fn unchecked_folder(given: Given<'_>) -> Option<String> {
+pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
     (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {

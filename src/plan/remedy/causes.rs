@@ -187,7 +187,7 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
         let offer = new_pods_offer(given);
         return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") });
     }
-    let lacks_memory = as_wanted().find(|known| known.trouble().is_some_and(Trouble::is_of_memory));
+    let lacks_memory = as_wanted().find(|known| known.trouble().is_some_and(Trouble::is_out_of_memory_kill));
     let mut set: BTreeMap<&str, Quantity> = BTreeMap::new();
     let mut why = Vec::new();
     if let Some((known, limit)) = lacks_memory.zip(stack.more_memory()) {

@@ -73,9 +73,9 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 /// out of memory.
 pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut pods = given.roster.members().filter_map(|known| known.pod);
-    if !pods
-        .any(|pod| pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_of_memory))
-    {
+    if !pods.any(|pod| {
+        pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_out_of_memory_kill)
+    }) {
         return None;
     }
     // The edit may have raised the limit in response to the OOM kill, in which case it should stay.

@@ -78,13 +78,13 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
     let name = &known.name;
     let trouble = known.trouble()?;
     let node = node_of_volume(given, known);
-    if !trouble.may_pass() && !node.is_some_and(|node| node.ready) {
+    if !trouble.may_be_temporary() && !node.is_some_and(|node| node.ready) {
         return None;
     }
     let replace = Remedy::ByHand { what: format!("run {}", Command::replace(name)) };
     if let Some(node) = node
         && roster.has_quorum()
-        && trouble.is_of_anti_affinity()
+        && trouble.is_anti_affinity_conflict()
         && let Some(other) =
             roster.members().find(|other| other.pod.is_some_and(|pod| pod.node.as_ref() == Some(&node.name)))
     {
@@ -118,7 +118,7 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> String {
         Some(Node { schedulable: false, name, .. }) => format!(", with `kubectl uncordon {name}`"),
         None if message.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
         Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
-        _ if trouble.is_of_anti_affinity() => {
+        _ if trouble.is_anti_affinity_conflict() => {
             ", by moving the pods that it may not share that node with".to_owned()
         }
         _ if message.contains("Insufficient") || message.contains("Too many pods") => {

@@ -152,7 +152,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
 
 /// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
 pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &Auth) -> Vec<Blocked> {
-    let made = live.journal.found().map(Journal::users_in_other_data).unwrap_or_default();
+    let made = live.journal.found().map(Journal::auth_after_restore).unwrap_or_default();
     let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
     let mut changes = Changes::default();
     let compared =

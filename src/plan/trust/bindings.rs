@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::{applications, rotation};
 use crate::{
-    desired::{Desired, bindings::named_by},
+    desired::{Desired, bindings::binding_for_annotated_copy},
     plan::{Action, Blocked, Change, Code, Cost, Plan, Step, Verb, model::facts::certificate_in},
     value::{
         access::ROOT,
@@ -25,7 +25,7 @@ pub fn all(desired: &Desired, live: &Live) -> Vec<Binding> {
 }
 
 fn recorded_copies(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
-    live.objects.values().filter_map(|found| named_by(&desired.names, found.found()?))
+    live.objects.values().filter_map(|found| binding_for_annotated_copy(&desired.names, found.found()?))
 }
 
 fn is_wanted(desired: &Desired, old: &Binding) -> bool {

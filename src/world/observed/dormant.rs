@@ -17,7 +17,7 @@ impl Journal {
     /// cluster is recorded for that data directory.
     pub fn use_folder(&mut self, folder: &str) {
         let Some(next) = self.set_aside.remove(folder) else { return };
-        let auth = if next.is_new { self.users_in_other_data() } else { next.auth };
+        let auth = if next.is_new { self.auth_after_restore() } else { next.auth };
         let old_version = self.folder.as_deref().and_then(|folder| self.version_being_replaced(folder));
         let old_version = old_version.map(str::to_owned).or_else(|| self.version.clone());
         // `from_version` only applies to the data in the old directory.
@@ -49,7 +49,7 @@ impl Journal {
     }
 
     /// Returns what is still known about the managed users and roles after a snapshot replaces the data.
-    pub(crate) fn users_in_other_data(&self) -> Made {
+    pub(crate) fn auth_after_restore(&self) -> Made {
         with_unknown_passwords(self.auth.clone())
     }
 

@@ -44,7 +44,7 @@ impl Event {
     }
 
     /// Whether the Event has information that the pod's status lacks.
-    pub(crate) fn adds_to(&self, pod: &Pod) -> bool {
+    pub(crate) fn adds_information_to(&self, pod: &Pod) -> bool {
         let is_pod_event = |reason: &str| self.claim.is_none() && self.reason == reason;
         // The pod's conditions already report a scheduling failure for as long as it lasts.
         if is_pod_event("FailedScheduling") {

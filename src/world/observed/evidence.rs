@@ -61,7 +61,7 @@ impl Evidence {
         let clue = |source: &str, text: String, kind: String| Clue { source: source.to_owned(), text, kind };
         let text_clue =
             |source: &str, text: String| clue(source, text.clone(), text.replace(char::is_numeric, ""));
-        let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_to(pod)));
+        let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_information_to(pod)));
         let events = events.take(MAX_EVENTS).map(|event| {
             let mut clue = text_clue("event", event.to_string());
             if let Some(age) = self.read_at.and_then(|now| event.age(now)) {

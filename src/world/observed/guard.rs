@@ -15,7 +15,7 @@ pub(crate) const GUARD_USER: &str = "etcdctl-stack-guard";
 pub(crate) const DAY: SignedDuration = SignedDuration::from_hours(24);
 
 /// After this many failures in a row, a repair stops or slows down.
-pub(crate) const FAILURES: u32 = 2;
+pub(crate) const CONSECUTIVE_FAILURE_LIMIT: u32 = 2;
 
 /// Whether a holder of the lock is a guard.
 pub fn is_guard(identity: &str) -> bool {
@@ -103,7 +103,7 @@ pub enum ClusterView {
 }
 
 /// The HTTP path at which the guard serves its obstacles as JSON.
-pub(crate) const OBSTACLES: &str = "/obstacles";
+pub(crate) const OBSTACLES_PATH: &str = "/obstacles";
 
 /// A problem that blocks the guard. The guard has to report it, because its permissions differ from the user's.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -146,7 +146,7 @@ impl GuardRecord {
     pub(crate) fn fail(&mut self, repair: Repair, reason: &str, now: Timestamp) {
         let count = self.failures.get(&repair).map_or(0, |earlier| earlier.count).saturating_add(1);
         self.failures.insert(repair, Failures { count, at: now });
-        if count >= FAILURES && repair.has_breaker() {
+        if count >= CONSECUTIVE_FAILURE_LIMIT && repair.has_breaker() {
             let reason = format!("it failed {count} times in a row: {reason}");
             self.breakers.insert(repair, Breaker { at: now, reason });
         }

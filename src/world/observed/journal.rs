@@ -191,7 +191,7 @@ impl Journal {
 
     /// Returns when the unfinished restore was first attempted. Any snapshot that it took of the members' data
     /// was saved at or after this time.
-    pub(crate) fn rescued_since(&self) -> Option<Timestamp> {
+    pub(crate) fn restore_started_at(&self) -> Option<Timestamp> {
         let run = self.unfinished().filter(|run| run.intended.restore.is_some())?;
         // Round down, because the timestamps in snapshot names are in whole seconds.
         Timestamp::from_second(run.changing_since().as_second()).ok()
@@ -401,7 +401,7 @@ impl Intended {
     }
 
     /// Marks compaction as done, so that maintenance goes on to defragment without deleting more history.
-    pub(crate) fn pass_compaction(&mut self) {
+    pub(crate) fn mark_compaction_done(&mut self) {
         self.maintained.get_or_insert_default();
     }
 
@@ -411,7 +411,7 @@ impl Intended {
     }
 
     /// Returns the ID of the source cluster, if this is a move.
-    pub(crate) fn moves_in(&self) -> Option<Id> {
+    pub(crate) fn move_source_id(&self) -> Option<Id> {
         if let Source::Cluster(id) = self.restore.as_ref()?.source { Some(id) } else { None }
     }
 

@@ -35,7 +35,7 @@ impl Served {
     /// Infers the state from the journal alone, which is all that earlier releases wrote. `folder` is the active
     /// data directory. The journal does not say whether members were started, so we assume that they may have
     /// been.
-    pub fn by_journal(journal: &Journal, folder: &str) -> Self {
+    pub fn infer_from_journal(journal: &Journal, folder: &str) -> Self {
         let may_have_started =
             |last: Option<&str>| Served { last: last.map(str::to_owned), since: [folder.to_owned()].into() };
         let restore = journal.unfinished_restore();

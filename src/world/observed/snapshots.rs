@@ -71,7 +71,7 @@ impl Snapshots {
 
 impl Live {
     /// Whether the PVCs, pods and journal were all read. They are needed to tell whether any data still exists.
-    pub(crate) fn shows_what_is_left(&self) -> bool {
+    pub(crate) fn has_read_pvcs_pods_and_journal(&self) -> bool {
         !(matches!(self.claims, Lookup::Failed(_))
             || matches!(self.pods, Lookup::Failed(_))
             || matches!(self.journal, Lookup::Failed(_)))
@@ -83,7 +83,7 @@ impl KnownSnapshot {
     pub(crate) const MOVED: &str = "moved";
 
     /// Whether this is a snapshot of a move's source.
-    pub(crate) fn is_of_move(&self) -> bool {
+    pub(crate) fn is_from_move_source(&self) -> bool {
         self.path.rsplit('/').nth(1) == Some(Self::MOVED)
     }
 
@@ -93,7 +93,7 @@ impl KnownSnapshot {
     }
 
     /// Returns the phrase that messages use for this backup when it is the newest.
-    pub(crate) fn as_the_newest(&self) -> &'static str {
+    pub(crate) fn describe_as_newest(&self) -> &'static str {
         if self.is_log() { "the end of the change log" } else { "the newest snapshot" }
     }
 }

@@ -28,7 +28,7 @@ pub struct Trouble {
 
 impl Trouble {
     /// Whether the process exceeded its memory limit, which it cannot log itself.
-    pub(crate) fn is_of_memory(&self) -> bool {
+    pub(crate) fn is_out_of_memory_kill(&self) -> bool {
         self.reason == "OOMKilled" || self.message.contains("OOM-killed")
     }
 
@@ -36,7 +36,7 @@ impl Trouble {
     pub(crate) fn shows_loss(&self) -> bool {
         let loss = self.last_words.as_deref().and_then(crash_log::loss);
         // If the process was killed, its last log lines may be unrelated to its exit.
-        let was_killed = self.is_of_memory() || self.exit_code == Some(SIGKILL_EXIT_CODE);
+        let was_killed = self.is_out_of_memory_kill() || self.exit_code == Some(SIGKILL_EXIT_CODE);
         !was_killed && loss.is_some_and(|loss| loss != crash_log::Loss::RemovedFromCluster)
     }
 
@@ -46,22 +46,22 @@ impl Trouble {
     }
 
     /// Whether no node can reach the pod's volume.
-    pub(crate) fn is_of_stranded_volume(&self) -> bool {
+    pub(crate) fn is_volume_affinity_conflict(&self) -> bool {
         self.message.contains("volume node affinity")
             || self.message.contains("PersistentVolume's node affinity")
     }
 
     /// Whether the scheduler ruled out a node for a reason that may be temporary. In that case it does not report
     /// whether that node could reach the volume.
-    pub(crate) fn may_pass(&self) -> bool {
+    pub(crate) fn may_be_temporary(&self) -> bool {
         ["were unschedulable", "taint", "Insufficient", "Too many pods"]
             .iter()
             .any(|words| self.message.contains(words))
-            || self.is_of_anti_affinity()
+            || self.is_anti_affinity_conflict()
     }
 
     /// Whether the scheduler ruled out a node because of pod anti-affinity.
-    pub(crate) fn is_of_anti_affinity(&self) -> bool {
+    pub(crate) fn is_anti_affinity_conflict(&self) -> bool {
         self.message.contains("anti-affinity")
     }
 
@@ -69,12 +69,12 @@ impl Trouble {
     /// because the process could not log why it exited.
     pub(crate) fn hindrance(&self) -> Option<Hindrance> {
         let hindrance = crash_log::hindrance(self.last_words.as_deref()?);
-        if self.is_of_memory() { None } else { hindrance }
+        if self.is_out_of_memory_kill() { None } else { hindrance }
     }
 
     /// Returns an explanation of the failure, if the cause is recognized.
     pub fn meaning(&self) -> Option<&'static str> {
-        if self.is_of_memory() {
+        if self.is_out_of_memory_kill() {
             return Some("it needs more memory than `resources.limits` allows");
         }
         // Kubernetes keeps no log excerpt if a process exits with 0.
@@ -95,7 +95,7 @@ impl Trouble {
     /// Returns the process's last log message. `None` if there is none, or if the process was OOM-killed.
     pub fn said(&self) -> Option<String> {
         let said = crash_log::said(self.last_words.as_deref()?);
-        (!said.is_empty() && !self.is_of_memory()).then_some(said)
+        (!said.is_empty() && !self.is_out_of_memory_kill()).then_some(said)
     }
 
     /// A one-line summary. For a process that keeps crashing, it does not change

@@ -382,7 +382,7 @@ impl Known<'_> {
 
     /// Whether no node can reach the member's volume. Only the user can know whether that is permanent.
     pub(crate) fn is_stranded(&self) -> bool {
-        self.claim.is_some() && self.trouble().is_some_and(Trouble::is_of_stranded_volume)
+        self.claim.is_some() && self.trouble().is_some_and(Trouble::is_volume_affinity_conflict)
     }
 
     /// Whether the member is unresponsive because its volume is full.

@@ -226,12 +226,12 @@ impl<'a> Judge<'a> {
         let what = if self.source.as_ref() == Some(backup) {
             "what was last restored"
         } else {
-            backup.as_the_newest()
+            backup.describe_as_newest()
         };
         let whose = self.question().map(|_| format!(" of cluster {}", backup.cluster_id)).unwrap_or_default();
         let lacks =
             only_in(&self.left_out_by(&backup.path)).map(|writes| format!(". It leaves out {writes}"));
-        let caution = if backup.is_of_move() { MOVE_SNAPSHOT_WARNING } else { "" };
+        let caution = if backup.is_from_move_source() { MOVE_SNAPSHOT_WARNING } else { "" };
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())
     }
 

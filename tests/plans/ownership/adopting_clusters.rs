@@ -359,7 +359,10 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
     for replicas in [1, 3] {
         world.body(&key)["spec"]["replicas"] = json!(replicas);
         let help = help(&world);
-        assert!(help.contains("save a snapshot of orders-0") && help.contains("--restore SNAPSHOT"), "{help}");
+        assert!(
+            help.contains("save a snapshot of orders-0") && help.contains("--restore SNAPSHOT"),
+            "{help}"
+        );
     }
 }
 

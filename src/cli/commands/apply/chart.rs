@@ -147,7 +147,7 @@ async fn explain_failure(
     }
     if plan.is_applicable() && !given.missing(&plan).is_empty() {
         reasons.extend(
-            helm::to_allow(&loaded.checked.stack, &plan, live)
+            helm::required_helm_allowances(&loaded.checked.stack, &plan, live)
                 .map(|allow| helm::how_to_allow(&allow, values)),
         );
     }

@@ -192,7 +192,8 @@ impl<'a> PlanOptions<'a> {
         intent.pin(&planned.plan.intended);
         planned.plan.warnings.extend(notes);
         if loaded.is_rendered() && !self.allowances.missing(&planned.plan).is_empty() {
-            let allow = helm::to_allow(&loaded.checked.stack, &planned.plan, &planned.observed.live);
+            let allow =
+                helm::required_helm_allowances(&loaded.checked.stack, &planned.plan, &planned.observed.live);
             let values = Release::of(&loaded.text).and_then(|release| Some(release.settings?.values));
             planned
                 .plan

@@ -152,7 +152,7 @@ async fn find_obstacle(
     if let Some(why) = pointless(probing) {
         return Some(why);
     }
-    let missing_permissions = reader.lacking_to_probe(namespace).await;
+    let missing_permissions = reader.missing_probe_permissions(namespace).await;
     if !missing_permissions.is_empty() {
         return Some(format!(
             "the probe needs these permissions in namespace {namespace}: {}",
@@ -221,7 +221,7 @@ async fn run_pod(
     let result = match writer.create(pod).await {
         Err(error) => Err(not_checked(&format!("the pod cannot be created: {error}"), output)),
         Ok(_) => tokio::select! {
-            printed = reader.printed_by(&pod.key, containers) => printed.map_err(|why| not_checked(&why, output)),
+            printed = reader.wait_for_probe_logs(&pod.key, containers) => printed.map_err(|why| not_checked(&why, output)),
             signal = signals.next() => Err(Exit::Signal(signal)),
         },
     };

@@ -4,9 +4,9 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::{
-    backup::{Finder, Streamer, bucket::Bucket, snapshot::Place, store::authority_in_pod},
+    backup::{Finder, Streamer, bucket::Bucket, snapshot::Place, store::bucket_ca_path},
     cli::{
-        arguments::{OfMembers, Stream},
+        arguments::{MemberOptions, Stream},
         exit::Exit,
         metrics::{Served, serve},
         terminal::{output::Output, signal::Signals},
@@ -18,10 +18,10 @@ use crate::{
 
 pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Result<Exit, Exit> {
     let Stream { of, service, bucket: bucket_location, storing, folder, port } = arguments;
-    let OfMembers { namespace, stack, endpoint, certificate, .. } = of;
+    let MemberOptions { namespace, stack, endpoint, certificate, .. } = of;
     let failed = |what: String| output.error(&what, None);
     let mut signals = Signals::listen();
-    let bucket = Bucket::open(bucket_location, None, Some(&authority_in_pod()))
+    let bucket = Bucket::open(bucket_location, None, Some(&bucket_ca_path()))
         .map_err(|error| failed(error.to_string()))?;
     let bucket = bucket.with_encoding(storing.encoding());
     let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };

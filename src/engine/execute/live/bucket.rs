@@ -131,7 +131,7 @@ impl LiveWorld {
         let Desired { stack, streamer, names, .. } = self.pods()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
         let Some(pod) = testing_pod(stack, names) else {
-            let listed = async { store.list_in_passing().await.map(drop).map_err(refused) };
+            let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
             return self.while_renewing_lock(listed).await;
         };
         if let Err(failure) = self.ask_pod(&pod).await {

@@ -218,7 +218,7 @@ impl LiveWorld {
         if bytes.is_none() {
             reserve_nothing(&mut pod.body["spec"]);
         }
-        backup::as_nodes_allow(&self.reader, &pod).await
+        backup::with_schedulable_disk_request(&self.reader, &pod).await
     }
 
     /// Checks that a restore could read the whole snapshot, by reading it where the restore would.

@@ -96,7 +96,7 @@ impl LiveWorld {
         match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy.map_err(refused)?)
         {
             Some(difference) => Err(refused(difference)),
-            None => Ok(backup::as_nodes_allow(&self.reader, &pod).await),
+            None => Ok(backup::with_schedulable_disk_request(&self.reader, &pod).await),
         }
     }
 

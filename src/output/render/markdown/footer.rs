@@ -19,17 +19,17 @@ const SHORT_COMMIT_LENGTH: usize = 12;
 
 /// Renders the footer for a single plan. It includes the apply command if the plan is applicable and awaits
 /// approval.
-pub fn footer_of_one(told: &Told<'_>, links: &Links<'_>) -> String {
-    let Some(made) = told.saved.made() else { return footer_of_several(None, links) };
+pub fn single_plan_footer(told: &Told<'_>, links: &Links<'_>) -> String {
+    let Some(made) = told.saved.made() else { return footer_summary_line(None, links) };
     let command = match (&told.news, made.plan.is_applicable()) {
         (None, true) => apply_instructions(&told.saved.file, made),
         _ => None,
     };
-    format!("{}{}", footer_of_several(Some(&made.plan), links), command.unwrap_or_default())
+    format!("{}{}", footer_summary_line(Some(&made.plan), links), command.unwrap_or_default())
 }
 
 /// Renders the footer's summary line. Without a `plan`, the line has only the commits and links.
-pub fn footer_of_several(plan: Option<&Plan>, links: &Links<'_>) -> String {
+pub fn footer_summary_line(plan: Option<&Plan>, links: &Links<'_>) -> String {
     let plan_label = plan.map(|plan| match &plan.digest {
         Some(digest) => format!("Plan {}", code(&digest.short())),
         None => format!("{} (cannot be approved)", label_without_digest(plan)),
@@ -75,7 +75,7 @@ fn confidence_counts(plan: &Plan) -> String {
 /// identify a plan reliably.
 fn apply_instructions(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
-    if helm::is_of_release(file) {
+    if helm::is_helm_release_file(file) {
         let flag = helm::expect_flag(&made.stack, plan)?;
         return Some(format!("{}\n\n{}\n", helm::HOW_TO_EXPECT, fence("sh", &[flag])));
     }

@@ -87,7 +87,7 @@ fn header_and_footer(
             full_plan_location(links)
         ),
     };
-    (format!("{head}{table}\n"), format!("{note}{}", footer::footer_of_several(None, links)))
+    (format!("{head}{table}\n"), format!("{note}{}", footer::footer_summary_line(None, links)))
 }
 
 /// Formats the number of plans at each danger level.

@@ -132,7 +132,7 @@ impl Page<'_> {
     /// Renders the footer. When several plans are shown, the links appear only in their shared footer.
     fn footer(&self) -> String {
         let links = if self.headline { *self.links } else { Links::default() };
-        footer::footer_of_one(self.told, &links)
+        footer::single_plan_footer(self.told, &links)
     }
 
     fn render_failure(&self, diagnostics: &[serde_json::Value], levels: &Levels) -> String {

@@ -101,7 +101,7 @@ impl<'a> Unfinished<'a> {
     pub fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
         let live = &observed.live;
         let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
-        let unknown = || Served::by_journal(journal, desired.names.data_folder());
+        let unknown = || Served::infer_from_journal(journal, desired.names.data_folder());
         let served = folders::record(desired, live).map_or_else(|_| unknown(), |record| record.served);
         let recorded = Unfinished::recorded(journal, &served, live.claims.found().map(Vec::as_slice))?;
         let fence = recorded.moving.fence;

@@ -134,7 +134,7 @@ fn check_recovery_is_needed(
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
-    if !live.shows_what_is_left() {
+    if !live.has_read_pvcs_pods_and_journal() {
         let reason = "its PVCs, pods or journal could not be read, so nothing is known to be lost";
         return not_yet(reason.to_owned(), "plan again once they can be read".to_owned());
     }
@@ -308,7 +308,7 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
             .then(|| format!("; {} is at revision {revision}", member.name))
     };
     let snapshot = way_back::of_members(desired, live)
-        .map(|backup| format!("; {} has {backup}", backup.as_the_newest()));
+        .map(|backup| format!("; {} has {backup}", backup.describe_as_newest()));
     let stranded: Vec<&Known<'_>> = roster.members().filter(|member| member.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", join_names(&stranded))

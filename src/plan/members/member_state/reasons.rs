@@ -415,7 +415,7 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
             ),
         ));
     }
-    let adoption = adopt_cluster::deleted_during(desired, &observed.live);
+    let adoption = adopt_cluster::adoption_of_deleted_set(desired, &observed.live);
     let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
         Some(saved) => format!(
             "keep this data: the cluster was deleted during its adoption. Recreate the cluster with its old tool, \

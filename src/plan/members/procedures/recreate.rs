@@ -13,7 +13,7 @@ use crate::{
     desired::Window,
     plan::{
         Action, Precondition, Step, Wait,
-        actions::{Inputs, same_managers, sized, uid},
+        actions::{Inputs, no_new_foreign_fields, sized, uid},
         ownership::adopt,
     },
     value::quantity::count,
@@ -175,7 +175,7 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
     Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
         .requires([Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }])
         .requires(all_have_pods.then_some(Precondition::FirstListed { members: replicas }))
-        .requires([same_managers(inputs, &key)])
+        .requires([no_new_foreign_fields(inputs, &key)])
         .waits_for([Wait::Adopted { replicas }])
 }
 

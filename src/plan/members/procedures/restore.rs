@@ -11,7 +11,7 @@ use crate::{
     desired::{FOLDER, Window, reading_pod},
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
-        actions::{Inputs, bare_claim, claim_uid, same_managers, uid, window},
+        actions::{Inputs, claim_uid, no_new_foreign_fields, pvc_without_spec, uid, window},
         data::{move_in, way_back},
         model::facts::data_folder,
         objects::between_moves::with_cluster_id,
@@ -116,7 +116,7 @@ impl Move for Restore {
             Phase::DeletePvcs => delete_pvcs_step(inputs, remaining),
             Phase::DeleteStatefulSet => delete_stateful_set_step(inputs),
             Phase::MoveIn => move_in::step(inputs.desired, inputs.intended, remaining.to_move[0]),
-            Phase::RestoreSnapshot if inputs.intended.moves_in().is_some() => {
+            Phase::RestoreSnapshot if inputs.intended.move_source_id().is_some() => {
                 switch_directory_step(inputs, remaining, "switch to the moved data", [])
             }
             Phase::RestoreSnapshot => restore_snapshot_step(inputs, remaining),
@@ -183,7 +183,7 @@ fn delete_stateful_set_step(inputs: &Inputs<'_>) -> Step {
     let key = inputs.desired.names.stateful_set();
     let what = inputs.recreated.get(&key).map(|recreated| recreated.what.as_str()).unwrap_or_default();
     let title = format!("delete {key}, to create it again: {what}");
-    let unchanged = same_managers(inputs, &key);
+    let unchanged = no_new_foreign_fields(inputs, &key);
     Step::new(title, vec![Action::Orphan { uid: uid(inputs, &key), key, replicas: 0 }]).requires([unchanged])
 }
 
@@ -224,7 +224,7 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
 fn switch_back_step(inputs: &Inputs<'_>, remaining: &Restoring, members: &BTreeSet<usize>) -> Step {
     // Annotate the PVCs, which are the only record of the active data directory if the journal is deleted.
     let annotate = |ordinal: &usize| {
-        let mut object = with_cluster_id(bare_claim(inputs, *ordinal), inputs.cluster_id);
+        let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.cluster_id);
         object.body["metadata"]["annotations"][FOLDER] = inputs.folder.as_deref().into();
         let expects = Expects::Uid(claim_uid(inputs, *ordinal));
         Action::Apply { object, expects, fill: Vec::new(), take: Vec::new() }

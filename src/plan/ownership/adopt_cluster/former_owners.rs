@@ -25,7 +25,7 @@ fn release(live: &Live) -> Option<&HelmRelease> {
 }
 
 /// Returns the step that stops Helm from changing or deleting the cluster, if one is needed.
-pub fn helm_lets_go(live: &Live) -> Option<Step> {
+pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
     let HelmRelease { namespace, name: release, part, .. } = release(live)?.clone();
     let Some(part) = part else {
         let title =
