@@ -51,7 +51,7 @@ fn unchanged_quickstart_plans_no_changes_against_its_recording() {
     let folder = folder(|stack| stack);
     let plan = run(folder.path(), &PLAN);
     assert_eq!((plan.status.code(), err(&plan)), (Some(0), String::new()));
-    let expected = include_str!("recordings/unchanged.txt");
+    let expected = include_str!("fixtures/recordings/unchanged.txt");
     assert_eq!(out(&plan), expected);
     let shown = expected.split("Offline: ").next().expect("a plan").trim_end();
     assert!(include_str!("../docs/trying.md").contains(shown), "not in the docs:\n{shown}");
@@ -65,7 +65,7 @@ fn quickstart_scale_up_is_planned_offline_against_its_recording() {
     let folder = folder(|stack| stack.replace("members = 3", "members = 5"));
     let plan = run(folder.path(), &PLAN);
     assert_eq!((plan.status.code(), err(&plan)), (Some(0), String::new()));
-    assert_eq!(out(&plan), include_str!("recordings/larger.txt"));
+    assert_eq!(out(&plan), include_str!("fixtures/recordings/larger.txt"));
     // As JSON nothing looks as if it had been verified or could be expected.
     let json = run(folder.path(), &[&PLAN[..], &["--json"]].concat());
     let json: Value = serde_json::from_str(&out(&json)).expect("JSON");

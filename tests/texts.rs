@@ -97,7 +97,7 @@ fn says(text: &str, words: &str) -> bool {
 }
 
 fn sources(path: &Path, found: &mut Vec<(String, String)>) {
-    if path.is_dir() {
+    if path.is_dir() && !path.ends_with("tests") {
         let mut inside: Vec<_> =
             fs::read_dir(path).expect("readable").map(|one| one.expect("readable").path()).collect();
         inside.sort();

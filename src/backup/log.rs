@@ -29,7 +29,6 @@ pub mod timeline;
 pub mod upkeep;
 
 #[cfg(test)]
-#[path = "../../tests/log/mod.rs"]
 mod tests;
 
 use std::fmt;

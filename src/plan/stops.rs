@@ -393,5 +393,4 @@ fn admission_check(dry_run: Option<&Proposal>, current_pod: Option<&Pod>) -> Che
 }
 
 #[cfg(test)]
-#[path = "../../tests/rules/stops.rs"]
 mod tests;

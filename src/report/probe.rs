@@ -321,5 +321,4 @@ fn failure<'a>(
 }
 
 #[cfg(test)]
-#[path = "../../tests/diagnosis/probe.rs"]
 mod tests;

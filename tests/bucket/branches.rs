@@ -66,7 +66,7 @@ async fn soak_idle_cluster_and_its_clone_get_separate_timelines_after_a_write() 
 #[ignore = "needs etcd and an S3 server: make test-all"]
 async fn change_log_format_1_1_keeps_timeline_origins_restore_choice_and_data() {
     let rig = Rig::new(&versions()[1], 1).await;
-    succeeds(Command::new("cp").args(["-r", "tests/log/1.1/."]).arg(rig.path("data/backups")));
+    succeeds(Command::new("cp").args(["-r", "tests/fixtures/log/1.1/."]).arg(rig.path("data/backups")));
     let (file, own) = (rig.path("stack.toml"), fs::read_to_string(rig.path("stack.toml")).unwrap());
     fs::write(&file, own.replace("etcd-quickstart", "shop").replace("quickstart", "orders")).unwrap();
     let (all, newest) = (rig.backups(&["--timelines"]), rig.backups(&[]).remove(0));

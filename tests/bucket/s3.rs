@@ -197,7 +197,7 @@ async fn s3_endpoint_in_the_stack_file_overrides_the_environment() {
 async fn gzipped_snapshot_is_detected_by_content_regardless_of_its_name() {
     let (server, home) = (server().await, tempfile::tempdir().expect("a folder"));
     let root = env!("CARGO_MANIFEST_DIR");
-    let plain = format!("{root}/tests/log/1/shop_orders-cdf818194e3a8c32-5-20261230T053942Z.db");
+    let plain = format!("{root}/tests/fixtures/log/1/shop_orders-cdf818194e3a8c32-5-20261230T053942Z.db");
     let packed = Command::new("gzip").args(["--stdout", &plain]).output().expect("gzip is there").stdout;
     let plain = fs::read(plain).expect("a snapshot");
     let stack = fs::read_to_string(format!("{root}/stacks/quickstart.toml")).expect("a stack file");

@@ -321,7 +321,7 @@ fn missing_recordings_folder_is_not_treated_as_a_recording_file() {
 fn invalid_canary_stack_file_holds_back_the_other_stacks() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\nmistake = true\n");
-    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json");
+    let recording = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json");
     fs::copy(recording, fleet.path().join("other.json")).expect("copied");
     let line = "apply stacks/eu other.json --auto-approve";
     fleet.says(line, 1, "Held back 1 stack, because `orders` could not be planned.");
@@ -334,8 +334,11 @@ fn invalid_file_or_missing_plan_holds_back_no_stack_without_waves() {
     fleet.says("plan stacks -R --out plans", 1, "2 with errors");
     let (_, said) = fleet.run("apply plans -R");
     assert_eq!(said.matches("contains no plan").count(), 2, "{said}");
-    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
-        .expect("copied");
+    fs::copy(
+        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
+        fleet.path().join("other.json"),
+    )
+    .expect("copied");
     for (rest, holds) in
         [("annotations = { sync-wave = 1 }\n", false), ("wav = 1\n", true), ("[x\nwave = 1\n", true)]
     {
@@ -351,8 +354,11 @@ fn invalid_file_or_missing_plan_holds_back_no_stack_without_waves() {
 #[test]
 fn empty_or_unreadable_file_holds_back_other_stacks_as_a_possible_canary() {
     let fleet = Fleet::new();
-    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
-        .expect("copied");
+    fs::copy(
+        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
+        fleet.path().join("other.json"),
+    )
+    .expect("copied");
     for (file, bytes) in [("a.toml", &b"\xff\xfe\xfd"[..]), ("a.toml", b""), ("a.json", b"{ \"format_ver")] {
         fs::write(fleet.path().join(file), bytes).expect("written");
         fleet.says(&format!("apply {file} other.json --auto-approve"), 1, "Held back 1 stack");
@@ -364,8 +370,11 @@ fn empty_or_unreadable_file_holds_back_other_stacks_as_a_possible_canary() {
 fn message_about_held_back_stacks_suggests_keep_going() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\n");
-    fs::copy(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.4.json"), fleet.path().join("other.json"))
-        .expect("copied");
+    fs::copy(
+        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
+        fleet.path().join("other.json"),
+    )
+    .expect("copied");
     let line = "apply stacks/eu other.json --auto-approve --soak 1m";
     fleet.says(line, 1, "as in an outage, pass --keep-going instead of --soak");
 }

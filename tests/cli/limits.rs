@@ -71,7 +71,7 @@ fn endless(stream: &mut TcpStream, _: &str) -> std::io::Result<()> {
     }
 }
 
-const SAVED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/saved/1.0.json");
+const SAVED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.0.json");
 
 #[test]
 fn endless_files_and_pipes_fail_with_an_error_naming_the_size_limit() {

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::{err, folder, out, run};
 
 /// The saved plan that `tests/plans` reads, too.
-const SAVED: &str = include_str!("../saved/1.0.json");
+const SAVED: &str = include_str!("../fixtures/saved/1.0.json");
 
 #[test]
 fn a_saved_plan_is_shown_without_a_cluster() {

@@ -43,7 +43,7 @@ fn pruned() -> Plan {
 
 /// A stack with a local volume that hibernates under an autoscaler.
 fn emptied() -> Plan {
-    let saved = Saved::read(include_str!("../saved/1.5.json")).expect("a saved plan");
+    let saved = Saved::read(include_str!("../fixtures/saved/1.5.json")).expect("a saved plan");
     saved.made().expect("its plan").plan.clone()
 }
 

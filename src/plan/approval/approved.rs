@@ -142,5 +142,4 @@ fn has_different_snapshot_path(requested: &Restore, run: &Run) -> bool {
 }
 
 #[cfg(test)]
-#[path = "../../../tests/approvals/covers.rs"]
 mod tests;

@@ -109,7 +109,7 @@ mod tests {
 
     fn summary_line(outcome: Outcome) -> String {
         let report = Report { outcome, done: 2, left: vec!["restart".into()] };
-        let saved = Saved::read(include_str!("../../../tests/saved/1.0.json")).unwrap();
+        let saved = Saved::read(include_str!("../../../tests/fixtures/saved/1.0.json")).unwrap();
         let plan = &saved.made().unwrap().plan;
         let lines = render::report_json(&report, plan, Timestamp::UNIX_EPOCH);
         lines.last().unwrap().to_string()

@@ -1,7 +1,7 @@
 //! Works out what is wrong with one member, and defines how much evidence each decision requires.
 //!
 //! The thresholds differ on purpose: the guard needs stronger evidence to delete a PVC than we need to suggest that
-//! to the user. `tests/diagnosis/table.txt` lists the result for each combination of evidence. The pod, the PVC and
+//! to the user. `src/world/roster/diagnosis/table.txt` lists the result for each combination of evidence. The pod, the PVC and
 //! the etcd status are read at different times, so any combination of their states can occur.
 //!
 //! Terms:
@@ -501,5 +501,4 @@ impl Known<'_> {
 }
 
 #[cfg(test)]
-#[path = "../../../tests/diagnosis/table.rs"]
 mod tests;

@@ -110,5 +110,4 @@ impl fmt::Display for Misfit {
 }
 
 #[cfg(test)]
-#[path = "../../../tests/rules/certificates.rs"]
 mod tests;

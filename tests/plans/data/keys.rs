@@ -97,15 +97,15 @@ fn resumed_prefix_restore_suggests_its_snapshot_if_the_revision_was_compacted() 
 
 #[test]
 fn first_stored_formats_with_prefix_restores_round_trip() {
-    let text = include_str!("../../journals/1.4.json");
+    let text = include_str!("../../fixtures/journals/1.4.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());
     assert_eq!(journal.run.unwrap().intended.put_back.unwrap().planned_at, 10);
-    let text = include_str!("../../saved/1.6.json");
+    let text = include_str!("../../fixtures/saved/1.6.json");
     assert_eq!(
         json!(Saved::read(text).unwrap())["content"],
         serde_json::from_str::<Value>(text).unwrap()["content"]
     );
-    let text = include_str!("../../recordings/1.6.json");
+    let text = include_str!("../../fixtures/recordings/1.6.json");
     assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.6\"", "\"1.8\""));
 }

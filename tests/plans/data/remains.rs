@@ -165,15 +165,17 @@ fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
 /// authorities that are given up.
 #[test]
 fn first_stored_formats_with_recovery_state_can_still_be_read() {
-    let journal: Journal = serde_json::from_str(include_str!("../../journals/1.1.json")).unwrap();
-    let recording = Recording::read(include_str!("../../recordings/1.2.json")).unwrap();
+    let journal: Journal = serde_json::from_str(include_str!("../../fixtures/journals/1.1.json")).unwrap();
+    let recording = Recording::read(include_str!("../../fixtures/recordings/1.2.json")).unwrap();
     let Lookup::Found(recorded) = recording.observed().live.journal else { panic!("it has a journal") };
     assert_eq!(journal.format(), "1.1");
     for intended in [journal, recorded].map(|journal| journal.run.unwrap().intended) {
         assert_eq!(intended.read.into_values().collect::<Vec<_>>(), [None, Some(39), None]);
         assert_eq!(intended.reissue, [Side::Peer].into());
     }
-    assert!(Saved::read(include_str!("../../saved/1.2.json")).unwrap().text().contains("read_volumes"));
+    assert!(
+        Saved::read(include_str!("../../fixtures/saved/1.2.json")).unwrap().text().contains("read_volumes")
+    );
     // Older tools can share the stack at all other times.
     assert_eq!(World::founded().journal().format(), "1.0");
 }

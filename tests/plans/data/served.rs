@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::harness::worlds::{NOW, reasons, stack};
 
-const RECORDING: &str = include_str!("../../recordings/1.8.json");
+const RECORDING: &str = include_str!("../../fixtures/recordings/1.8.json");
 
 fn desired() -> Desired {
     stack("[cluster]\nmembers = 1\n")

@@ -225,10 +225,10 @@ fn suggested_resume_command_includes_the_required_allowances() {
 
 #[test]
 fn first_stored_formats_with_finalizers_and_at_risk_pvcs_can_still_be_read() {
-    let live = Recording::read(include_str!("../../recordings/1.5.json")).unwrap().observed().live;
+    let live = Recording::read(include_str!("../../fixtures/recordings/1.5.json")).unwrap().observed().live;
     assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
     assert_eq!(live.claims.found().unwrap()[0].finalizers, [HOLD]);
-    let text = include_str!("../../saved/1.5.json");
+    let text = include_str!("../../fixtures/saved/1.5.json");
     let saved = Saved::read(text).unwrap();
     assert_eq!(saved.made().unwrap().plan.needs().at_risk, ["data-orders-0".to_owned()].into());
     let [stored, again] = [text, &saved.text()].map(|text| serde_json::from_str::<Value>(text).unwrap());

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::harness::worlds::{NOW, World, stack};
 
 /// A file that version 0.1.0 wrote. It must always remain readable.
-const FIRST: &str = include_str!("../../saved/1.0.json");
+const FIRST: &str = include_str!("../../fixtures/saved/1.0.json");
 
 fn made(world: &World) -> Made {
     Made {
@@ -222,7 +222,7 @@ proptest! {
 #[test]
 fn saved_plan_and_recording_in_format_1_1_remain_readable() {
     let read = |file: &str| {
-        let text = std::fs::read_to_string(format!("{}/tests/{file}", env!("CARGO_MANIFEST_DIR")));
+        let text = std::fs::read_to_string(format!("{}/tests/fixtures/{file}", env!("CARGO_MANIFEST_DIR")));
         text.expect("it is checked in")
     };
     let plan = Saved::read(&read("saved/1.1.json")).unwrap();
@@ -233,7 +233,7 @@ fn saved_plan_and_recording_in_format_1_1_remain_readable() {
 
 #[test]
 fn saved_plan_in_format_1_7_is_read_without_loss() {
-    let text = include_str!("../../saved/1.7.json");
+    let text = include_str!("../../fixtures/saved/1.7.json");
     let stored: serde_json::Value = serde_json::from_str(text).unwrap();
     assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
 }
@@ -242,12 +242,12 @@ fn saved_plan_in_format_1_7_is_read_without_loss() {
 fn first_file_formats_with_a_cluster_move_are_read_without_loss() {
     use etcdctl_stack::world::{observed::Journal, recording::Recording};
     let stored = |text| serde_json::from_str::<Value>(text).unwrap();
-    let text = include_str!("../../saved/1.8.json");
+    let text = include_str!("../../fixtures/saved/1.8.json");
     assert_eq!(json!(Saved::read(text).unwrap())["content"], stored(text)["content"]);
-    let text = include_str!("../../journals/1.5.json");
+    let text = include_str!("../../fixtures/journals/1.5.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), stored(text));
     assert!(journal.moving.unwrap().copied.unwrap().position.is_fenced);
-    let text = include_str!("../../recordings/1.7.json");
+    let text = include_str!("../../fixtures/recordings/1.7.json");
     assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.7\"", "\"1.8\""));
 }

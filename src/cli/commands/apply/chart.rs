@@ -213,8 +213,9 @@ mod tests {
         let file = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n[cluster]\nmembers = 1\n";
         let desired = desired(&parse_and_check("orders.toml", file).unwrap().stack);
         // A restore of `monday.db` was killed before its member started, and then the stack was destroyed.
-        let observed =
-            Recording::read(include_str!("../../../../tests/recordings/1.8.json")).unwrap().observed();
+        let observed = Recording::read(include_str!("../../../../tests/fixtures/recordings/1.8.json"))
+            .unwrap()
+            .observed();
         let reason = helm::refused_rollback(&desired, &observed);
         for part in
             ["monday.db", "`etcdctl-stack apply FILE --restore previous`", "`etcdctl-stack apply FILE`"]

@@ -34,7 +34,7 @@ mod tests {
 
     #[test]
     fn resume_flags_omit_pvcs_that_are_already_deleted() {
-        let saved = Saved::read(include_str!("../../../../tests/saved/1.4.json")).unwrap();
+        let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.4.json")).unwrap();
         let step = |cost: Cost| Step { costs: vec![cost], ..Step::new("", Vec::new()) };
         let claim = |name: &str| step(Cost::DataLoss { claim: name.to_owned() });
         let steps = vec![step(Cost::Downtime { member: "a-0".into() }), claim("data-a-2"), claim("data-a-1")];

@@ -106,9 +106,15 @@ fn helm_manifest_decides_whether_flux_still_manages_the_cluster() {
 #[test]
 fn helm_subchart_adoption_is_readable_from_format_1_3_plans_and_recordings() {
     assert!(
-        Saved::read(include_str!("../../../saved/1.3.json")).unwrap().text().contains("take_out_of_release")
+        Saved::read(include_str!("../../../fixtures/saved/1.3.json"))
+            .unwrap()
+            .text()
+            .contains("take_out_of_release")
     );
-    let former =
-        Recording::read(include_str!("../../../recordings/1.3.json")).unwrap().observed().live.former;
+    let former = Recording::read(include_str!("../../../fixtures/recordings/1.3.json"))
+        .unwrap()
+        .observed()
+        .live
+        .former;
     assert_eq!(former, owned_by(None, Some(GitOps::HasLetGo), Some(parent(true))).live.former);
 }

@@ -29,8 +29,8 @@ const APP: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret =
 
 /// The recorded quickstart stack, with these lines added to its file.
 fn planned(more: &str) -> Planned {
-    let text = format!("{}\n{more}", include_str!("../../stacks/quickstart.toml"));
-    let recording = Recording::read(include_str!("../../state/quickstart.json")).unwrap();
+    let text = format!("{}\n{more}", include_str!("../../../stacks/quickstart.toml"));
+    let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();
     let against = Against { file: String::new(), applied_at: None };
     StackFile::of("stack.toml", &text).unwrap().plan_offline(
         recording.observed(),

@@ -14,7 +14,7 @@ use crate::{
 
 /// The last step of a run that was approved as `aaaa`, and a cluster whose journal has that run, unfinished.
 fn interrupted() -> (Plan, Live) {
-    let saved = Saved::read(include_str!("../saved/1.5.json")).expect("a saved plan");
+    let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).expect("a saved plan");
     let plan = Plan {
         digest: Some(Digest("bbbb".to_owned())),
         steps: vec![Step::new("compact", vec![Action::Compact])],
@@ -28,7 +28,8 @@ fn interrupted() -> (Plan, Live) {
         "started_at": Timestamp::UNIX_EPOCH,
     });
     let journal = Journal { run: serde_json::from_value(run).expect("a run"), ..Journal::default() };
-    let recording = Recording::read(include_str!("../recordings/1.5.json")).expect("a recording");
+    let recording =
+        Recording::read(include_str!("../../../../tests/fixtures/recordings/1.5.json")).expect("a recording");
     (plan, Live { journal: Lookup::Found(journal), ..recording.observed().live })
 }
 

@@ -9,7 +9,9 @@ use crate::{
 };
 
 fn quickstart() -> Desired {
-    desired(&parse_and_check("quickstart.toml", include_str!("../../stacks/quickstart.toml")).unwrap().stack)
+    desired(
+        &parse_and_check("quickstart.toml", include_str!("../../../stacks/quickstart.toml")).unwrap().stack,
+    )
 }
 
 #[test]
@@ -26,7 +28,7 @@ fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
 
 #[test]
 fn dry_run_uses_the_lowest_ordinal_whose_pod_is_recreated() {
-    let observed = Recording::read(include_str!("../../state/quickstart.json")).unwrap().observed();
+    let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
     let stop = |ordinal: usize, returns: bool| {
         let name = quickstart().names.member(ordinal);
         Stop { ordinal, name, deletes_pod: true, deletes_claim: false, returns, others_serve: true }

@@ -31,23 +31,15 @@ use etcdctl_stack::{
 use futures::FutureExt;
 use tokio::net::TcpStream;
 
-#[path = "etcd_client/auth.rs"]
 mod auth;
-#[path = "etcd_client/authority.rs"]
 mod authority;
-#[path = "etcd_client/hello.rs"]
 mod hello;
-#[path = "etcd_client/lagging.rs"]
 mod lagging;
-#[path = "etcd_client/metrics.rs"]
 mod metrics;
-#[path = "bucket/port.rs"]
+#[path = "../bucket/port.rs"]
 mod port;
-#[path = "etcd_client/receiver.rs"]
 mod receiver;
-#[path = "etcd_client/sidecar.rs"]
 mod sidecar;
-#[path = "etcd_client/snapshot.rs"]
 mod snapshot;
 
 const SERVER_NAME: &str = "orders-0.orders-peer.shop.svc";

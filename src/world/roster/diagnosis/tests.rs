@@ -129,7 +129,8 @@ fn stack(rest: &str) -> Desired {
 
 /// Any observation: a case replaces all that a diagnosis looks at.
 fn base() -> Observed {
-    let mut observed = Recording::read(include_str!("../recordings/1.4.json")).unwrap().observed();
+    let mut observed =
+        Recording::read(include_str!("../../../../tests/fixtures/recordings/1.4.json")).unwrap().observed();
     observed.live.objects.clear();
     observed
 }

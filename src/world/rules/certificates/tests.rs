@@ -6,7 +6,7 @@ use crate::{value::certificate::Authority, world::recording::Recording};
 
 /// A Secret that trusts these CAs. The first is at the top of its certificate's chain, and `issuer` at the bottom.
 fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
-    let recording = Recording::read(include_str!("../../state/quickstart.json")).unwrap();
+    let recording = Recording::read(include_str!("../../../../state/quickstart.json")).unwrap();
     let (key, mut held) = recording.observed().live.secrets.pop_last().unwrap();
     let facts = held.certificate.as_mut().unwrap().as_mut().unwrap();
     (facts.issuer, facts.signed_by) = (issuer.to_owned(), Some(trusts[0].to_owned()));

@@ -1,6 +1,6 @@
 //! Tests parsing and validating stack files.
 //!
-//! The findings for each `tests/stack_file/<case>.toml` are rendered 100 columns wide without colour,
+//! The findings for each `tests/fixtures/stack_files/<case>.toml` are rendered 100 columns wide without colour,
 //! and compared with `<case>.txt`. Run `UPDATE=1 cargo test --test stack_file` to regenerate the
 //! expected output.
 
@@ -19,9 +19,7 @@ use etcdctl_stack::{
 use miette::{GraphicalReportHandler, GraphicalTheme};
 use serde_json::Value;
 
-#[path = "stack_file/limits.rs"]
 mod limits;
-#[path = "stack_file/shared.rs"]
 mod shared;
 
 fn root() -> &'static Path {
@@ -67,7 +65,7 @@ fn rendered(findings: &[Finding]) -> String {
 
 #[test]
 fn every_stack_file_error_is_shown_at_its_location() {
-    for path in toml_files("tests/stack_file") {
+    for path in toml_files("tests/fixtures/stack_files") {
         let (all, count) = match parse_and_check(file_name(&path), &read(&path)) {
             Ok(checked) => (checked.warnings, "only warnings".to_owned()),
             Err(findings) => (findings.all.clone(), findings.count()),
@@ -79,7 +77,7 @@ fn every_stack_file_error_is_shown_at_its_location() {
 
 #[test]
 fn stack_file_findings_serialize_to_the_expected_json() {
-    let path = root().join("tests/stack_file/five_mistakes.toml");
+    let path = root().join("tests/fixtures/stack_files/five_mistakes.toml");
     let findings = parse_and_check(file_name(&path), &read(&path)).expect_err("it has five mistakes");
     let json = serde_json::to_string_pretty(&findings).expect("findings are plain data");
     compare(&path.with_extension("json"), &format!("{json}\n"));
@@ -96,7 +94,7 @@ fn example_stack_files_are_valid_and_parse_to_the_expected_settings() {
         assert_eq!(warnings, expected, "{name}");
         let json = serde_json::to_string_pretty(&checked.stack).expect("a stack is plain data");
         compare(
-            &root().join("tests/stack_file/checked").join(name).with_extension("json"),
+            &root().join("tests/fixtures/stack_files/checked").join(name).with_extension("json"),
             &format!("{json}\n"),
         );
     }

@@ -48,7 +48,7 @@ struct Stored {
 
 impl Stored {
     fn new() -> Self {
-        Stored::at(Path::new("tests/log/1"))
+        Stored::at(Path::new("tests/fixtures/log/1"))
     }
 
     fn at(folder: &Path) -> Self {
