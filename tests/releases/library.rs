@@ -2,6 +2,8 @@
 //! earlier release still exists with the same type. To move or rename an item, leave a deprecated alias
 //! at its old path.
 //!
+//! Each check is kept once, in the folder of the first release that needed it.
+//!
 //! A line that starts with `// BROKEN` in a release's `library.rs` marks a breaking change that
 //! predates this check and that no alias can fix. Never add such a line.
 

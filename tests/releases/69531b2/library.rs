@@ -1,43 +1,24 @@
 // Written by tests/releases/library. See tests/releases/library.rs for how to read it.
 
 async fn backup() {
-{ use lib::backup; }
 let _: lib::backup::snapshot::Saved = any::<lib::backup::Backup>().saved;
-let _: String = any::<lib::backup::Backup>().member;
 let _: Option<lib::value::member::DataHash> = any::<lib::backup::Backup>().hash;
-let _: Option<String> = <lib::backup::Backup>::differs_from(any::<&lib::backup::Backup>(), any::<&lib::backup::Copy>());
-implements!(lib::backup::Backup: Debug, DeserializeOwned, Serialize);
-let _: i64 = any::<lib::backup::Copy>().revision;
 let _: lib::value::member::DataHash = any::<lib::backup::Copy>().hash;
-implements!(lib::backup::Copy: Clone, Copy, Debug, Eq, PartialEq);
-let _: &Path = any::<lib::backup::Drill>().path;
-let _: Option<i64> = any::<lib::backup::Drill>().revision;
-let _: Duration = any::<lib::backup::Drill>().time;
-implements!(lib::backup::Drill: Clone, Copy, Debug);
-if let lib::backup::Error::Nobody { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::Snapshot { 0: it, .. } = any::<lib::backup::Error>() { let _: lib::backup::snapshot::Error = it; }
 if let lib::backup::Error::Killed { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::Cluster { 0: it, .. } = any::<lib::backup::Error>() { let _: lib::cluster::Error = it; }
-if let lib::backup::Error::Bad { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::Deleted { 0: it, .. } = any::<lib::backup::Error>() { let _: lib::value::object::ObjectKey = it; }
 if let lib::backup::Error::Evicted { 0: it, .. } = any::<lib::backup::Error>() { let _: lib::value::object::ObjectKey = it; }
 if let lib::backup::Error::Evicted { 1: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::NotSent { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::NeedsHelp { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::NotStored { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
-if let lib::backup::Error::NoSecret { 0: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
 if let lib::backup::Error::TooOld { 0: it, .. } = any::<lib::backup::Error>() { let _: lib::value::version::Version = it; }
-if let lib::backup::Error::Late { time: it, .. } = any::<lib::backup::Error>() { let _: Duration = it; }
-if let lib::backup::Error::Late { last: it, .. } = any::<lib::backup::Error>() { let _: String = it; }
-implements!(lib::backup::Error: Debug, Display, Error);
-let _: &[_] = any::<lib::backup::Members>().urls;
 let _: Option<&lib::cluster::Credentials> = any::<lib::backup::Members>().credentials;
 let _: Result<lib::backup::Backup, lib::backup::Error> = <lib::backup::Members>::save(any::<&lib::backup::Members>(), any::<lib::backup::snapshot::Place>(), any::<Timestamp>()).await;
 let _: Result<lib::backup::Copy, lib::clients::etcd::Error> = <lib::backup::Members>::copy(any::<&lib::backup::Members>(), any::<i64>()).await;
-implements!(lib::backup::Members: Debug);
 let _: lib::cluster::Reader = any::<lib::backup::Source>().reader;
 let _: lib::cluster::Writer = any::<lib::backup::Source>().writer;
-let _: &lib::desired::Desired = any::<lib::backup::Source>().desired;
 let _: Result<lib::backup::Copy, lib::backup::Error> = <lib::backup::Source>::drill(any::<&lib::backup::Source>(), any::<lib::backup::Drill>(), any::<&lib::value::object::Object>(), any::<&mut fn(&str) -> ()>()).await;
 let _: () = <lib::backup::Source>::end(any::<&lib::backup::Source>(), any::<&lib::value::object::ObjectKey>()).await;
 let _: Result<lib::backup::Backup, lib::backup::Error> = <lib::backup::Source>::save(any::<&lib::backup::Source>(), any::<&lib::world::observed::Observed>(), any::<&Path>(), any::<Timestamp>()).await;
@@ -121,11 +102,6 @@ let _: Result<lib::backup::snapshot::Saved, lib::backup::snapshot::Error> = lib:
 let _: Result<(), lib::backup::snapshot::Error> = lib::backup::snapshot::send(any::<&lib::clients::etcd::Dial>(), any::<&Path>(), any::<Option<&str>>()).await;
 let _: Result<String, lib::backup::snapshot::Error> = lib::backup::snapshot::sha256(any::<&Path>());
 let _: _ = lib::backup::snapshot::tail(any::<&Path>());
-}
-
-async fn cli() {
-{ use lib::cli; }
-let _: _ = lib::cli::main();
 }
 
 async fn clients() {
@@ -305,66 +281,20 @@ let _: String = lib::clients::progress::watched(any::<Ready<String>>(), any::<fn
 }
 
 async fn cluster() {
-{ use lib::cluster; }
 implements!(lib::cluster::Answers: Clone, Default);
-let _: bool = any::<lib::cluster::Claimed>().holds_a_certificate;
-implements!(lib::cluster::Claimed: Clone, Debug, Eq, PartialEq);
 let _: lib::cluster::Clock = <lib::cluster::Clock>::new(any::<_>());
 let _: Timestamp = <lib::cluster::Clock>::now(any::<&lib::cluster::Clock>());
 let _: Option<String> = <lib::cluster::Clock>::is_wrong(any::<&lib::cluster::Clock>());
 implements!(lib::cluster::Clock: Clone, Debug);
-let _: Result<lib::cluster::Cluster, lib::cluster::Error> = <lib::cluster::Cluster>::connect(any::<&lib::cluster::Connect>()).await;
-let _: &str = <lib::cluster::Cluster>::context(any::<&lib::cluster::Cluster>());
-let _: lib::cluster::Reader = <lib::cluster::Cluster>::reader(any::<&lib::cluster::Cluster>());
-let _: lib::cluster::Writer = <lib::cluster::Cluster>::writer(any::<&lib::cluster::Cluster>());
-implements!(lib::cluster::Cluster: Clone);
-let _: Option<String> = any::<lib::cluster::Connect>().context;
-let _: Option<PathBuf> = any::<lib::cluster::Connect>().kubeconfig;
 let _: Option<lib::cluster::Heard> = any::<lib::cluster::Connect>().heard;
-implements!(lib::cluster::Connect: Clone, Debug, Default);
-let _: String = any::<lib::cluster::Credentials>().ca_pem;
-let _: String = any::<lib::cluster::Credentials>().certificate_pem;
-let _: String = any::<lib::cluster::Credentials>().key_pem;
 let _: Option<lib::clients::pki::Pair> = any::<lib::cluster::Credentials>().next;
-implements!(lib::cluster::Credentials: Clone, Debug);
-if let lib::cluster::Error::Kubeconfig { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
 if let lib::cluster::Error::Context { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Plugin { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Unreachable { server: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Unreachable { reason: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Timeout { seconds: it, .. } = any::<lib::cluster::Error>() { let _: u64 = it; }
-let _: lib::cluster::Error = lib::cluster::Error::Unauthorized;
-if let lib::cluster::Error::Forbidden { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::NamespaceTerminating { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::NotFound { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
 if let lib::cluster::Error::Conflict { 0: it, .. } = any::<lib::cluster::Error>() { let _: Vec<lib::world::observed::Conflict> = it; }
-if let lib::cluster::Error::Stale { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::AlreadyExists { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Invalid { message: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Invalid { fields: it, .. } = any::<lib::cluster::Error>() { let _: Vec<String> = it; }
-if let lib::cluster::Error::Webhook { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Server { 0: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Locked { holder: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-if let lib::cluster::Error::Locked { until: it, .. } = any::<lib::cluster::Error>() { let _: Timestamp = it; }
 if let lib::cluster::Error::Unrenewed { holder: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
 if let lib::cluster::Error::Unrenewed { seconds: it, .. } = any::<lib::cluster::Error>() { let _: u32 = it; }
 if let lib::cluster::Error::NewerJournal { journal: it, .. } = any::<lib::cluster::Error>() { let _: lib::value::object::ObjectKey = it; }
 if let lib::cluster::Error::NewerJournal { format: it, .. } = any::<lib::cluster::Error>() { let _: String = it; }
-let _: bool = <lib::cluster::Error>::is_stale(any::<&lib::cluster::Error>());
-let _: bool = <lib::cluster::Error>::is_ambiguous(any::<&lib::cluster::Error>());
-let _: bool = <lib::cluster::Error>::is_fatal(any::<&lib::cluster::Error>());
-let _: Option<&str> = <lib::cluster::Error>::help(any::<&lib::cluster::Error>());
-implements!(lib::cluster::Error: Clone, Debug, Display, Error, PartialEq);
-let _: lib::cluster::Expect = lib::cluster::Expect::Absent;
-if let lib::cluster::Expect::Present { uid: it, .. } = any::<lib::cluster::Expect>() { let _: String = it; }
-if let lib::cluster::Expect::Present { resource_version: it, .. } = any::<lib::cluster::Expect>() { let _: Option<String> = it; }
-implements!(lib::cluster::Expect: Clone, Debug, Eq, PartialEq);
 { use lib::cluster::Heard; }
-let _: String = any::<lib::cluster::Held>().identity;
-let _: Option<Timestamp> = any::<lib::cluster::Held>().since;
-let _: Timestamp = any::<lib::cluster::Held>().until;
-implements!(lib::cluster::Held: Clone, Debug, Eq, PartialEq);
-implements!(lib::cluster::Lock: Clone, Debug);
 let _: BTreeMap<lib::value::object::ObjectKey, lib::world::observed::Proposal> = <lib::cluster::Reader>::ask_adopting(any::<&lib::cluster::Reader>(), any::<&[lib::value::object::Object]>()).await;
 let _: BTreeMap<lib::value::object::ObjectKey, lib::world::observed::Proposal> = <lib::cluster::Reader>::ask(any::<&lib::cluster::Reader>(), any::<&[lib::value::object::Object]>()).await;
 let _: lib::world::observed::Lookup<lib::world::observed::Former> = <lib::cluster::Reader>::former(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>(), any::<&lib::value::object::Object>()).await;
@@ -372,7 +302,6 @@ let _: Result<lib::world::observed::Lookup<(lib::world::observed::Journal, lib::
 let _: lib::world::observed::Lookup<lib::cluster::Credentials> = <lib::cluster::Reader>::credentials(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>()).await;
 let _: Result<Option<String>, String> = <lib::cluster::Reader>::root_password(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>()).await;
 let _: lib::world::observed::Lookup<lib::cluster::Credentials> = <lib::cluster::Reader>::credentials_in(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>(), any::<&lib::value::object::ObjectKey>()).await;
-let _: Result<Option<lib::cluster::Held>, lib::cluster::Error> = <lib::cluster::Reader>::held(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>()).await;
 let _: lib::world::observed::Lookup<lib::world::observed::LeaseHolder> = <lib::cluster::Reader>::lease(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>()).await;
 let _: Result<lib::world::observed::Neighbours, lib::cluster::Error> = <lib::cluster::Reader>::neighbours(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>(), any::<&[lib::value::object::ObjectKey]>()).await;
 let _: Result<Vec<lib::world::observed::Permission>, lib::cluster::Error> = <lib::cluster::Reader>::permissions_to_delete(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>(), any::<&BTreeSet<lib::value::object::Kind>>()).await;
@@ -397,20 +326,14 @@ let _: Result<lib::value::options::Starts, lib::cluster::Error> = <lib::cluster:
 let _: Result<lib::world::observed::Lookup<Vec<lib::world::observed::Volume>>, lib::cluster::Error> = <lib::cluster::Reader>::volumes(any::<&lib::cluster::Reader>(), any::<&lib::desired::Desired>()).await;
 let _: Result<Vec<lib::world::observed::Permission>, lib::cluster::Error> = <lib::cluster::Reader>::rights_to_delete(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>(), any::<&BTreeSet<lib::value::object::Kind>>()).await;
 let _: Result<Vec<lib::world::observed::Permission>, lib::cluster::Error> = <lib::cluster::Reader>::rights_to_adopt(any::<&lib::cluster::Reader>(), any::<&lib::desired::Names>()).await;
-implements!(lib::cluster::Reader: Clone);
 let _: lib::value::object::Object = any::<lib::cluster::TheirCluster>().stateful_set;
 let _: Vec<lib::value::object::Object> = any::<lib::cluster::TheirCluster>().services;
 let _: Vec<lib::world::observed::Pod> = any::<lib::cluster::TheirCluster>().pods;
 let _: Vec<lib::world::observed::Claim> = any::<lib::cluster::TheirCluster>().claims;
-implements!(lib::cluster::Version: Clone, Debug, Eq, PartialEq);
 let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::adopt(any::<&lib::cluster::Writer>(), any::<&lib::value::object::Object>(), any::<&str>(), any::<Option<&str>>()).await;
 let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::run_in(any::<&lib::cluster::Writer>(), any::<&lib::value::object::ObjectKey>(), any::<&str>(), any::<&str>()).await;
 let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::set_aside(any::<&lib::cluster::Writer>(), any::<&str>(), any::<&str>()).await;
 let _: Result<lib::cluster::Version, lib::cluster::Error> = <lib::cluster::Writer>::write_journal(any::<&lib::cluster::Writer>(), any::<&lib::desired::Names>(), any::<&lib::world::observed::Journal>(), any::<Option<&lib::cluster::Version>>()).await;
-let _: Result<lib::cluster::Lock, lib::cluster::Error> = <lib::cluster::Writer>::lock(any::<&lib::cluster::Writer>(), any::<&lib::desired::Names>(), any::<&str>(), any::<Timestamp>(), any::<u32>(), any::<fn(&str) -> bool>()).await;
-let _: Result<lib::cluster::Lock, lib::cluster::Error> = <lib::cluster::Writer>::break_lock(any::<&lib::cluster::Writer>(), any::<&lib::desired::Names>(), any::<&lib::cluster::Held>(), any::<&str>(), any::<Timestamp>(), any::<u32>()).await;
-let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::renew(any::<&lib::cluster::Writer>(), any::<&mut lib::cluster::Lock>(), any::<Timestamp>()).await;
-let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::unlock(any::<&lib::cluster::Writer>(), any::<lib::cluster::Lock>()).await;
 let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::release(any::<&lib::cluster::Writer>(), any::<&lib::value::object::Object>()).await;
 let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::remove_at(any::<&lib::cluster::Writer>(), any::<&lib::value::object::ObjectKey>(), any::<&str>(), any::<&str>(), any::<&str>()).await;
 let _: Result<lib::value::object::Object, lib::cluster::Error> = <lib::cluster::Writer>::create(any::<&lib::cluster::Writer>(), any::<&lib::value::object::Object>()).await;
@@ -424,19 +347,10 @@ let _: Result<(), lib::cluster::Error> = <lib::cluster::Writer>::annotate(any::<
 let _: Result<lib::cluster::Claimed, lib::cluster::Error> = <lib::cluster::Writer>::claim_secret(any::<&lib::cluster::Writer>(), any::<&lib::value::object::Object>(), any::<Option<&str>>()).await;
 let _: Result<lib::value::object::Object, lib::cluster::Error> = <lib::cluster::Writer>::put_secret(any::<&lib::cluster::Writer>(), any::<&lib::value::object::Object>(), any::<BTreeMap<String, Vec<u8>>>(), any::<&lib::cluster::Claimed>(), any::<&[lib::world::observed::Conflict]>()).await;
 let _: lib::world::observed::Lookup<lib::cluster::Credentials> = <lib::cluster::Writer>::pair(any::<&lib::cluster::Writer>(), any::<&lib::value::object::ObjectKey>()).await;
-implements!(lib::cluster::Writer: Clone);
 }
 
 async fn desired() {
-{ use lib::desired; }
-let _: &&str = &lib::desired::BUCKET_SECRET;
-let _: &[&str; _] = &lib::desired::CERTIFICATE_KEYS;
-let _: &&str = &lib::desired::CLUSTER_ID;
-let _: &u16 = &lib::desired::COPY_PORT;
-let _: lib::stack::Stack = any::<lib::desired::Desired>().stack;
-let _: lib::desired::Names = any::<lib::desired::Desired>().names;
 let _: lib::value::object::Object = any::<lib::desired::Desired>().namespace;
-let _: Vec<lib::desired::SecretRequest> = any::<lib::desired::Desired>().secrets;
 let _: lib::value::object::Object = any::<lib::desired::Desired>().peer_service;
 let _: lib::value::object::Object = any::<lib::desired::Desired>().client_service;
 let _: Option<lib::value::object::Object> = any::<lib::desired::Desired>().budget;
@@ -449,40 +363,19 @@ let _: lib::value::object::Object = any::<lib::desired::Desired>().stateful_set;
 let _: lib::value::object::Object = any::<lib::desired::Desired>().pod;
 let _: Option<lib::value::object::Object> = any::<lib::desired::Desired>().claim;
 let _: Vec<lib::desired::NewDefault> = any::<lib::desired::Desired>().waiting;
-let _: bool = <lib::desired::Desired>::needs_a_node_each(any::<&lib::desired::Desired>());
 let _: lib::value::object::Object = <lib::desired::Desired>::pod_of(any::<&lib::desired::Desired>(), any::<usize>());
 let _: Option<lib::value::object::Object> = <lib::desired::Desired>::claim_of(any::<&lib::desired::Desired>(), any::<usize>());
-let _: bool = <lib::desired::Desired>::uses_tls(any::<&lib::desired::Desired>());
-let _: bool = <lib::desired::Desired>::checks_certificates(any::<&lib::desired::Desired>());
-let _: bool = <lib::desired::Desired>::deletes_claims(any::<&lib::desired::Desired>());
-let _: bool = <lib::desired::Desired>::destroys_claims(any::<&lib::desired::Desired>());
 let _: Vec<&lib::value::object::Object> = <lib::desired::Desired>::objects(any::<&lib::desired::Desired>());
 let _: bool = <lib::desired::Desired>::has(any::<&lib::desired::Desired>(), any::<&lib::value::object::ObjectKey>());
 let _: Vec<&mut lib::value::object::Object> = <lib::desired::Desired>::objects_mut(any::<&mut lib::desired::Desired>());
-implements!(lib::desired::Desired: Clone, Debug, PartialEq);
 let _: &&str = &lib::desired::EDITION_ANNOTATION;
-let _: &&str = &lib::desired::FIELD_MANAGER;
-let _: &&str = &lib::desired::FOLDER;
 let _: &(&str, &str) = &lib::desired::KEPT_FROM_HELM;
-let _: &&str = &lib::desired::MANAGED_BY;
-let _: String = any::<lib::desired::Names>().stack;
-let _: String = any::<lib::desired::Names>().namespace;
-let _: String = any::<lib::desired::Names>().domain;
-let _: lib::stack::Ports = any::<lib::desired::Names>().ports;
-let _: bool = any::<lib::desired::Names>().peer_tls;
-let _: Option<String> = any::<lib::desired::Names>().authority;
-let _: lib::stack::Existing = any::<lib::desired::Names>().existing;
-let _: lib::stack::Inherited = any::<lib::desired::Names>().inherited;
-let _: bool = any::<lib::desired::Names>().data_in_pods;
-let _: lib::desired::Names = <lib::desired::Names>::of(any::<&lib::stack::Stack>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::namespace_key(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::stateful_set(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::client_service(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::peer_service(any::<&lib::desired::Names>());
-let _: &str = <lib::desired::Names>::data_folder(any::<&lib::desired::Names>());
 let _: lib::value::member::DataPlace = <lib::desired::Names>::data_place(any::<&lib::desired::Names>());
 let _: Option<(lib::value::object::ObjectKey, &str)> = <lib::desired::Names>::root_password(any::<&lib::desired::Names>());
-let _: BTreeMap<String, String> = <lib::desired::Names>::selector(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::network_policy(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::defragment(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::backup(any::<&lib::desired::Names>());
@@ -504,17 +397,9 @@ let _: lib::value::object::ObjectKey = <lib::desired::Names>::user_secret(any::<
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::journal(any::<&lib::desired::Names>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::lease(any::<&lib::desired::Names>());
 let _: bool = <lib::desired::Names>::may_make(any::<&lib::desired::Names>(), any::<&lib::value::object::ObjectKey>());
-let _: String = <lib::desired::Names>::member(any::<&lib::desired::Names>(), any::<usize>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::pod(any::<&lib::desired::Names>(), any::<usize>());
 let _: lib::value::object::ObjectKey = <lib::desired::Names>::claim(any::<&lib::desired::Names>(), any::<usize>());
-let _: String = <lib::desired::Names>::holder(any::<&lib::desired::Names>(), any::<usize>());
-let _: String = <lib::desired::Names>::host(any::<&lib::desired::Names>(), any::<usize>());
-let _: String = <lib::desired::Names>::peer_url(any::<&lib::desired::Names>(), any::<usize>());
-let _: [String; _] = <lib::desired::Names>::both_peer_urls(any::<&lib::desired::Names>(), any::<usize>());
-let _: Option<usize> = <lib::desired::Names>::ordinal_of(any::<&lib::desired::Names>(), any::<&str>());
 let _: Option<usize> = <lib::desired::Names>::ordinal(any::<&lib::desired::Names>(), any::<&lib::value::member::Member>());
-let _: Option<usize> = <lib::desired::Names>::ordinal_named(any::<&lib::desired::Names>(), any::<&str>());
-implements!(lib::desired::Names: Clone, Debug, Eq, PartialEq);
 let _: lib::desired::NewDefault = lib::desired::NewDefault::Memory;
 let _: lib::desired::NewDefault = lib::desired::NewDefault::Protection;
 let _: lib::desired::NewDefault = lib::desired::NewDefault::StartupProbe;
@@ -522,35 +407,15 @@ let _: lib::desired::NewDefault = lib::desired::NewDefault::DataFolder;
 let _: lib::desired::NewDefault = lib::desired::NewDefault::PeerAddresses;
 let _: &str = <lib::desired::NewDefault>::subject(any::<lib::desired::NewDefault>());
 implements!(lib::desired::NewDefault: Clone, Copy, Debug, Eq, Ord, PartialEq);
-let _: &usize = &lib::desired::ORDINALS;
-let _: &&str = &lib::desired::PROGRAM;
 let _: &[(&str, &str); _] = &lib::desired::PROTECTION;
-let _: &u16 = &lib::desired::RECEIVER;
-let _: &&str = &lib::desired::SCHEDULED;
-let _: &&str = &lib::desired::SHARED;
-let _: &&str = &lib::desired::SNAPSHOT;
-let _: &&str = &lib::desired::SNAPSHOT_LABEL;
-let _: &&str = &lib::desired::STACK_LABEL;
 let _: lib::value::object::Object = any::<lib::desired::SecretRequest>().object;
 let _: lib::value::certificate::Request = any::<lib::desired::SecretRequest>().request;
 let _: Option<lib::value::object::ObjectKey> = any::<lib::desired::SecretRequest>().authority;
 let _: Option<lib::value::object::ObjectKey> = any::<lib::desired::SecretRequest>().copy_of;
-implements!(lib::desired::SecretRequest: Clone, Debug, PartialEq);
-let _: lib::desired::Shows = lib::desired::Shows::Plain;
-let _: lib::desired::Shows = lib::desired::Shows::Tls;
-let _: lib::desired::Shows = lib::desired::Shows::Certificate;
-implements!(lib::desired::Shows: Clone, Copy, Debug, Display, Eq, Ord, PartialEq);
-let _: lib::desired::Window = lib::desired::Window::Sealed;
-let _: lib::desired::Window = lib::desired::Window::Founding;
-if let lib::desired::Window::Joining { ordinal: it, .. } = any::<lib::desired::Window>() { let _: usize = it; }
-if let lib::desired::Window::Joining { members: it, .. } = any::<lib::desired::Window>() { let _: Vec<usize> = it; }
 let _: Option<lib::desired::Window> = <lib::desired::Window>::read(any::<&lib::desired::Names>(), any::<&lib::value::object::Object>());
-implements!(lib::desired::Window: Clone, Debug, Eq, PartialEq);
 let _: Option<BTreeSet<lib::desired::Shows>> = lib::desired::accepted_clients(any::<&lib::value::object::Object>());
 let _: Option<&str> = lib::desired::data_folder(any::<&lib::value::object::Object>());
-let _: lib::desired::Desired = lib::desired::desired(any::<&lib::stack::Stack>());
 let _: lib::value::object::Object = lib::desired::drill_pod(any::<&lib::stack::Stack>(), any::<&lib::desired::Names>(), any::<&str>());
-let _: bool = lib::desired::enables_auth(any::<&str>());
 let _: lib::value::object::Object = lib::desired::for_snapshot(any::<lib::value::object::Object>(), any::<&str>());
 { use lib::desired::guard; }
 let _: Result<lib::stack::Stack, String> = lib::desired::guard::approved(any::<&str>(), any::<&lib::value::object::Object>());
@@ -562,7 +427,6 @@ let _: BTreeMap<String, String> = lib::desired::missing_protection(any::<&Value>
 let _: usize = lib::desired::must_stay_up(any::<&lib::desired::Names>(), any::<usize>());
 let _: BTreeMap<String, String> = lib::desired::protected(any::<BTreeMap<String, String>>());
 let _: lib::value::object::Object = lib::desired::restore_pod(any::<&lib::stack::Stack>(), any::<&lib::desired::Names>(), any::<usize>());
-let _: String = lib::desired::restored_folder(any::<&str>());
 let _: lib::value::object::ObjectKey = lib::desired::restorer(any::<&lib::desired::Names>());
 let _: () = lib::desired::stay_kept_from_helm(any::<&mut lib::value::object::Object>(), any::<&lib::value::object::Object>());
 let _: Option<&str> = lib::desired::token(any::<&lib::value::object::Object>());
@@ -573,7 +437,6 @@ let _: Option<lib::value::object::Object> = lib::desired::without_clients(any::<
 }
 
 async fn dial() {
-{ use lib::dial; }
 let _: Option<lib::cluster::Credentials> = any::<lib::dial::Operator>().credentials;
 let _: Option<String> = any::<lib::dial::Operator>().password;
 implements!(lib::dial::Operator: Clone, Debug, Default);
@@ -735,19 +598,6 @@ let _: lib::engine::observe::Planned = <lib::engine::stack_file::StackFile>::pla
 implements!(lib::engine::stack_file::StackFile: Clone, Debug);
 }
 
-async fn last_words() {
-{ use lib::last_words; }
-let _: lib::last_words::Loss = lib::last_words::Loss::VolumeEmpty;
-let _: lib::last_words::Loss = lib::last_words::Loss::VolumeBehind;
-let _: lib::last_words::Loss = lib::last_words::Loss::DatabaseGone;
-let _: lib::last_words::Loss = lib::last_words::Loss::Damaged;
-let _: lib::last_words::Loss = lib::last_words::Loss::RemovedFromCluster;
-implements!(lib::last_words::Loss: Clone, Copy, Debug, Eq, PartialEq);
-let _: Option<lib::last_words::Loss> = lib::last_words::loss(any::<&str>());
-let _: Option<&str> = lib::last_words::meaning(any::<&str>());
-let _: String = lib::last_words::said(any::<&str>());
-}
-
 async fn output() {
 { use lib::output; }
 { use lib::output::plan_file; }
@@ -867,296 +717,76 @@ let _: String = lib::output::render::when(any::<Timestamp>());
 }
 
 async fn plan() {
-{ use lib::plan; }
-let _: lib::plan::Subject = any::<lib::plan::AccessChange>().of;
-let _: Option<lib::plan::Verb> = any::<lib::plan::AccessChange>().verb;
-let _: Vec<String> = any::<lib::plan::AccessChange>().detail;
-implements!(lib::plan::AccessChange: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 if let lib::plan::Action::CreateNamespace { object: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
 if let lib::plan::Action::Issue { object: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
 if let lib::plan::Action::Issue { request: it, .. } = any::<lib::plan::Action>() { let _: lib::value::certificate::Request = it; }
 if let lib::plan::Action::Issue { authority: it, .. } = any::<lib::plan::Action>() { let _: Option<lib::value::object::ObjectKey> = it; }
 if let lib::plan::Action::Issue { writes: it, .. } = any::<lib::plan::Action>() { let _: lib::value::certificate::Writes = it; }
-if let lib::plan::Action::Issue { reason: it, .. } = any::<lib::plan::Action>() { let _: lib::plan::IssueReason = it; }
-if let lib::plan::Action::Issue { expects: it, .. } = any::<lib::plan::Action>() { let _: lib::plan::Expects = it; }
 if let lib::plan::Action::Issue { take: it, .. } = any::<lib::plan::Action>() { let _: Vec<lib::world::observed::Conflict> = it; }
 if let lib::plan::Action::Apply { object: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
-if let lib::plan::Action::Apply { expects: it, .. } = any::<lib::plan::Action>() { let _: lib::plan::Expects = it; }
-if let lib::plan::Action::Apply { fill: it, .. } = any::<lib::plan::Action>() { let _: Vec<lib::plan::Fill> = it; }
 if let lib::plan::Action::Apply { take: it, .. } = any::<lib::plan::Action>() { let _: Vec<lib::world::observed::Conflict> = it; }
 if let lib::plan::Action::Adopt { object: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
-if let lib::plan::Action::Adopt { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::Adopt { from: it, .. } = any::<lib::plan::Action>() { let _: Vec<lib::value::field::takeover::Predecessor> = it; }
 if let lib::plan::Action::RemoveField { key: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::ObjectKey = it; }
-if let lib::plan::Action::RemoveField { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::RemoveField { field: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::RemoveField { managers: it, .. } = any::<lib::plan::Action>() { let _: BTreeSet<String> = it; }
 if let lib::plan::Action::AdoptCluster { cluster_id: it, .. } = any::<lib::plan::Action>() { let _: lib::value::member::Id = it; }
-if let lib::plan::Action::SetAside { namespace: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::SetAside { release: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::TakeOutOfRelease { namespace: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::TakeOutOfRelease { release: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::TakeOutOfRelease { objects: it, .. } = any::<lib::plan::Action>() { let _: BTreeSet<String> = it; }
-if let lib::plan::Action::DisarmStopHook { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::DisarmStopHook { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-let _: lib::plan::Action = lib::plan::Action::BeginFounding;
-let _: lib::plan::Action = lib::plan::Action::RecordCluster;
-if let lib::plan::Action::AddLearner { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::AddLearner { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::AddLearner { peer_url: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Promote { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::Promote { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Promote { peer_url: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-let _: lib::plan::Action = lib::plan::Action::Snapshot;
-if let lib::plan::Action::SaveSurvivors { ordinals: it, .. } = any::<lib::plan::Action>() { let _: Vec<usize> = it; }
 if let lib::plan::Action::ReadVolumes { pods: it, .. } = any::<lib::plan::Action>() { let _: BTreeMap<String, lib::value::object::Object> = it; }
 if let lib::plan::Action::ReadVolumes { after_survivors: it, .. } = any::<lib::plan::Action>() { let _: bool = it; }
 if let lib::plan::Action::ReadVolumes { newest: it, .. } = any::<lib::plan::Action>() { let _: Option<lib::plan::NewestSnapshot> = it; }
-if let lib::plan::Action::RemoveMember { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::RemoveMember { peer_url: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::RemoveMember { id: it, .. } = any::<lib::plan::Action>() { let _: Option<lib::value::member::Id> = it; }
-if let lib::plan::Action::RemoveMember { hand_over: it, .. } = any::<lib::plan::Action>() { let _: Vec<usize> = it; }
-if let lib::plan::Action::ForgetMember { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::DeleteClaim { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::DeleteClaim { claim: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::DeleteClaim { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::Delete { key: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::ObjectKey = it; }
-if let lib::plan::Action::Delete { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::StopMembers { object: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
-if let lib::plan::Action::StopMembers { expects: it, .. } = any::<lib::plan::Action>() { let _: lib::plan::Expects = it; }
 if let lib::plan::Action::StopMembers { take: it, .. } = any::<lib::plan::Action>() { let _: Vec<lib::world::observed::Conflict> = it; }
 if let lib::plan::Action::StageSnapshot { snapshot: it, .. } = any::<lib::plan::Action>() { let _: lib::plan::SnapshotFile = it; }
 if let lib::plan::Action::StageSnapshot { pod: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
-if let lib::plan::Action::Restore { snapshot: it, .. } = any::<lib::plan::Action>() { let _: Option<lib::plan::SnapshotFile> = it; }
 if let lib::plan::Action::Restore { claim: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
 if let lib::plan::Action::Restore { pod: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
-if let lib::plan::Action::EndPods { ordinals: it, .. } = any::<lib::plan::Action>() { let _: Vec<usize> = it; }
-if let lib::plan::Action::RestartTogether { ordinals: it, .. } = any::<lib::plan::Action>() { let _: Vec<usize> = it; }
 if let lib::plan::Action::Release { key: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::ObjectKey = it; }
-if let lib::plan::Action::Release { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-let _: lib::plan::Action = lib::plan::Action::DeleteRecords;
 if let lib::plan::Action::DeleteNamespace { key: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::ObjectKey = it; }
-if let lib::plan::Action::DeleteNamespace { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Empty { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::Empty { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Empty { claim_uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Restart { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::Restart { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Restart { pod_uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Restart { why: it, .. } = any::<lib::plan::Action>() { let _: lib::plan::RestartReason = it; }
-if let lib::plan::Action::Restart { hand_over: it, .. } = any::<lib::plan::Action>() { let _: Vec<usize> = it; }
 if let lib::plan::Action::Orphan { key: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::ObjectKey = it; }
-if let lib::plan::Action::Orphan { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Orphan { replicas: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::Grow { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::Grow { claim: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Grow { uid: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::Grow { size: it, .. } = any::<lib::plan::Action>() { let _: lib::value::quantity::Quantity = it; }
 if let lib::plan::Action::ProtectClaim { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
 if let lib::plan::Action::ProtectClaim { claim: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::CreatePod { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
 if let lib::plan::Action::CreatePod { claim: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
 if let lib::plan::Action::CreatePod { pod: it, .. } = any::<lib::plan::Action>() { let _: lib::value::object::Object = it; }
-if let lib::plan::Action::StartAgain { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::StartAgain { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::StartAgain { peer_url: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::SetPeerUrls { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::SetPeerUrls { peer_urls: it, .. } = any::<lib::plan::Action>() { let _: Vec<String> = it; }
 if let lib::plan::Action::ChangeAuth { change: it, .. } = any::<lib::plan::Action>() { let _: lib::value::access::Change = it; }
 if let lib::plan::Action::ChangeAuth { password: it, .. } = any::<lib::plan::Action>() { let _: Option<lib::value::access::SecretVersion> = it; }
-if let lib::plan::Action::Downgrade { to: it, .. } = any::<lib::plan::Action>() { let _: Option<String> = it; }
-let _: lib::plan::Action = lib::plan::Action::FlushLogs;
-let _: lib::plan::Action = lib::plan::Action::Compact;
-if let lib::plan::Action::Defragment { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::Defragment { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::Defragment { hand_over: it, .. } = any::<lib::plan::Action>() { let _: Vec<usize> = it; }
-let _: lib::plan::Action = lib::plan::Action::Disarm;
-if let lib::plan::Action::RecordMember { ordinal: it, .. } = any::<lib::plan::Action>() { let _: usize = it; }
-if let lib::plan::Action::RecordMember { name: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
-if let lib::plan::Action::RecordMember { peer_url: it, .. } = any::<lib::plan::Action>() { let _: String = it; }
 if let lib::plan::Action::RecordMember { claim: it, .. } = any::<lib::plan::Action>() { let _: Option<lib::value::object::Object> = it; }
-implements!(lib::plan::Action: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-let _: String = any::<lib::plan::Against>().file;
-let _: Option<Timestamp> = any::<lib::plan::Against>().applied_at;
-implements!(lib::plan::Against: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: String = any::<lib::plan::Approval>().digest;
 let _: Option<lib::plan::SavedApproval> = any::<lib::plan::Approval>().saved;
 implements!(lib::plan::Approval: Clone, Debug);
-let _: u32 = any::<lib::plan::Basis>().semantics;
-let _: String = any::<lib::plan::Basis>().stack;
-let _: String = any::<lib::plan::Basis>().asked_for;
-let _: String = any::<lib::plan::Basis>().cluster;
 let _: BTreeMap<lib::value::object::ObjectKey, String> = any::<lib::plan::Basis>().objects;
-let _: BTreeMap<String, String> = any::<lib::plan::Basis>().claims;
 let _: BTreeMap<lib::value::object::ObjectKey, String> = any::<lib::plan::Basis>().foreign;
-let _: String = any::<lib::plan::Basis>().members;
-let _: String = any::<lib::plan::Basis>().steps;
-implements!(lib::plan::Basis: Clone, Debug, Default, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: usize = any::<lib::plan::BeforeAfter>().before;
-let _: usize = any::<lib::plan::BeforeAfter>().after;
-implements!(lib::plan::BeforeAfter: Clone, Copy, Debug, Default, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::plan::Blocked>().code;
-let _: String = any::<lib::plan::Blocked>().reason;
-let _: Vec<lib::plan::Fact> = any::<lib::plan::Blocked>().facts;
-let _: Option<String> = any::<lib::plan::Blocked>().help;
-let _: Option<Box<str>> = any::<lib::plan::Blocked>().key;
-let _: Option<Box<lib::plan::Contested>> = any::<lib::plan::Blocked>().contested;
-let _: lib::plan::Blocked = <lib::plan::Blocked>::new(any::<&str>(), any::<String>(), any::<String>());
-implements!(lib::plan::Blocked: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: lib::value::object::ObjectKey = any::<lib::plan::Change>().key;
-let _: lib::plan::Verb = any::<lib::plan::Change>().verb;
-let _: lib::plan::Confidence = any::<lib::plan::Change>().confidence;
-let _: Option<Value> = any::<lib::plan::Change>().before;
-let _: Value = any::<lib::plan::Change>().after;
-let _: Value = any::<lib::plan::Change>().wanted;
-let _: Vec<lib::plan::FieldChange> = any::<lib::plan::Change>().fields;
-let _: Vec<String> = any::<lib::plan::Change>().notes;
 let _: Vec<lib::value::field::takeover::Predecessor> = any::<lib::plan::Change>().adopting;
-implements!(lib::plan::Change: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-let _: String = any::<lib::plan::Check>().name;
-let _: lib::plan::Outcome = any::<lib::plan::Check>().outcome;
-let _: String = any::<lib::plan::Check>().detail;
-implements!(lib::plan::Check: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: lib::plan::Confidence = lib::plan::Confidence::Verified;
-let _: lib::plan::Confidence = lib::plan::Confidence::Predicted;
-implements!(lib::plan::Confidence: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: Vec<String> = any::<lib::plan::Consent>().data_loss;
 let _: Vec<lib::value::object::Named> = any::<lib::plan::Consent>().delete;
-let _: Vec<String> = any::<lib::plan::Consent>().downtime;
-let _: bool = any::<lib::plan::Consent>().rollback;
-let _: bool = <lib::plan::Consent>::is_empty(any::<&lib::plan::Consent>());
-let _: Vec<String> = <lib::plan::Consent>::flags(any::<&lib::plan::Consent>());
-implements!(lib::plan::Consent: Clone, Debug, Default, Eq, PartialEq);
 let _: lib::value::object::ObjectKey = any::<lib::plan::Contested>().object;
-let _: String = any::<lib::plan::Contested>().field;
-let _: Vec<Value> = any::<lib::plan::Contested>().path;
-let _: Option<Value> = any::<lib::plan::Contested>().yours;
-let _: Option<Value> = any::<lib::plan::Contested>().theirs;
-let _: String = any::<lib::plan::Contested>().manager;
-let _: Option<String> = any::<lib::plan::Contested>().subresource;
-let _: Option<String> = any::<lib::plan::Contested>().time;
-let _: Option<String> = any::<lib::plan::Contested>().meaning;
-implements!(lib::plan::Contested: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-if let lib::plan::Cost::Restart { member: it, .. } = any::<lib::plan::Cost>() { let _: String = it; }
-if let lib::plan::Cost::Downtime { member: it, .. } = any::<lib::plan::Cost>() { let _: String = it; }
-let _: lib::plan::Cost = lib::plan::Cost::Rollback;
-if let lib::plan::Cost::DataLoss { claim: it, .. } = any::<lib::plan::Cost>() { let _: String = it; }
 if let lib::plan::Cost::Deletion { object: it, .. } = any::<lib::plan::Cost>() { let _: lib::value::object::Named = it; }
-implements!(lib::plan::Cost: Clone, Debug, DeserializeOwned, Eq, Ord, PartialEq, Serialize);
-let _: usize = any::<lib::plan::Counts>().create;
-let _: usize = any::<lib::plan::Counts>().change;
-let _: usize = any::<lib::plan::Counts>().recreate;
-let _: usize = any::<lib::plan::Counts>().release;
-let _: usize = any::<lib::plan::Counts>().delete;
-implements!(lib::plan::Counts: Clone, Copy, Debug, Default, Eq, PartialEq);
-let _: &&str = &lib::plan::DATA_GONE;
-let _: String = any::<lib::plan::Digest>().0;
-let _: lib::plan::Digest = <lib::plan::Digest>::of(any::<&lib::plan::Basis>());
-let _: String = <lib::plan::Digest>::short(any::<&lib::plan::Digest>());
-let _: Vec<lib::plan::Part> = <lib::plan::Digest>::differs(any::<&lib::plan::Digest>(), any::<&str>());
-implements!(lib::plan::Digest: Clone, Debug, DeserializeOwned, Eq, Ord, PartialEq, Serialize);
-let _: Vec<lib::plan::Drifted> = any::<lib::plan::Drift>().fields;
 let _: Vec<lib::value::object::ObjectKey> = any::<lib::plan::Drift>().gone;
 let _: Vec<lib::value::member::Member> = any::<lib::plan::Drift>().added;
-let _: Vec<String> = any::<lib::plan::Drift>().removed;
-let _: Vec<lib::plan::AccessChange> = any::<lib::plan::Drift>().access;
-let _: Vec<String> = any::<lib::plan::Drift>().unread;
-let _: usize = <lib::plan::Drift>::by_others(any::<&lib::plan::Drift>());
-let _: usize = <lib::plan::Drift>::count(any::<&lib::plan::Drift>());
-let _: bool = <lib::plan::Drift>::is_none(any::<&lib::plan::Drift>());
-implements!(lib::plan::Drift: Clone, Debug, Default, PartialEq);
 let _: lib::value::object::ObjectKey = any::<lib::plan::Drifted>().object;
-let _: String = any::<lib::plan::Drifted>().path;
-let _: Option<Value> = any::<lib::plan::Drifted>().applied;
-let _: Option<Value> = any::<lib::plan::Drifted>().now;
-let _: Option<lib::plan::SetBy> = any::<lib::plan::Drifted>().by;
-implements!(lib::plan::Drifted: Clone, Debug, PartialEq);
-let _: lib::plan::Ending = lib::plan::Ending::Destroy;
-let _: lib::plan::Ending = lib::plan::Ending::Release;
 let _: &lib::plan::Ending = &<lib::plan::Ending>::Forget;
-implements!(lib::plan::Ending: Clone, Copy, Debug, DeserializeOwned, Eq, Ord, PartialEq, Serialize);
 let _: lib::value::member::Id = any::<lib::plan::Etcd>().cluster_id;
 let _: Vec<lib::value::member::Member> = any::<lib::plan::Etcd>().members;
-let _: Vec<String> = any::<lib::plan::Etcd>().healthy;
-let _: bool = any::<lib::plan::Etcd>().has_quorum;
-let _: Option<String> = any::<lib::plan::Etcd>().leader;
 let _: Vec<lib::value::member::Alarm> = any::<lib::plan::Etcd>().alarms;
-let _: i64 = any::<lib::plan::Etcd>().db_size;
-let _: u64 = any::<lib::plan::Etcd>().quota;
-let _: Option<u64> = any::<lib::plan::Etcd>().running_quota;
-let _: Option<String> = any::<lib::plan::Etcd>().oldest_version;
-implements!(lib::plan::Etcd: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: lib::plan::Expects = lib::plan::Expects::Absent;
-if let lib::plan::Expects::Uid { 0: it, .. } = any::<lib::plan::Expects>() { let _: String = it; }
-let _: lib::plan::Expects = lib::plan::Expects::MadeBefore;
-implements!(lib::plan::Expects: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::plan::Fact>().label;
-let _: String = any::<lib::plan::Fact>().text;
 let _: &&str = &<lib::plan::Fact>::COMMAND;
-implements!(lib::plan::Fact: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::plan::FieldChange>().path;
-let _: Option<Value> = any::<lib::plan::FieldChange>().before;
-let _: Option<Value> = any::<lib::plan::FieldChange>().after;
-let _: lib::plan::Source = any::<lib::plan::FieldChange>().source;
-implements!(lib::plan::FieldChange: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-let _: lib::plan::Fill = lib::plan::Fill::NewToken;
-let _: lib::plan::Fill = lib::plan::Fill::LiveToken;
-let _: lib::plan::Fill = lib::plan::Fill::ClusterId;
-let _: lib::plan::Fill = lib::plan::Fill::DataFolder;
-implements!(lib::plan::Fill: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: lib::value::object::ObjectKey = any::<lib::plan::Foreign>().key;
-let _: String = any::<lib::plan::Foreign>().uid;
-let _: String = any::<lib::plan::Foreign>().field;
-let _: Vec<Value> = any::<lib::plan::Foreign>().path;
-let _: String = any::<lib::plan::Foreign>().manager;
-let _: String = any::<lib::plan::Foreign>().operation;
-let _: Option<String> = any::<lib::plan::Foreign>().time;
-let _: Option<Value> = any::<lib::plan::Foreign>().value;
-let _: String = any::<lib::plan::Foreign>().fingerprint;
-let _: bool = any::<lib::plan::Foreign>().removable;
-let _: bool = any::<lib::plan::Foreign>().tolerated;
-let _: bool = any::<lib::plan::Foreign>().lost;
-let _: Option<String> = any::<lib::plan::Foreign>().danger;
 let _: lib::value::field::Owned = <lib::plan::Foreign>::owned(any::<&lib::plan::Foreign>());
-let _: bool = <lib::plan::Foreign>::blocks(any::<&lib::plan::Foreign>());
-implements!(lib::plan::Foreign: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
 { use lib::plan::Guard; }
-let _: BTreeSet<String> = any::<lib::plan::Intent>().replace;
-let _: bool = any::<lib::plan::Intent>().restart;
 let _: BTreeSet<lib::value::certificate::Side> = any::<lib::plan::Intent>().rotate;
-let _: bool = any::<lib::plan::Intent>().retire;
 let _: bool = any::<lib::plan::Intent>().allow_new_certificates;
 let _: BTreeSet<lib::value::member::Id> = any::<lib::plan::Intent>().remove;
 let _: BTreeSet<lib::value::field::Owned> = any::<lib::plan::Intent>().take;
 let _: BTreeSet<lib::value::object::Named> = any::<lib::plan::Intent>().adopt;
-let _: Option<lib::plan::Ending> = any::<lib::plan::Intent>().end;
 let _: BTreeSet<lib::value::object::Named> = any::<lib::plan::Intent>().delete;
-let _: bool = any::<lib::plan::Intent>().maintain;
-let _: Option<lib::plan::Restore> = any::<lib::plan::Intent>().restore;
-let _: bool = any::<lib::plan::Intent>().skip_snapshot;
 let _: bool = any::<lib::plan::Intent>().stop_first;
-let _: bool = any::<lib::plan::Intent>().abandon;
-let _: bool = any::<lib::plan::Intent>().verify;
 let _: Option<lib::plan::Scope> = any::<lib::plan::Intent>().scope;
 let _: Option<&lib::world::observed::journal::Run> = <lib::plan::Intent>::unfinished_run(any::<&lib::plan::Intent>(), any::<&lib::world::observed::Live>());
 let _: bool = <lib::plan::Intent>::repeats(any::<&lib::plan::Intent>(), any::<&lib::world::observed::Intended>());
 let _: Option<&lib::world::observed::journal::Run> = <lib::plan::Intent>::goes_on_with(any::<&lib::plan::Intent>(), any::<&lib::world::observed::Live>());
-implements!(lib::plan::Intent: Clone, Debug, Default, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: lib::plan::IssueReason = lib::plan::IssueReason::Missing;
-if let lib::plan::IssueReason::Expiring { 0: it, .. } = any::<lib::plan::IssueReason>() { let _: i64 = it; }
-if let lib::plan::IssueReason::NotYet { 0: it, .. } = any::<lib::plan::IssueReason>() { let _: Timestamp = it; }
-let _: lib::plan::IssueReason = lib::plan::IssueReason::Authority;
-if let lib::plan::IssueReason::Rotation { 0: it, .. } = any::<lib::plan::IssueReason>() { let _: String = it; }
-if let lib::plan::IssueReason::Names { 0: it, .. } = any::<lib::plan::IssueReason>() { let _: String = it; }
-if let lib::plan::IssueReason::Broken { 0: it, .. } = any::<lib::plan::IssueReason>() { let _: String = it; }
-implements!(lib::plan::IssueReason: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: &&str = &lib::plan::MISSING_RIGHTS;
-let _: &&str = &lib::plan::NO_QUORUM;
-let _: BTreeSet<String> = any::<lib::plan::Needs>().data_loss;
 let _: BTreeSet<lib::value::object::Named> = any::<lib::plan::Needs>().delete;
-let _: BTreeSet<String> = any::<lib::plan::Needs>().downtime;
-let _: bool = any::<lib::plan::Needs>().rollback;
-implements!(lib::plan::Needs: Clone, Debug, Default, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: String = any::<lib::plan::NewestSnapshot>().path;
 let _: i64 = any::<lib::plan::NewestSnapshot>().revision;
 implements!(lib::plan::NewestSnapshot: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
@@ -1167,63 +797,14 @@ if let lib::plan::NotApproved::CarriedOut { at: it, .. } = any::<lib::plan::NotA
 let _: lib::plan::NotApproved = lib::plan::NotApproved::Changed;
 if let lib::plan::NotApproved::Added { 0: it, .. } = any::<lib::plan::NotApproved>() { let _: Vec<String> = it; }
 implements!(lib::plan::NotApproved: Clone, Debug, Eq, PartialEq);
-let _: lib::plan::Outcome = lib::plan::Outcome::Pass;
-let _: lib::plan::Outcome = lib::plan::Outcome::Fail;
-let _: lib::plan::Outcome = lib::plan::Outcome::Unchecked;
-implements!(lib::plan::Outcome: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: BTreeSet<usize> = any::<lib::plan::Outlived>().refusing;
-let _: BTreeSet<usize> = any::<lib::plan::Outlived>().soon;
-implements!(lib::plan::Outlived: Debug, Default, Eq, PartialEq);
-let _: lib::plan::Part = lib::plan::Part::Semantics;
-let _: lib::plan::Part = lib::plan::Part::Stack;
-let _: lib::plan::Part = lib::plan::Part::AskedFor;
-let _: lib::plan::Part = lib::plan::Part::Cluster;
-let _: lib::plan::Part = lib::plan::Part::Objects;
-let _: lib::plan::Part = lib::plan::Part::Foreign;
-let _: lib::plan::Part = lib::plan::Part::Members;
-let _: lib::plan::Part = lib::plan::Part::Steps;
-let _: &[lib::plan::Part; _] = &<lib::plan::Part>::ALL;
-implements!(lib::plan::Part: Clone, Copy, Debug, DeserializeOwned, Display, Eq, Ord, PartialEq, Serialize);
-let _: String = any::<lib::plan::Plan>().stack;
-let _: String = any::<lib::plan::Plan>().namespace;
-let _: bool = any::<lib::plan::Plan>().namespace_exists;
 let _: lib::world::observed::Target = any::<lib::plan::Plan>().target;
-let _: Option<lib::plan::Against> = any::<lib::plan::Plan>().against;
-let _: Option<lib::plan::Digest> = any::<lib::plan::Plan>().digest;
-let _: lib::plan::Basis = any::<lib::plan::Plan>().basis;
-let _: Vec<lib::plan::Change> = any::<lib::plan::Plan>().changes;
 let _: Vec<lib::value::object::ObjectKey> = any::<lib::plan::Plan>().unchanged;
-let _: Vec<lib::plan::Foreign> = any::<lib::plan::Plan>().foreign;
-let _: Vec<lib::plan::AccessChange> = any::<lib::plan::Plan>().access;
-let _: Vec<lib::plan::Step> = any::<lib::plan::Plan>().steps;
-let _: Vec<lib::plan::Blocked> = any::<lib::plan::Plan>().blocked;
-let _: Vec<String> = any::<lib::plan::Plan>().warnings;
-let _: Vec<lib::plan::Check> = any::<lib::plan::Plan>().checks;
-let _: Option<lib::plan::Etcd> = any::<lib::plan::Plan>().etcd;
 let _: Option<lib::value::member::Id> = any::<lib::plan::Plan>().recorded;
-let _: String = any::<lib::plan::Plan>().version;
 let _: lib::world::observed::Intended = any::<lib::plan::Plan>().intended;
 let _: Option<lib::world::observed::journal::Snapshot> = any::<lib::plan::Plan>().saved;
 let _: lib::world::observed::Inventory = any::<lib::plan::Plan>().inventory;
 let _: lib::world::observed::guard::GuardRecord = any::<lib::plan::Plan>().guard;
-let _: bool = any::<lib::plan::Plan>().complete;
-let _: lib::plan::BeforeAfter = any::<lib::plan::Plan>().voters;
-let _: usize = any::<lib::plan::Plan>().can_lose;
 let _: Vec<lib::world::observed::Unread> = any::<lib::plan::Plan>().unread;
-let _: lib::plan::Counts = <lib::plan::Plan>::counts(any::<&lib::plan::Plan>());
-let _: bool = <lib::plan::Plan>::is_empty(any::<&lib::plan::Plan>());
-let _: bool = <lib::plan::Plan>::is_quiet(any::<&lib::plan::Plan>());
-let _: usize = <lib::plan::Plan>::with(any::<&lib::plan::Plan>(), any::<lib::plan::Verb>());
-let _: usize = <lib::plan::Plan>::access_changes(any::<&lib::plan::Plan>());
-let _: lib::plan::Needs = <lib::plan::Plan>::needs(any::<&lib::plan::Plan>());
-let _: Vec<&str> = <lib::plan::Plan>::restarts(any::<&lib::plan::Plan>());
-let _: bool = <lib::plan::Plan>::shuts_down(any::<&lib::plan::Plan>());
-let _: Option<&str> = <lib::plan::Plan>::pause(any::<&lib::plan::Plan>());
-let _: Option<(usize, lib::plan::Tally)> = <lib::plan::Plan>::lowest(any::<&lib::plan::Plan>());
-let _: bool = <lib::plan::Plan>::is_applicable(any::<&lib::plan::Plan>());
-let _: bool = <lib::plan::Plan>::binds_volumes(any::<&lib::plan::Plan>());
-let _: bool = <lib::plan::Plan>::has_its_digest(any::<&lib::plan::Plan>());
-implements!(lib::plan::Plan: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
 let _: lib::plan::Precondition = lib::plan::Precondition::NeverFounded;
 if let lib::plan::Precondition::Replicas { one_of: it, .. } = any::<lib::plan::Precondition>() { let _: Vec<usize> = it; }
 if let lib::plan::Precondition::Listed { peer_url: it, .. } = any::<lib::plan::Precondition>() { let _: String = it; }
@@ -1264,98 +845,23 @@ if let lib::plan::Remedy::Edit { purpose: it, .. } = any::<lib::plan::Remedy>() 
 if let lib::plan::Remedy::ByHand { what: it, .. } = any::<lib::plan::Remedy>() { let _: String = it; }
 if let lib::plan::Remedy::NoCopy { what: it, .. } = any::<lib::plan::Remedy>() { let _: String = it; }
 implements!(lib::plan::Remedy: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::plan::RestartReason = lib::plan::RestartReason::Outdated;
-let _: lib::plan::RestartReason = lib::plan::RestartReason::Asked;
-let _: lib::plan::RestartReason = lib::plan::RestartReason::Volume;
-let _: lib::plan::RestartReason = lib::plan::RestartReason::Authority;
-let _: lib::plan::RestartReason = lib::plan::RestartReason::NoVolume;
-let _: lib::plan::RestartReason = lib::plan::RestartReason::Refusing;
-let _: lib::plan::RestartReason = lib::plan::RestartReason::Unreachable;
-implements!(lib::plan::RestartReason: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: lib::plan::Restore = lib::plan::Restore::Previous;
-let _: lib::plan::Restore = lib::plan::Restore::Survivors;
-if let lib::plan::Restore::Snapshot { path: it, .. } = any::<lib::plan::Restore>() { let _: String = it; }
-if let lib::plan::Restore::Snapshot { sha256: it, .. } = any::<lib::plan::Restore>() { let _: String = it; }
-if let lib::plan::Restore::Snapshot { bytes: it, .. } = any::<lib::plan::Restore>() { let _: u64 = it; }
 if let lib::plan::Restore::Snapshot { contents: it, .. } = any::<lib::plan::Restore>() { let _: lib::value::member::Contents = it; }
 let _: bool = <lib::plan::Restore>::is(any::<&lib::plan::Restore>(), any::<&lib::world::observed::journal::Source>());
-implements!(lib::plan::Restore: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: lib::world::observed::Target = any::<lib::plan::SavedApproval>().target;
 let _: Option<Timestamp> = any::<lib::plan::SavedApproval>().last_run;
 implements!(lib::plan::SavedApproval: Clone, Debug);
 let _: lib::world::observed::guard::Proofs = any::<lib::plan::Scope>().repairs;
 let _: Option<usize> = any::<lib::plan::Scope>().recreate;
 implements!(lib::plan::Scope: Clone, Debug, Default, Eq, PartialEq);
-let _: String = any::<lib::plan::SetBy>().manager;
-let _: Option<String> = any::<lib::plan::SetBy>().subresource;
-let _: Option<String> = any::<lib::plan::SetBy>().time;
-implements!(lib::plan::SetBy: Clone, Debug, Eq, PartialEq, Serialize);
-let _: String = any::<lib::plan::SnapshotFile>().sha256;
-let _: String = any::<lib::plan::SnapshotFile>().path;
-implements!(lib::plan::SnapshotFile: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: lib::plan::Source = lib::plan::Source::Stack;
-let _: lib::plan::Source = lib::plan::Source::Default;
-let _: lib::plan::Source = lib::plan::Source::Admission;
-let _: lib::plan::Source = lib::plan::Source::Other;
-implements!(lib::plan::Source: Clone, Copy, Debug, DeserializeOwned, Eq, Ord, PartialEq, Serialize);
-let _: String = any::<lib::plan::Step>().title;
-let _: Vec<lib::plan::Action> = any::<lib::plan::Step>().actions;
 let _: Vec<lib::plan::Precondition> = any::<lib::plan::Step>().before;
-let _: Vec<lib::plan::Wait> = any::<lib::plan::Step>().after;
-let _: Option<lib::plan::Tally> = any::<lib::plan::Step>().tally;
-let _: Vec<lib::plan::Cost> = any::<lib::plan::Step>().costs;
-let _: lib::plan::Step = <lib::plan::Step>::new(any::<String>(), any::<Vec<lib::plan::Action>>());
-let _: lib::plan::Step = <lib::plan::Step>::snapshot();
-let _: bool = <lib::plan::Step>::saves_snapshot(any::<&lib::plan::Step>());
-implements!(lib::plan::Step: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-let _: lib::plan::Subject = lib::plan::Subject::Auth;
-if let lib::plan::Subject::Role { 0: it, .. } = any::<lib::plan::Subject>() { let _: String = it; }
-if let lib::plan::Subject::User { 0: it, .. } = any::<lib::plan::Subject>() { let _: String = it; }
-implements!(lib::plan::Subject: Clone, Debug, DeserializeOwned, Display, Eq, Ord, PartialEq, Serialize);
-let _: usize = any::<lib::plan::Tally>().voters;
-let _: usize = any::<lib::plan::Tally>().quorum;
-let _: usize = any::<lib::plan::Tally>().can_lose;
-implements!(lib::plan::Tally: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: lib::plan::Verb = lib::plan::Verb::Create;
-let _: lib::plan::Verb = lib::plan::Verb::Update;
-let _: lib::plan::Verb = lib::plan::Verb::Adopt;
-let _: lib::plan::Verb = lib::plan::Verb::Delete;
-let _: lib::plan::Verb = lib::plan::Verb::Recreate;
-let _: lib::plan::Verb = lib::plan::Verb::Release;
-implements!(lib::plan::Verb: Clone, Copy, Debug, DeserializeOwned, Eq, Ord, PartialEq, Serialize);
-if let lib::plan::Wait::Founded { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::Joined { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::Joined { peer_url: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::Voting { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::Voting { peer_url: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::Gone { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::ClaimGone { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::ClaimGone { uid: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::Emptied { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::Emptied { claim_uid: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::Restarted { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::Restarted { peer_url: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::Restarted { pod_uid: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::Adopted { replicas: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
-if let lib::plan::Wait::Grown { ordinal: it, .. } = any::<lib::plan::Wait>() { let _: usize = it; }
 if let lib::plan::Wait::Grown { size: it, .. } = any::<lib::plan::Wait>() { let _: lib::value::quantity::Quantity = it; }
 if let lib::plan::Wait::Presents { side: it, .. } = any::<lib::plan::Wait>() { let _: lib::value::certificate::Side = it; }
-if let lib::plan::Wait::Presents { authority: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::DataOf { minor: it, .. } = any::<lib::plan::Wait>() { let _: String = it; }
-if let lib::plan::Wait::DataOf { settled: it, .. } = any::<lib::plan::Wait>() { let _: bool = it; }
-if let lib::plan::Wait::Back { ordinals: it, .. } = any::<lib::plan::Wait>() { let _: Vec<usize> = it; }
-implements!(lib::plan::Wait: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: Vec<String> = lib::plan::action_hashes(any::<&[lib::plan::Step]>());
 let _: Vec<lib::value::object::Object> = lib::plan::adoptions(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>(), any::<&lib::plan::Intent>());
 let _: Option<BTreeMap<lib::value::object::ObjectKey, lib::world::observed::Proposal>> = lib::plan::as_applied(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>());
-let _: Option<String> = lib::plan::broken_at(any::<&Value>(), any::<&Value>());
 let _: i64 = lib::plan::days_left(any::<&lib::value::certificate::Facts>(), any::<Timestamp>());
 let _: BTreeSet<lib::value::object::Kind> = lib::plan::deletes(any::<&lib::plan::Plan>());
-let _: Vec<_> = lib::plan::differences(any::<&Value>(), any::<&Value>());
 let _: lib::plan::Drift = lib::plan::drift(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>(), any::<Timestamp>());
 let _: BTreeSet<lib::world::observed::Conflict> = lib::plan::forces(any::<&lib::plan::Plan>(), any::<&lib::value::object::ObjectKey>());
-let _: bool = lib::plan::gives_root(any::<&str>());
-let _: bool = lib::plan::goes_on(any::<&[String]>(), any::<&[String]>());
 { use lib::plan::guard; }
 let _: Option<lib::plan::guard::Task> = any::<lib::plan::guard::Decision>().task;
 let _: Option<lib::plan::guard::Inactive> = any::<lib::plan::guard::Decision>().inactive;
@@ -1398,16 +904,13 @@ implements!(lib::plan::guard::Task: Clone, Debug);
 implements!(lib::plan::guard::Waits: Clone, Debug, Default, Eq, PartialEq);
 let _: lib::plan::guard::Decision = lib::plan::guard::decide(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>(), any::<&mut lib::plan::guard::Waits>(), any::<Timestamp>());
 let _: bool = lib::plan::is_left_of(any::<&lib::world::observed::journal::Run>(), any::<&lib::plan::Plan>(), any::<bool>());
-let _: Option<Vec<Value>> = lib::plan::keys(any::<&Value>(), any::<&str>());
 let _: String = lib::plan::makers(any::<&[lib::value::field::takeover::Predecessor]>());
-let _: lib::plan::Consent = lib::plan::needed(any::<&lib::plan::Plan>());
 let _: bool = lib::plan::never_changes(any::<lib::value::object::Kind>(), any::<&str>());
 { use lib::plan::new_defaults; }
 let _: bool = lib::plan::new_defaults::choose(any::<&mut lib::plan::Plan>(), any::<&lib::plan::Plan>());
 let _: Option<lib::plan::Blocked> = lib::plan::new_defaults::needed_for_restore(any::<&lib::desired::Desired>());
 let _: Option<lib::desired::Desired> = lib::plan::new_defaults::renewed(any::<&lib::desired::Desired>(), any::<&lib::desired::Desired>(), any::<&lib::plan::Plan>(), any::<&lib::world::observed::Live>(), any::<&lib::plan::Intent>());
 let _: Option<String> = lib::plan::new_defaults::waiting(any::<&lib::desired::Desired>());
-let _: BTreeMap<String, String> = lib::plan::not_ours(any::<&lib::plan::Plan>());
 let _: lib::plan::Plan = lib::plan::offline(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>(), any::<&lib::plan::Intent>(), any::<Timestamp>(), any::<lib::plan::Against>());
 let _: lib::plan::Outlived = lib::plan::outlived(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>(), any::<&BTreeMap<lib::value::certificate::Side, String>>(), any::<Timestamp>());
 let _: bool = lib::plan::owes_snapshot(any::<&lib::world::observed::journal::Run>());
@@ -1416,20 +919,17 @@ let _: lib::plan::Plan = lib::plan::plan(any::<&lib::desired::Desired>(), any::<
 let _: BTreeMap<lib::value::object::ObjectKey, lib::world::observed::Proposal> = lib::plan::predict(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>(), any::<&lib::plan::Intent>());
 let _: Vec<lib::value::object::Object> = lib::plan::questions(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>());
 let _: Option<lib::plan::Remedy> = lib::plan::remedy(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>(), any::<&lib::plan::Plan>(), any::<Timestamp>());
-let _: _ = lib::plan::removed(any::<&[lib::plan::Step]>());
 let _: Option<String> = lib::plan::renamed(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>(), any::<fn(&str) -> bool>());
 let _: Option<lib::value::object::Object> = lib::plan::restoring_pod(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>(), any::<&lib::plan::Intent>());
 let _: bool = lib::plan::resumes(any::<&[String]>(), any::<&[String]>());
 let _: Vec<String> = lib::plan::set_by_others(any::<&lib::value::object::Object>());
 let _: lib::desired::Desired = lib::plan::settle(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Live>());
-let _: Value = lib::plan::stable(any::<&Value>());
 let _: Option<String> = lib::plan::stays_because(any::<&lib::value::object::Object>(), any::<&str>());
 let _: bool = lib::plan::takes_claims_along(any::<&lib::value::object::Object>());
 let _: Value = lib::plan::unknown(any::<&lib::plan::Plan>(), any::<&lib::value::object::ObjectKey>());
 }
 
 async fn report() {
-{ use lib::report; }
 let _: lib::report::Which<String> = any::<lib::report::Allowances>().data_loss;
 let _: lib::report::Which<lib::value::object::Named> = any::<lib::report::Allowances>().delete;
 let _: bool = any::<lib::report::Allowances>().downtime;
@@ -1437,89 +937,19 @@ let _: bool = any::<lib::report::Allowances>().rollback;
 let _: lib::plan::Consent = <lib::report::Allowances>::missing(any::<&lib::report::Allowances>(), any::<&lib::plan::Plan>());
 let _: (Vec<String>, Vec<lib::value::object::Named>) = <lib::report::Allowances>::beside_the_plan(any::<&lib::report::Allowances>(), any::<&lib::plan::Plan>());
 implements!(lib::report::Allowances: Clone, Debug, Default, Eq, PartialEq);
-if let lib::report::Approved::Digest { 0: it, .. } = any::<lib::report::Approved>() { let _: &str = it; }
-if let lib::report::Approved::Plan { 0: it, .. } = any::<lib::report::Approved>() { let _: &lib::plan::Plan = it; }
-let _: Vec<lib::plan::Part> = <lib::report::Approved>::parts(any::<&lib::report::Approved>(), any::<&lib::plan::Plan>());
-let _: Vec<lib::report::Differing> = <lib::report::Approved>::differing(any::<&lib::report::Approved>(), any::<&lib::plan::Plan>());
-implements!(lib::report::Approved: Clone, Copy, Debug);
-{ use lib::report::Consent; }
-let _: String = any::<lib::report::Differing>().about;
-let _: String = any::<lib::report::Differing>().approved;
-let _: String = any::<lib::report::Differing>().now;
-implements!(lib::report::Differing: Clone, Debug, Eq, PartialEq);
-let _: lib::report::Ended = lib::report::Ended::Finished;
-let _: lib::report::Ended = lib::report::Ended::Stopped;
-let _: lib::report::Ended = lib::report::Ended::GoesOn;
-implements!(lib::report::Ended: Clone, Copy, Debug, Eq, PartialEq, Serialize);
-let _: Timestamp = any::<lib::report::Entry>().started_at;
-let _: Option<Timestamp> = any::<lib::report::Entry>().finished_at;
-let _: String = any::<lib::report::Entry>().who;
-let _: String = any::<lib::report::Entry>().digest;
-let _: String = any::<lib::report::Entry>().tool_version;
 let _: lib::world::observed::journal::StepCount = any::<lib::report::Entry>().steps;
-let _: lib::report::Ended = any::<lib::report::Entry>().ended;
-let _: String = any::<lib::report::Entry>().summary;
 let _: Option<lib::world::observed::journal::Snapshot> = any::<lib::report::Entry>().snapshot;
 let _: lib::world::observed::guard::Proofs = any::<lib::report::Entry>().repairs;
-implements!(lib::report::Entry: Clone, Debug, Eq, PartialEq, Serialize);
-if let lib::report::Event::StepStart { number: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
-if let lib::report::Event::StepStart { of: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
-if let lib::report::Event::StepStart { title: it, .. } = any::<lib::report::Event>() { let _: String = it; }
-if let lib::report::Event::StepProgress { number: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
-if let lib::report::Event::StepProgress { waiting_for: it, .. } = any::<lib::report::Event>() { let _: String = it; }
 if let lib::report::Event::StepTransfer { number: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
 if let lib::report::Event::StepTransfer { transfer: it, .. } = any::<lib::report::Event>() { let _: lib::value::transfer::Transfer = it; }
 if let lib::report::Event::StepNote { number: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
 if let lib::report::Event::StepNote { text: it, .. } = any::<lib::report::Event>() { let _: String = it; }
-if let lib::report::Event::StepSaved { number: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
-if let lib::report::Event::StepSaved { path: it, .. } = any::<lib::report::Event>() { let _: String = it; }
-if let lib::report::Event::StepComplete { number: it, .. } = any::<lib::report::Event>() { let _: usize = it; }
-if let lib::report::Event::StepComplete { title: it, .. } = any::<lib::report::Event>() { let _: String = it; }
-if let lib::report::Event::StepComplete { milliseconds: it, .. } = any::<lib::report::Event>() { let _: u64 = it; }
 if let lib::report::Event::ClusterDown { way_back: it, .. } = any::<lib::report::Event>() { let _: Option<lib::report::WayBack> = it; }
-implements!(lib::report::Event: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::report::History>().stack;
-let _: String = any::<lib::report::History>().namespace;
-let _: Vec<lib::report::Entry> = any::<lib::report::History>().runs;
-implements!(lib::report::History: Clone, Debug, Eq, PartialEq, Serialize);
-let _: String = any::<lib::report::LastApply>().digest;
-let _: String = any::<lib::report::LastApply>().who;
-let _: Timestamp = any::<lib::report::LastApply>().finished_at;
-let _: bool = any::<lib::report::LastApply>().destroyed;
-let _: String = any::<lib::report::LastApply>().stack;
-implements!(lib::report::LastApply: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::report::Outcome = lib::report::Outcome::Completed;
-let _: lib::report::Outcome = lib::report::Outcome::Interrupted;
-if let lib::report::Outcome::BrokenOff { number: it, .. } = any::<lib::report::Outcome>() { let _: usize = it; }
-if let lib::report::Outcome::BrokenOff { title: it, .. } = any::<lib::report::Outcome>() { let _: String = it; }
-if let lib::report::Outcome::BrokenOff { acted: it, .. } = any::<lib::report::Outcome>() { let _: Vec<String> = it; }
-if let lib::report::Outcome::BrokenOff { not_acted: it, .. } = any::<lib::report::Outcome>() { let _: Vec<String> = it; }
-if let lib::report::Outcome::BrokenOff { waiting_for: it, .. } = any::<lib::report::Outcome>() { let _: Option<String> = it; }
-if let lib::report::Outcome::Stopped { number: it, .. } = any::<lib::report::Outcome>() { let _: usize = it; }
-if let lib::report::Outcome::Stopped { title: it, .. } = any::<lib::report::Outcome>() { let _: String = it; }
-if let lib::report::Outcome::Stopped { reason: it, .. } = any::<lib::report::Outcome>() { let _: String = it; }
-if let lib::report::Outcome::Stopped { details: it, .. } = any::<lib::report::Outcome>() { let _: Vec<String> = it; }
-if let lib::report::Outcome::LockLost { 0: it, .. } = any::<lib::report::Outcome>() { let _: String = it; }
-implements!(lib::report::Outcome: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 { use lib::report::Permissions; }
-let _: lib::report::Outcome = any::<lib::report::Report>().outcome;
-let _: usize = any::<lib::report::Report>().done;
-let _: Vec<String> = any::<lib::report::Report>().left;
-implements!(lib::report::Report: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::report::Unfinished>().who;
-let _: Timestamp = any::<lib::report::Unfinished>().started_at;
-let _: String = any::<lib::report::Unfinished>().digest;
 let _: lib::world::observed::journal::StepCount = any::<lib::report::Unfinished>().steps;
-let _: Vec<String> = any::<lib::report::Unfinished>().asked_for;
-let _: bool = any::<lib::report::Unfinished>().holds_lock;
-implements!(lib::report::Unfinished: Clone, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: lib::report::WayBack = lib::report::WayBack::Abandon;
 let _: lib::report::WayBack = lib::report::WayBack::Previous;
 implements!(lib::report::WayBack: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-if let lib::report::Which::These { 0: it, .. } = any::<lib::report::Which<String>>() { let _: BTreeSet<String> = it; }
-let _: lib::report::Which<String> = lib::report::Which::All;
-implements!(lib::report::Which<String>: Clone, Debug, Default, Eq, PartialEq);
-let _: &str = lib::report::command(any::<Option<lib::plan::Ending>>());
 let _: String = lib::report::describe(any::<&lib::plan::Action>());
 { use lib::report::guard; }
 let _: String = any::<lib::report::guard::GuardStatus>().namespace;
@@ -1532,8 +962,6 @@ let _: bool = <lib::report::guard::GuardStatus>::is_ready(any::<&lib::report::gu
 let _: Vec<lib::report::metrics::Sample> = <lib::report::guard::GuardStatus>::samples(any::<&lib::report::guard::GuardStatus>(), any::<Timestamp>());
 implements!(lib::report::guard::GuardStatus: Clone, Debug);
 let _: lib::report::History = lib::report::history(any::<&str>(), any::<&str>(), any::<&lib::world::observed::Journal>(), any::<Option<&lib::world::observed::LeaseHolder>>());
-let _: String = lib::report::in_numbers(any::<&lib::plan::Plan>());
-let _: String = lib::report::in_words(any::<&lib::plan::Action>());
 let _: Result<lib::report::LastApply, (String, &str)> = lib::report::last_apply(any::<&lib::world::observed::Lookup<(lib::world::observed::Journal, String)>>());
 { use lib::report::metrics; }
 let _: &str = any::<lib::report::metrics::Metric>().name;
@@ -1545,86 +973,19 @@ let _: Vec<(&str, String)> = any::<lib::report::metrics::Sample>().labels;
 let _: f64 = any::<lib::report::metrics::Sample>().value;
 implements!(lib::report::metrics::Sample: Clone, Debug, PartialEq);
 let _: Vec<lib::report::metrics::Sample> = lib::report::metrics::of_stack(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>());
-{ use lib::report::needed; }
-let _: String = lib::report::of_a_run(any::<&lib::plan::Plan>(), any::<bool>(), any::<Option<&str>>());
-let _: Vec<String> = lib::report::reasons(any::<&lib::plan::Plan>());
-let _: String = lib::report::requested(any::<&[String]>());
 let _: String = lib::report::run_summary(any::<&lib::plan::Plan>(), any::<bool>(), any::<Option<&str>>());
-let _: &str = lib::report::short_name(any::<&str>());
-{ use lib::report::status; }
-let _: String = any::<lib::report::status::CertificateStatus>().secret;
-let _: String = any::<lib::report::status::CertificateStatus>().subject;
-let _: Timestamp = any::<lib::report::status::CertificateStatus>().not_after;
-let _: i64 = any::<lib::report::status::CertificateStatus>().days_left;
-implements!(lib::report::status::CertificateStatus: Clone, Debug, PartialEq, Serialize);
-let _: String = any::<lib::report::status::ClusterStatus>().stack;
-let _: String = any::<lib::report::status::ClusterStatus>().namespace;
 let _: Option<lib::value::member::Id> = any::<lib::report::status::ClusterStatus>().cluster_id;
-let _: lib::report::status::State = any::<lib::report::status::ClusterStatus>().state;
-let _: Option<bool> = any::<lib::report::status::ClusterStatus>().healthy;
-let _: Option<usize> = any::<lib::report::status::ClusterStatus>().quorum;
-let _: Option<usize> = any::<lib::report::status::ClusterStatus>().voters_up;
-let _: Option<bool> = any::<lib::report::status::ClusterStatus>().has_quorum;
-let _: Vec<lib::report::status::MemberStatus> = any::<lib::report::status::ClusterStatus>().members;
-let _: Vec<String> = any::<lib::report::status::ClusterStatus>().problems;
-let _: Vec<String> = any::<lib::report::status::ClusterStatus>().notes;
 let _: Vec<lib::value::member::Alarm> = any::<lib::report::status::ClusterStatus>().alarms;
-let _: Vec<lib::report::status::CertificateStatus> = any::<lib::report::status::ClusterStatus>().certificates;
-let _: Option<Timestamp> = any::<lib::report::status::ClusterStatus>().last_backup;
-let _: Option<bool> = any::<lib::report::status::ClusterStatus>().auth;
-let _: lib::report::status::Pending = any::<lib::report::status::ClusterStatus>().pending;
-let _: Option<usize> = any::<lib::report::status::ClusterStatus>().changed_by_others;
-let _: Vec<String> = any::<lib::report::status::ClusterStatus>().attention;
-let _: Vec<String> = any::<lib::report::status::ClusterStatus>().unread;
-let _: Option<lib::report::status::Next> = any::<lib::report::status::ClusterStatus>().next;
 let _: Option<lib::plan::Remedy> = any::<lib::report::status::ClusterStatus>().remedy;
 let _: Option<lib::world::observed::KnownSnapshot> = any::<lib::report::status::ClusterStatus>().snapshot;
-let _: Option<lib::plan::Against> = any::<lib::report::status::ClusterStatus>().against;
 let _: Vec<String> = <lib::report::status::ClusterStatus>::describe_alarms(any::<&lib::report::status::ClusterStatus>());
-let _: bool = <lib::report::status::ClusterStatus>::needs_attention(any::<&lib::report::status::ClusterStatus>());
-let _: Vec<String> = <lib::report::status::ClusterStatus>::alarms_in_words(any::<&lib::report::status::ClusterStatus>());
-implements!(lib::report::status::ClusterStatus: Clone, Debug, PartialEq, Serialize);
-let _: String = any::<lib::report::status::MemberStatus>().name;
 let _: Option<lib::value::member::Id> = any::<lib::report::status::MemberStatus>().id;
-let _: Option<bool> = any::<lib::report::status::MemberStatus>().listed;
 let _: Option<lib::value::member::Role> = any::<lib::report::status::MemberStatus>().role;
-let _: Option<bool> = any::<lib::report::status::MemberStatus>().leader;
-let _: Option<bool> = any::<lib::report::status::MemberStatus>().healthy;
-let _: Option<String> = any::<lib::report::status::MemberStatus>().problem;
-let _: Option<String> = any::<lib::report::status::MemberStatus>().version;
-let _: Option<String> = any::<lib::report::status::MemberStatus>().node;
-let _: Option<String> = any::<lib::report::status::MemberStatus>().zone;
-let _: Option<i64> = any::<lib::report::status::MemberStatus>().db_size;
-let _: Option<i64> = any::<lib::report::status::MemberStatus>().db_size_in_use;
-let _: Option<u64> = any::<lib::report::status::MemberStatus>().quota;
-let _: Option<i32> = any::<lib::report::status::MemberStatus>().restarts;
 let _: Option<Timestamp> = any::<lib::report::status::MemberStatus>().killed_for_memory;
 let _: BTreeMap<lib::value::certificate::Side, lib::value::certificate::Handshake> = any::<lib::report::status::MemberStatus>().tls;
-implements!(lib::report::status::MemberStatus: Clone, Debug, PartialEq, Serialize);
-let _: lib::report::status::Next = lib::report::status::Next::Apply;
-let _: lib::report::status::Next = lib::report::status::Next::ApplyAgain;
-let _: lib::report::status::Next = lib::report::status::Next::Plan;
-let _: lib::report::status::Next = lib::report::status::Next::Rights;
-implements!(lib::report::status::Next: Clone, Copy, Debug, Eq, PartialEq, Serialize);
-let _: lib::report::status::PendingState = any::<lib::report::status::Pending>().state;
-let _: String = any::<lib::report::status::Pending>().summary;
-implements!(lib::report::status::Pending: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::report::status::PendingState = lib::report::status::PendingState::None;
-let _: lib::report::status::PendingState = lib::report::status::PendingState::Changes;
-let _: lib::report::status::PendingState = lib::report::status::PendingState::Blocked;
-let _: lib::report::status::PendingState = lib::report::status::PendingState::Unknown;
-implements!(lib::report::status::PendingState: Clone, Copy, Debug, Eq, PartialEq, Serialize);
-let _: &i64 = &lib::report::status::SOON;
-let _: lib::report::status::State = lib::report::status::State::Absent;
-let _: lib::report::status::State = lib::report::status::State::Healthy;
-let _: lib::report::status::State = lib::report::status::State::Hibernating;
-let _: lib::report::status::State = lib::report::status::State::Unhealthy;
-let _: lib::report::status::State = lib::report::status::State::Unknown;
-implements!(lib::report::status::State: Clone, Copy, Debug, Eq, PartialEq, Serialize);
 let _: Vec<lib::report::status::MemberStatus> = lib::report::status::members(any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>());
 let _: lib::report::status::ClusterStatus = lib::report::status::of(any::<&lib::plan::Plan>(), any::<&lib::desired::Desired>(), any::<&lib::world::observed::Observed>(), any::<Timestamp>());
 let _: Option<lib::report::Unfinished> = lib::report::unfinished(any::<&lib::plan::Plan>(), any::<&lib::world::observed::Live>(), any::<Timestamp>());
-let _: Vec<String> = lib::report::unread(any::<&lib::plan::Plan>());
 { use lib::report::waves; }
 let _: Option<String> = lib::report::waves::objection(any::<&lib::report::status::ClusterStatus>(), any::<Option<&lib::report::status::ClusterStatus>>());
 }
@@ -1774,120 +1135,37 @@ implements!(lib::review::forge::Token: Clone, Debug);
 }
 
 async fn saved() {
-{ use lib::saved; }
-if let lib::saved::Content::Plan { 0: it, .. } = any::<lib::saved::Content>() { let _: Box<lib::saved::Made> = it; }
-if let lib::saved::Content::NoPlan { 0: it, .. } = any::<lib::saved::Content>() { let _: Vec<Value> = it; }
-implements!(lib::saved::Content: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-let _: &&str = &lib::saved::FORMAT_VERSION;
-let _: String = any::<lib::saved::Made>().stack;
-let _: lib::plan::Intent = any::<lib::saved::Made>().intent;
-let _: lib::plan::Plan = any::<lib::saved::Made>().plan;
-let _: Option<lib::report::Unfinished> = any::<lib::saved::Made>().unfinished;
-let _: Option<Timestamp> = any::<lib::saved::Made>().last_run;
 let _: Option<(&str, Timestamp)> = <lib::saved::Made>::used(any::<&lib::saved::Made>(), any::<&lib::world::observed::Journal>());
-implements!(lib::saved::Made: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-let _: String = any::<lib::saved::Saved>().tool_version;
-let _: Timestamp = any::<lib::saved::Saved>().made_at;
-let _: String = any::<lib::saved::Saved>().file;
-let _: lib::saved::Content = any::<lib::saved::Saved>().content;
 let _: &str = <lib::saved::Saved>::name(any::<&lib::saved::Saved>());
-let _: String = <lib::saved::Saved>::text(any::<&lib::saved::Saved>());
-let _: Result<lib::saved::Saved, lib::saved::Unreadable> = <lib::saved::Saved>::read(any::<&str>());
-let _: bool = <lib::saved::Saved>::looks_like_one(any::<&str>());
-let _: Option<&lib::saved::Made> = <lib::saved::Saved>::made(any::<&lib::saved::Saved>());
-implements!(lib::saved::Saved: Clone, Debug, DeserializeOwned, PartialEq, Serialize);
-if let lib::saved::Unreadable::NotAPlan { 0: it, .. } = any::<lib::saved::Unreadable>() { let _: String = it; }
-if let lib::saved::Unreadable::Newer { 0: it, .. } = any::<lib::saved::Unreadable>() { let _: String = it; }
-if let lib::saved::Unreadable::Damaged { 0: it, .. } = any::<lib::saved::Unreadable>() { let _: String = it; }
-let _: &str = <lib::saved::Unreadable>::help(any::<&lib::saved::Unreadable>());
-implements!(lib::saved::Unreadable: Clone, Debug, Display, Eq, Error, PartialEq);
 }
 
 async fn stack() {
-{ use lib::stack; }
 let _: lib::stack::Cloud = any::<lib::stack::Address>().cloud;
-let _: String = any::<lib::stack::Address>().bucket;
-let _: String = any::<lib::stack::Address>().path;
-let _: lib::stack::Address = <lib::stack::Address>::below(any::<&lib::stack::Address>(), any::<&str>());
 let _: bool = <lib::stack::Address>::shares_bucket(any::<&lib::stack::Address>(), any::<&lib::stack::Address>());
-let _: &str = <lib::stack::Address>::name(any::<&lib::stack::Address>());
-implements!(lib::stack::Address: Clone, Debug, Display, Eq, FromStr, PartialEq, Serialize);
 let _: String = any::<lib::stack::Advertised>().host;
 let _: u16 = any::<lib::stack::Advertised>().port;
 let _: Option<_> = <lib::stack::Advertised>::ip_address(any::<&lib::stack::Advertised>());
 implements!(lib::stack::Advertised: Clone, Debug, Display, Eq, PartialEq, Serialize);
-let _: lib::stack::Address = any::<lib::stack::Backup>().bucket;
-let _: Option<String> = any::<lib::stack::Backup>().region;
 let _: Option<String> = any::<lib::stack::Backup>().account;
-let _: Option<String> = any::<lib::stack::Backup>().endpoint;
-let _: Option<lib::stack::ScheduledBackup> = any::<lib::stack::Backup>().schedule;
 let _: Option<lib::stack::BucketPods> = any::<lib::stack::Backup>().unscheduled;
 let _: bool = <lib::stack::Backup>::is_same_place(any::<&lib::stack::Backup>(), any::<&lib::stack::Backup>());
-let _: _ = <lib::stack::Backup>::variables(any::<&lib::stack::Backup>());
 let _: Option<lib::stack::BucketPods> = <lib::stack::Backup>::pods(any::<&lib::stack::Backup>());
-implements!(lib::stack::Backup: Clone, Debug, Eq, PartialEq, Serialize);
 let _: String = any::<lib::stack::BucketPods>().image;
 let _: Option<String> = any::<lib::stack::BucketPods>().secret;
 let _: Option<String> = any::<lib::stack::BucketPods>().service_account;
 implements!(lib::stack::BucketPods: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::stack::Budget = lib::stack::Budget::Quorum;
-let _: lib::stack::Budget = lib::stack::Budget::Off;
-implements!(lib::stack::Budget: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: &[&lib::stack::Chart; _] = &lib::stack::CHARTS;
-let _: &str = any::<lib::stack::Chart>().name;
 let _: &str = <lib::stack::Chart>::defaults(any::<&lib::stack::Chart>());
-let _: lib::stack::Stack = any::<lib::stack::Checked>().stack;
-let _: Vec<lib::stack::Finding> = any::<lib::stack::Checked>().warnings;
-let _: lib::stack::Places = any::<lib::stack::Checked>().places;
-implements!(lib::stack::Checked: Clone, Debug);
-let _: lib::stack::ClientTls = lib::stack::ClientTls::Mutual;
-let _: lib::stack::ClientTls = lib::stack::ClientTls::Server;
-let _: lib::stack::ClientTls = lib::stack::ClientTls::Off;
-implements!(lib::stack::ClientTls: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: lib::stack::Cloud = lib::stack::Cloud::S3;
 let _: lib::stack::Cloud = lib::stack::Cloud::Google;
 let _: lib::stack::Cloud = lib::stack::Cloud::Azure;
 let _: &str = <lib::stack::Cloud>::scheme(any::<lib::stack::Cloud>());
 let _: Option<lib::stack::Cloud> = <lib::stack::Cloud>::of(any::<&str>());
 implements!(lib::stack::Cloud: Clone, Copy, Debug, Eq, PartialEq);
-if let lib::stack::Compaction::Periodic { 0: it, .. } = any::<lib::stack::Compaction>() { let _: u32 = it; }
-if let lib::stack::Compaction::Revisions { 0: it, .. } = any::<lib::stack::Compaction>() { let _: u32 = it; }
-let _: lib::stack::Compaction = lib::stack::Compaction::Off;
-implements!(lib::stack::Compaction: Clone, Copy, Debug, Eq, PartialEq, Serialize);
-let _: u64 = any::<lib::stack::Etcd>().quota;
-let _: lib::stack::Compaction = any::<lib::stack::Etcd>().auto_compaction;
-let _: u32 = any::<lib::stack::Etcd>().heartbeat;
-let _: u32 = any::<lib::stack::Etcd>().election_timeout;
-let _: u64 = any::<lib::stack::Etcd>().snapshot_count;
-let _: u64 = any::<lib::stack::Etcd>().max_request;
-let _: String = any::<lib::stack::Etcd>().log_level;
-let _: bool = any::<lib::stack::Etcd>().initial_corrupt_check;
-let _: BTreeMap<String, String> = any::<lib::stack::Etcd>().extra_args;
-let _: BTreeMap<String, String> = any::<lib::stack::Etcd>().extra_env;
-implements!(lib::stack::Etcd: Clone, Debug, Eq, PartialEq, Serialize);
-let _: Option<lib::stack::Provided> = any::<lib::stack::Existing>().client;
-let _: Option<lib::stack::Provided> = any::<lib::stack::Existing>().peer;
-let _: Option<lib::stack::Provided> = any::<lib::stack::Existing>().operator;
-implements!(lib::stack::Existing: Clone, Debug, Default, Eq, PartialEq, Serialize);
 let _: String = any::<lib::stack::Extended>().text;
 let _: lib::stack::Checked = any::<lib::stack::Extended>().checked;
 let _: String = <lib::stack::Extended>::annotated(any::<&lib::stack::Extended>());
 implements!(lib::stack::Extended: Clone, Debug);
-let _: BTreeSet<String> = any::<lib::stack::ExtraNames>().dns_names;
-let _: BTreeSet<_> = any::<lib::stack::ExtraNames>().ip_addresses;
-implements!(lib::stack::ExtraNames: Clone, Debug, Default, Eq, PartialEq, Serialize);
-let _: &str = any::<lib::stack::Finding>().code;
-let _: lib::stack::Severity = any::<lib::stack::Finding>().severity;
-let _: String = any::<lib::stack::Finding>().message;
-let _: Option<String> = any::<lib::stack::Finding>().help;
-let _: String = any::<lib::stack::Finding>().label;
-let _: String = any::<lib::stack::Finding>().key;
-let _: _ = any::<lib::stack::Finding>().span;
 let _: &str = <lib::stack::Finding>::file(any::<&lib::stack::Finding>());
-implements!(lib::stack::Finding: Clone, Debug, Display, Error, Serialize);
-let _: Vec<lib::stack::Finding> = any::<lib::stack::Findings>().all;
-let _: String = <lib::stack::Findings>::count(any::<&lib::stack::Findings>());
-implements!(lib::stack::Findings: Clone, Debug, Display, Error, Serialize);
 let _: String = any::<lib::stack::FromValues>().text;
 let _: Vec<String> = any::<lib::stack::FromValues>().notes;
 implements!(lib::stack::FromValues: Clone, Debug);
@@ -1907,197 +1185,44 @@ implements!(lib::stack::Guard: Clone, Debug, Eq, PartialEq, Serialize);
 let _: lib::stack::GuardMode = lib::stack::GuardMode::Repair;
 let _: lib::stack::GuardMode = lib::stack::GuardMode::Report;
 implements!(lib::stack::GuardMode: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::stack::Image>().repository;
-let _: String = any::<lib::stack::Image>().tag;
-let _: Option<String> = any::<lib::stack::Image>().digest;
-let _: String = any::<lib::stack::Image>().pull_policy;
-let _: Vec<String> = any::<lib::stack::Image>().pull_secrets;
-implements!(lib::stack::Image: Clone, Debug, Eq, PartialEq, Serialize);
-let _: Option<String> = any::<lib::stack::Inherited>().peer_service;
-let _: Option<String> = any::<lib::stack::Inherited>().client_service;
-let _: String = any::<lib::stack::Inherited>().claim;
-let _: Option<String> = any::<lib::stack::Inherited>().data_dir;
 let _: Option<String> = any::<lib::stack::Inherited>().wal_dir;
-let _: BTreeMap<String, String> = any::<lib::stack::Inherited>().labels;
-let _: Option<String> = any::<lib::stack::Inherited>().root_password;
-let _: bool = <lib::stack::Inherited>::is_nothing(any::<&lib::stack::Inherited>());
-implements!(lib::stack::Inherited: Clone, Debug, Default, Eq, PartialEq, Serialize);
 let _: lib::stack::Login = lib::stack::Login::Certificate;
 let _: lib::stack::Login = lib::stack::Login::Password;
 implements!(lib::stack::Login: Clone, Copy, Debug, Default, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::stack::Maintenance>().defragment;
-let _: u32 = any::<lib::stack::Maintenance>().timeout;
-implements!(lib::stack::Maintenance: Clone, Debug, Eq, PartialEq, Serialize);
-let _: bool = any::<lib::stack::Monitoring>().pod_monitor;
-let _: bool = any::<lib::stack::Monitoring>().rules;
-let _: BTreeMap<String, String> = any::<lib::stack::Monitoring>().labels;
-let _: bool = <lib::stack::Monitoring>::is_nothing(any::<&lib::stack::Monitoring>());
-implements!(lib::stack::Monitoring: Clone, Debug, Default, Eq, PartialEq, Serialize);
-let _: Option<Vec<Value>> = any::<lib::stack::Network>().clients;
-let _: Option<Vec<Value>> = any::<lib::stack::Network>().metrics;
-implements!(lib::stack::Network: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::stack::OnScaleDown = lib::stack::OnScaleDown::Retain;
-let _: lib::stack::OnScaleDown = lib::stack::OnScaleDown::Delete;
-implements!(lib::stack::OnScaleDown: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: BTreeSet<lib::value::field::Owned> = any::<lib::stack::Ownership>().take;
 let _: BTreeSet<lib::value::field::Owned> = any::<lib::stack::Ownership>().tolerate;
-implements!(lib::stack::Ownership: Clone, Debug, Default, Eq, PartialEq, Serialize);
-let _: lib::stack::PeerTls = lib::stack::PeerTls::Mutual;
-let _: lib::stack::PeerTls = lib::stack::PeerTls::Off;
-implements!(lib::stack::PeerTls: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: _ = any::<lib::stack::Place>().key;
-let _: _ = any::<lib::stack::Place>().value;
-let _: lib::stack::Position = any::<lib::stack::Place>().position;
-implements!(lib::stack::Place: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::stack::Spread = any::<lib::stack::Placement>().nodes;
-let _: lib::stack::Spread = any::<lib::stack::Placement>().zones;
 let _: bool = any::<lib::stack::Placement>().autoscaler;
-let _: BTreeMap<String, String> = any::<lib::stack::Placement>().node_selector;
-let _: Vec<Value> = any::<lib::stack::Placement>().tolerations;
-let _: Option<Value> = any::<lib::stack::Placement>().affinity;
-let _: Option<String> = any::<lib::stack::Placement>().priority_class;
-let _: Vec<Value> = any::<lib::stack::Placement>().topology_spread;
-implements!(lib::stack::Placement: Clone, Debug, PartialEq, Serialize);
-let _: String = any::<lib::stack::Places>().file;
-let _: BTreeMap<String, lib::stack::Place> = any::<lib::stack::Places>().keys;
 let _: BTreeMap<String, String> = any::<lib::stack::Places>().shared;
-let _: Option<String> = <lib::stack::Places>::of(any::<&lib::stack::Places>(), any::<&str>());
 let _: &str = <lib::stack::Places>::file_of(any::<&lib::stack::Places>(), any::<&str>());
-implements!(lib::stack::Places: Clone, Debug, Default, Eq, PartialEq, Serialize);
-let _: BTreeMap<String, String> = any::<lib::stack::Pod>().labels;
-let _: BTreeMap<String, String> = any::<lib::stack::Pod>().annotations;
 let _: bool = any::<lib::stack::Pod>().sidecars_in_jobs;
-let _: Option<String> = any::<lib::stack::Pod>().service_account;
-let _: i64 = any::<lib::stack::Pod>().run_as_user;
-let _: i64 = any::<lib::stack::Pod>().fs_group;
 let _: bool = any::<lib::stack::Pod>().platform_ids;
-let _: u32 = any::<lib::stack::Pod>().termination_grace;
-let _: Vec<Value> = any::<lib::stack::Pod>().extra_volumes;
-let _: Vec<Value> = any::<lib::stack::Pod>().extra_volume_mounts;
-implements!(lib::stack::Pod: Clone, Debug, PartialEq, Serialize);
-let _: u16 = any::<lib::stack::Ports>().client;
-let _: u16 = any::<lib::stack::Ports>().peer;
-let _: u16 = any::<lib::stack::Ports>().metrics;
-implements!(lib::stack::Ports: Clone, Copy, Debug, Eq, PartialEq, Serialize);
-let _: usize = any::<lib::stack::Position>().line;
-let _: usize = any::<lib::stack::Position>().column;
-let _: usize = any::<lib::stack::Position>().byte;
-implements!(lib::stack::Position: Clone, Copy, Debug, Eq, PartialEq, Serialize);
-let _: bool = any::<lib::stack::Probes>().liveness;
-let _: u32 = any::<lib::stack::Probes>().liveness_threshold;
-let _: u32 = any::<lib::stack::Probes>().readiness_threshold;
-let _: u32 = any::<lib::stack::Probes>().startup_threshold;
 let _: bool = any::<lib::stack::Probes>().has_default_startup;
-implements!(lib::stack::Probes: Clone, Debug, Eq, PartialEq, Serialize);
-let _: String = any::<lib::stack::Provided>().secret;
-let _: [String; _] = any::<lib::stack::Provided>().keys;
 let _: Option<lib::value::object::Named> = any::<lib::stack::Provided>().trust;
-implements!(lib::stack::Provided: Clone, Debug, Eq, PartialEq, Serialize);
 let _: BTreeMap<String, lib::value::quantity::Quantity> = any::<lib::stack::Resources>().requests;
 let _: BTreeMap<String, lib::value::quantity::Quantity> = any::<lib::stack::Resources>().limits;
 let _: Option<lib::value::quantity::Quantity> = any::<lib::stack::Resources>().former_memory_limit;
-implements!(lib::stack::Resources: Clone, Debug, Eq, PartialEq, Serialize);
-let _: String = any::<lib::stack::ScheduledBackup>().at;
-let _: String = any::<lib::stack::ScheduledBackup>().image;
-let _: Option<u32> = any::<lib::stack::ScheduledBackup>().keep;
-let _: Option<String> = any::<lib::stack::ScheduledBackup>().secret;
-let _: Option<String> = any::<lib::stack::ScheduledBackup>().service_account;
 let _: Option<lib::value::quantity::Quantity> = any::<lib::stack::ScheduledBackup>().disk;
-implements!(lib::stack::ScheduledBackup: Clone, Debug, Eq, PartialEq, Serialize);
-let _: String = any::<lib::stack::Service>().kind;
-let _: Option<u16> = any::<lib::stack::Service>().node_port;
-let _: BTreeMap<String, String> = any::<lib::stack::Service>().annotations;
-let _: Option<String> = any::<lib::stack::Service>().load_balancer_class;
-let _: Vec<String> = any::<lib::stack::Service>().source_ranges;
 let _: Option<String> = any::<lib::stack::Service>().ip_family_policy;
 let _: Option<lib::stack::Advertised> = any::<lib::stack::Service>().advertised;
-implements!(lib::stack::Service: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::stack::Severity = lib::stack::Severity::Error;
-let _: lib::stack::Severity = lib::stack::Severity::Warning;
-implements!(lib::stack::Severity: Clone, Copy, Debug, Eq, Ord, PartialEq, Serialize);
 let _: String = any::<lib::stack::Shared>().name;
 let _: String = any::<lib::stack::Shared>().text;
 implements!(lib::stack::Shared: Clone, Debug);
-let _: lib::stack::Spread = lib::stack::Spread::Required;
-let _: lib::stack::Spread = lib::stack::Spread::Preferred;
-let _: lib::stack::Spread = lib::stack::Spread::Off;
-implements!(lib::stack::Spread: Clone, Copy, Debug, DeserializeOwned, Eq, PartialEq, Serialize);
-let _: String = any::<lib::stack::Stack>().name;
-let _: String = any::<lib::stack::Stack>().namespace;
-let _: bool = any::<lib::stack::Stack>().create_namespace;
-let _: Option<String> = any::<lib::stack::Stack>().context;
 let _: Option<u16> = any::<lib::stack::Stack>().wave;
-let _: BTreeMap<String, String> = any::<lib::stack::Stack>().labels;
-let _: BTreeMap<String, String> = any::<lib::stack::Stack>().annotations;
-let _: u8 = any::<lib::stack::Stack>().members;
-let _: bool = any::<lib::stack::Stack>().hibernate;
 let _: lib::value::version::Version = any::<lib::stack::Stack>().version;
-let _: bool = any::<lib::stack::Stack>().version_pinned;
-let _: String = any::<lib::stack::Stack>().domain;
-let _: Option<String> = any::<lib::stack::Stack>().token;
-let _: lib::stack::Image = any::<lib::stack::Stack>().image;
-let _: lib::stack::Storage = any::<lib::stack::Stack>().storage;
-let _: lib::stack::Resources = any::<lib::stack::Stack>().resources;
-let _: lib::stack::Ports = any::<lib::stack::Stack>().ports;
-let _: lib::stack::Service = any::<lib::stack::Stack>().service;
-let _: lib::stack::Tls = any::<lib::stack::Stack>().tls;
 let _: Option<lib::value::access::Auth> = any::<lib::stack::Stack>().auth;
-let _: lib::stack::Placement = any::<lib::stack::Stack>().placement;
-let _: lib::stack::Pod = any::<lib::stack::Stack>().pod;
-let _: lib::stack::Probes = any::<lib::stack::Stack>().probes;
-let _: lib::stack::Etcd = any::<lib::stack::Stack>().etcd;
-let _: lib::stack::Budget = any::<lib::stack::Stack>().budget;
-let _: Option<lib::stack::Network> = any::<lib::stack::Stack>().network;
-let _: Option<lib::stack::Maintenance> = any::<lib::stack::Stack>().maintenance;
-let _: Option<lib::stack::Backup> = any::<lib::stack::Stack>().backup;
 let _: Option<lib::stack::Guard> = any::<lib::stack::Stack>().guard;
-let _: lib::stack::Monitoring = any::<lib::stack::Stack>().monitoring;
-let _: lib::stack::Ownership = any::<lib::stack::Stack>().ownership;
-let _: lib::stack::Inherited = any::<lib::stack::Stack>().inherited;
 let _: Option<&lib::stack::Address> = <lib::stack::Stack>::bucket_for_pods(any::<&lib::stack::Stack>());
 let _: bool = <lib::stack::Stack>::can_fetch(any::<&lib::stack::Stack>(), any::<&lib::stack::Address>());
 let _: Option<&BTreeSet<u8>> = <lib::stack::Stack>::sizes(any::<&lib::stack::Stack>());
 let _: Option<u64> = <lib::stack::Stack>::heap_limit(any::<&lib::stack::Stack>());
-implements!(lib::stack::Stack: Clone, Debug, PartialEq, Serialize);
-let _: Option<String> = any::<lib::stack::StackNames>().name;
-let _: Option<String> = any::<lib::stack::StackNames>().namespace;
-let _: String = any::<lib::stack::StackNames>().default_name;
-implements!(lib::stack::StackNames: Clone, Debug);
-let _: lib::stack::StorageKind = any::<lib::stack::Storage>().kind;
 let _: lib::value::quantity::Quantity = any::<lib::stack::Storage>().size;
-let _: Option<String> = any::<lib::stack::Storage>().class;
-let _: String = any::<lib::stack::Storage>().access_mode;
-let _: lib::stack::OnScaleDown = any::<lib::stack::Storage>().on_scale_down;
-let _: lib::stack::OnScaleDown = any::<lib::stack::Storage>().on_destroy;
-implements!(lib::stack::Storage: Clone, Debug, Eq, PartialEq, Serialize);
-let _: lib::stack::StorageKind = lib::stack::StorageKind::Volume;
-let _: lib::stack::StorageKind = lib::stack::StorageKind::Memory;
-let _: lib::stack::StorageKind = lib::stack::StorageKind::Node;
-implements!(lib::stack::StorageKind: Clone, Copy, Debug, Default, DeserializeOwned, Eq, PartialEq, Serialize);
 let _: lib::value::object::Object = any::<lib::stack::Theirs>().stateful_set;
 let _: Option<lib::value::object::Object> = any::<lib::stack::Theirs>().peer_service;
 let _: Option<lib::value::object::Object> = any::<lib::stack::Theirs>().client_service;
 let _: BTreeSet<String> = any::<lib::stack::Theirs>().services;
-let _: BTreeMap<String, String> = any::<lib::stack::Theirs>().selector;
 let _: Option<lib::value::quantity::Quantity> = any::<lib::stack::Theirs>().volumes;
-let _: bool = any::<lib::stack::Theirs>().share_a_node;
 let _: lib::value::version::Version = any::<lib::stack::Theirs>().version;
-let _: bool = any::<lib::stack::Theirs>().asks_for_certificates;
-implements!(lib::stack::Theirs: Clone, Debug);
-let _: lib::stack::ClientTls = any::<lib::stack::Tls>().clients;
-let _: bool = any::<lib::stack::Tls>().accept_plain;
-let _: lib::stack::PeerTls = any::<lib::stack::Tls>().peers;
 let _: Option<bool> = any::<lib::stack::Tls>().check_peer_addresses;
-let _: lib::stack::ExtraNames = any::<lib::stack::Tls>().server;
-let _: lib::stack::ExtraNames = any::<lib::stack::Tls>().peer;
-let _: lib::stack::ExtraNames = any::<lib::stack::Tls>().client;
-let _: u32 = any::<lib::stack::Tls>().ca_days;
-let _: u32 = any::<lib::stack::Tls>().leaf_days;
-let _: u32 = any::<lib::stack::Tls>().renew_before_days;
-let _: Vec<lib::stack::User> = any::<lib::stack::Tls>().users;
-let _: Option<String> = any::<lib::stack::Tls>().authority;
-let _: lib::stack::Existing = any::<lib::stack::Tls>().existing;
-implements!(lib::stack::Tls: Clone, Debug, Eq, PartialEq, Serialize);
 let _: String = any::<lib::stack::Unusable>().why;
 let _: String = any::<lib::stack::Unusable>().help;
 implements!(lib::stack::Unusable: Clone, Debug);
@@ -2105,28 +1230,20 @@ let _: Option<String> = any::<lib::stack::UnusableValues>().file;
 let _: String = any::<lib::stack::UnusableValues>().reason;
 let _: _ = any::<lib::stack::UnusableValues>().help;
 implements!(lib::stack::UnusableValues: Clone, Debug, Eq, PartialEq);
-let _: String = any::<lib::stack::User>().name;
-let _: String = any::<lib::stack::User>().secret;
 let _: lib::stack::Login = any::<lib::stack::User>().login;
 let _: Option<&str> = <lib::stack::User>::common_name(any::<&lib::stack::User>());
-implements!(lib::stack::User: Clone, Debug, Eq, PartialEq, Serialize);
 let _: Option<String> = any::<lib::stack::ValuesChoice>().resource;
 let _: Option<String> = any::<lib::stack::ValuesChoice>().path;
 implements!(lib::stack::ValuesChoice: Clone, Debug, Default);
 let _: String = any::<lib::stack::ValuesFile>().name;
 let _: String = any::<lib::stack::ValuesFile>().text;
 implements!(lib::stack::ValuesFile: Clone, Debug);
-let _: Result<String, String> = lib::stack::from_cluster(any::<&lib::stack::Theirs>());
-let _: Result<String, (String, &str)> = lib::stack::from_values(any::<&lib::stack::Chart>(), any::<&str>(), any::<lib::stack::StackNames>());
 let _: Result<lib::stack::FromValues, lib::stack::UnusableValues> = lib::stack::from_values_files(any::<&lib::stack::Chart>(), any::<&[lib::stack::ValuesFile]>(), any::<&lib::stack::ValuesChoice>(), any::<lib::stack::StackNames>());
 let _: bool = lib::stack::is_shared(any::<&str>(), any::<fn() -> Option<String>>());
 let _: bool = lib::stack::may_have_wave(any::<&str>(), any::<fn(&str) -> Result<lib::stack::Shared, lib::stack::Unusable>>());
-let _: Result<lib::stack::Checked, lib::stack::Findings> = lib::stack::parse_and_check(any::<&str>(), any::<&str>());
 let _: Result<lib::stack::Extended, lib::stack::Findings> = lib::stack::parse_extended(any::<&str>(), any::<&str>(), any::<fn(&str) -> Result<lib::stack::Shared, lib::stack::Unusable>>());
 let _: Result<lib::stack::Checked, lib::stack::Findings> = lib::stack::parse_stored(any::<&str>(), any::<&str>());
-let _: Value = lib::stack::schema();
 let _: BTreeMap<String, String> = lib::stack::selector(any::<&lib::value::object::Object>(), any::<Option<&lib::value::object::Object>>());
-let _: String = lib::stack::starter(any::<&str>());
 }
 
 async fn value() {
