@@ -305,7 +305,7 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
 
 /// Merges `(target, error)` pairs into one failure, listing each kind of error once. Returns `None` if there are
 /// none.
-fn failure<'a>(
+fn merge_failures<'a>(
     attempts: impl Iterator<Item = (&'a str, &'a str)>,
     now: Timestamp,
     problem: impl Fn(&str) -> String,

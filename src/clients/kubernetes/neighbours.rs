@@ -158,10 +158,8 @@ fn listable_resources(root: &str, list: &Value, namespace: &str) -> Vec<Resource
     let resource = |resource: &Value| {
         let kind = resource["kind"].as_str()?;
         let name = resource["name"].as_str()?;
-        let with_group = |base: &str| {
-            group
-                .map_or_else(|| base.to_owned(), |group| format!("{resource,resource,resource,base}.{group}"))
-        };
+        let with_group =
+            |base: &str| group.map_or_else(|| base.to_owned(), |group| format!("{base}.{group}"));
         let path = format!("{root}/namespaces/{namespace}/{name}");
         Some(Resource { kind: with_group(kind), name: with_group(name), path })
     };
