@@ -163,7 +163,16 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     let etcd = etcd_container(value, CONTAINERS)?;
     let hook = etcd.pointer("/lifecycle/preStop").filter(|hook| hook.get("sleep").is_none())?;
     let words: Vec<&str> = items(&hook["exec"]["command"]).filter_map(Value::as_str).collect();
-    let command = if words.is_empty() { hook.to_string() } else { words.join(" ") };
+    let command = if words.is_empty() {
+        let mut hook = hook.clone();
+        // A header may contain a token.
+        if let Some(request) = hook.get_mut("httpGet").and_then(Value::as_object_mut) {
+            request.remove("httpHeaders");
+        }
+        hook.to_string()
+    } else {
+        words.join(" ")
+    };
     let is_part_of_sleep = |word: &str| {
         let plain = word.trim_start_matches("/bin/");
         ["sh", "bash", "-c", "-ec", "exec", "sleep"].contains(&plain) || plain.parse::<f64>().is_ok()
@@ -383,6 +392,15 @@ mod tests {
         let reason = reason.to_owned();
         let message = message.to_owned();
         Trouble { reason, message, last_words: last_words.map(str::to_owned), exit_code }
+    }
+
+    #[test]
+    fn headers_of_an_http_hook_are_not_read() {
+        let hook = json!({ "httpGet": { "path": "/leave", "httpHeaders": [{ "name": "Token", "value": "hunter2" }] } });
+        let etcd = json!({ "name": "etcd", "lifecycle": { "preStop": hook } });
+        let body = json!({ "metadata": { "labels": {} }, "spec": { "containers": [etcd] } });
+        let command = pod(&body).stop_hook.unwrap().command;
+        assert!(command.contains("/leave") && !command.contains("hunter2"), "{command}");
     }
 
     #[test]

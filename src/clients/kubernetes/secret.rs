@@ -191,14 +191,25 @@ fn is_credential(name: &str, value: &str) -> bool {
 pub fn without_passwords(command: &str) -> String {
     let mut shown = String::new();
     let mut previous_word = "";
+    // The quote that a secret has opened and not yet closed.
+    let mut open_quote = None;
     for piece in command.split_inclusive(char::is_whitespace) {
         let word = piece.trim_end();
         if word.is_empty() || word == "\\" {
             shown.push_str(piece);
             continue;
         }
-        let is_secret = is_credential(previous_word, word)
+        let is_secret = open_quote.is_some()
+            || is_credential(previous_word, word)
+            || word.strip_prefix("-u").is_some_and(|value| is_credential("-u", value))
             || word.split_once('=').is_some_and(|(name, value)| is_credential(name, value));
+        if is_secret {
+            open_quote = word.chars().fold(open_quote, |open, character| match open {
+                Some(quote) if quote == character => None,
+                None if matches!(character, '"' | '\'') => Some(character),
+                _ => open,
+            });
+        }
         shown.extend([if is_secret { NOT_SHOWN } else { word }, &piece[word.len()..]]);
         previous_word = word;
     }
@@ -298,6 +309,14 @@ fn strip_data_and_last_applied(body: &mut Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn quoted_and_attached_passwords_are_redacted_completely() {
+        for login in ["--password 'hunter2 hunter2'", "--user=\"root:a hunter2\"", "-uroot:hunter2"] {
+            let shown = without_passwords(&format!("etcdctl {login} member list"));
+            assert!(!shown.contains("hunter2") && shown.ends_with(" member list"), "{shown}");
+        }
+    }
 
     #[test]
     fn foreign_values_in_a_cron_job_are_redacted() {
