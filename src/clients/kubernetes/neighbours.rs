@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use futures::{StreamExt as _, future::join_all, stream};
+use futures::{StreamExt as _, stream};
 use serde_json::Value;
 
 use super::{
     Error, Reader,
     content::Content,
     parse::{metadata, owners},
+    path,
 };
 use crate::{
-    desired::{Names, STACK_LABEL},
-    stack::parse_stored,
-    value::object::{ObjectKey, items},
+    desired::{Names, STACK_LABEL, applied_stack},
+    value::object::{Kind, ObjectKey, items},
     world::observed::Neighbours,
 };
 
@@ -72,19 +72,33 @@ impl Reader {
         Ok(neighbours)
     }
 
-    /// Returns the other stacks whose last applied stack file is known to have `[inherited]`.
-    pub(crate) async fn adopted_stacks(&self, namespace: &str, neighbours: &Neighbours) -> BTreeSet<String> {
-        let mut requests = Vec::new();
-        for stack in neighbours.stacks.keys() {
-            let name_if_adopted = async move {
-                let journal = self.journal(&Names::by_default(stack, namespace)).await.ok()?;
-                let applied = parse_stored("applied", &journal.found()?.0.run.as_ref()?.stack).ok()?;
-                (!Names::of(&applied.stack).inherited.is_nothing()).then(|| stack.clone())
-            };
-            requests
-                .push(self.http.once(format!("whether {namespace}/{stack} was adopted"), name_if_adopted));
-        }
-        join_all(requests).await.into_iter().flatten().collect()
+    /// Returns the other stacks in the namespace whose last applied stack file is known to have `[inherited]`.
+    ///
+    /// The stacks are found by their pods. Adopted PVCs lack the stack label, and plans may not list ConfigMaps.
+    pub(crate) async fn adopted_stacks(&self, names: &Names) -> BTreeSet<String> {
+        let namespace = &names.namespace;
+        let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::Pod, Some(namespace)));
+        let stack_of = |pod: Value| pod["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned);
+        let find = async {
+            let stacks = self.http.pages(&path, Content::Metadata, stack_of).await.unwrap_or_default();
+            let mut adopted = BTreeSet::new();
+            for stack in BTreeSet::from_iter(stacks) {
+                if self.was_adopted(namespace, &stack).await == Some(true) {
+                    adopted.insert(stack);
+                }
+            }
+            adopted
+        };
+        let mut adopted = self.http.once(format!("adopted stacks in {namespace}"), find).await;
+        adopted.remove(&names.stack);
+        adopted
+    }
+
+    /// Returns `None` if the stack's journal cannot be read.
+    async fn was_adopted(&self, namespace: &str, stack: &str) -> Option<bool> {
+        let journal = self.journal(&Names::by_default(stack, namespace)).await.ok()?;
+        let applied = applied_stack(&journal.found()?.0.run.as_ref()?.stack)?;
+        Some(!Names::of(&applied).inherited.is_nothing())
     }
 
     /// Discovers the namespaced kinds, without duplicates. Also returns the API paths where discovery failed.

@@ -286,7 +286,7 @@ impl<'a> Survey<'a> {
                 update(reader.neighbours(names, &ours).await?, |to, value| to.live.neighbours = value)
             }
             Read::AdoptedStacks => {
-                let adopted = reader.adopted_stacks(&names.namespace, &live.neighbours).await;
+                let adopted = reader.adopted_stacks(names).await;
                 update(adopted, |to, value| to.live.neighbours.adopted = value)
             }
             Read::Setbacks => update(setbacks(reader, names, live).await, |to, (pods, refusals)| {
