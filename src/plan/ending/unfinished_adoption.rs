@@ -46,7 +46,9 @@ pub fn undo(plan: &mut Plan, desired: &Desired, observed: &Observed) {
                 .to_owned(),
         );
     }
-    let commands = Vec::from_iter(roster.members().filter_map(|member| rearm_command(names, member)));
+    let replicas = roster.members().filter(|member| member.listed.is_some()).count();
+    let commands =
+        Vec::from_iter(roster.members().filter_map(|member| rearm_command(names, member, replicas)));
     if !commands.is_empty() {
         plan.warnings.push(format!(
             "the `preStop` hooks stay disarmed. An armed hook removes its member when the pod stops, so first upgrade \
@@ -78,11 +80,15 @@ fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
     }
 }
 
-fn rearm_command(names: &Names, member: &Known<'_>) -> Option<String> {
+/// The command first waits for the chart's restarts. `kubectl rollout status` cannot be trusted with that: it reports a
+/// new StatefulSet that has taken over running pods as complete before the first pod has restarted.
+fn rearm_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<String> {
     let hook = member.pod?.stop_hook.as_ref()?;
+    let kubectl = format!("kubectl --namespace {}", names.namespace);
     Some(format!(
-        "`kubectl --namespace {} exec {} --container {} -- sh -c {}`",
-        names.namespace,
+        "`{kubectl} wait statefulset/{} --for={} --timeout=30m && {kubectl} exec {} --container {} -- sh -c {}`",
+        names.stateful_set().name,
+        quoted(&format!("jsonpath={{.status.updatedReplicas}}={replicas}")),
         member.name,
         quoted(&hook.container),
         quoted(&hook.needs?.rearm_script(member.listed?.id))

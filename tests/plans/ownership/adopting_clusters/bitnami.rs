@@ -161,6 +161,7 @@ fn releasing_an_unfinished_adoption_restores_the_peer_urls_first() {
             Action::SetPeerUrls { name: "orders-0".to_owned(), peer_urls: vec![restored.to_owned()] };
         assert_eq!((&plan.steps[0].actions[0], plan.steps[0].actions.len()), (&expected, 3));
         assert_eq!(plan.warnings.concat().matches("$ETCD_DATA_DIR/member_id").count(), 3);
+        assert_eq!(plan.warnings.concat().matches("updatedReplicas}=3' --timeout=30m && ").count(), 3);
     }
 }
 
