@@ -278,6 +278,7 @@ const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
             "repair",
             "point",
             "recipient",
+            "snapshot_name",
         ],
     ),
     (
@@ -575,6 +576,10 @@ impl Source {
 
     /// The paths that it names, from the root of the crate.
     fn uses(&self) -> Vec<Vec<String>> {
+        // A file of unit tests may load its input from a recording or a saved plan.
+        if self.module.iter().any(|name| name == "tests") {
+            return Vec::new();
+        }
         let tests = self.text.find("mod tests {").unwrap_or(self.text.len());
         let mut found = Vec::new();
         for (at, _) in self.text.match_indices("crate::").chain(self.text.match_indices("super::")) {

@@ -101,7 +101,7 @@ pub struct Bucket {
 }
 
 impl Bucket {
-    /// Creates a client without sending any request. Credentials come from the environment. So does the server's
+    /// Creates a client without sending any request. The credentials come from the environment. So does the server's
     /// location, unless the stack's settings in `of` specify it for this bucket.
     ///
     /// # Errors

@@ -27,7 +27,7 @@ pub(crate) const OF_CERTIFICATE: [&str; 3] = ["ca.crt", "tls.crt", "tls.key"];
 pub(crate) const KEYS: [&str; 9] =
     ["type", "provider", "host", "port", "uri", FULL_HOST, FULL_URI, "username", "password"];
 
-/// A Secret with everything that an application needs to connect. Credentials are only referenced here.
+/// A Secret with everything that an application needs to connect. The credentials are only referenced here.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Binding {
     /// The Secret to write, without its data.

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 mod kind;
+pub(crate) mod selector;
 
 pub use kind::Kind;
 pub(crate) use kind::Scope;

@@ -22,11 +22,12 @@ fn documented_network_policy_covers_the_pods_and_ports_of_a_stack() {
     let pods = Vec::from_iter(pods);
     assert_eq!(pods.len(), 5, "members, the guard, the streamer and two CronJobs");
 
-    let labels = policy["spec"]["podSelector"]["matchLabels"].as_object().expect("labels");
+    let selector = &policy["spec"]["podSelector"]["matchExpressions"][0];
+    let label = selector["key"].as_str().expect("a label");
     let rules = ["ingress", "egress"].map(|way| policy["spec"][way].to_string()).concat();
     for pod in pods {
         assert!(
-            labels.iter().all(|(name, value)| pod["metadata"]["labels"][name] == *value),
+            selector["values"].as_array().expect("values").contains(&pod["metadata"]["labels"][label]),
             "{}",
             pod["metadata"]
         );

@@ -258,7 +258,7 @@ fn following_the_advice_on_a_small_memory_limit_clears_the_warning() {
     };
     for limit in ["200Mi", "512Mi", "1Gi", "2Gi", "4Gi"] {
         let help = warnings(limit, "").remove(0).help.expect("advice");
-        assert!(help.starts_with("raise it to 5Gi"), "{help}");
+        assert!(help.ends_with("raise the limit to 5Gi"), "{help}");
         let quota = help.split('"').nth(1).expect("a quota");
         assert!(warnings(limit, &format!("[etcd]\nquota = \"{quota}\"\n")).is_empty(), "{help}");
     }

@@ -10,13 +10,10 @@ use crate::{
     desired::Names,
     value::{
         git_ops::Mark,
-        object::{Kind, Object, ObjectKey, items, selects},
+        object::{Kind, Object, ObjectKey, items, selector::selects_labels, selects},
         options::Started,
     },
-    world::{
-        observed::{Former, Lookup},
-        rules::placement::selects_labels,
-    },
+    world::observed::{Former, Lookup},
 };
 
 impl Reader {

@@ -10,10 +10,13 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    value::{object::items, quantity::Quantity},
+    value::{
+        object::{items, selector::selects_labels},
+        quantity::Quantity,
+    },
     world::{
         observed::{Live, Node, Volume},
-        rules::placement::{bound, label, selects_labels, selects_node},
+        rules::placement::{bound, label, selects_node},
     },
 };
 

@@ -4,10 +4,10 @@ use serde_json::{Value, json};
 
 use crate::{
     desired::Names,
-    value::object::{Kind, items},
+    value::object::{Kind, items, selector::selects_labels},
     world::{
         observed::{Live, Prometheus, Selection},
-        rules::{placement::selects_labels, policies::may_select_namespace},
+        rules::policies::may_select_namespace,
     },
 };
 

@@ -1,4 +1,4 @@
-//! Evaluates Kubernetes selectors, and works out which nodes can use a PVC's volume.
+//! Works out which nodes can use a PVC's volume.
 //!
 //! For example, the volume of `data-orders-2` is a local disk pinned to `node-c`. As long as `node-c` exists, even
 //! if it is NotReady, the data may come back. Once `node-c` is deleted and no other node matches, the guard may
@@ -7,7 +7,7 @@
 use serde_json::Value;
 
 use crate::{
-    value::object::{ObjectKey, ZONE, items},
+    value::object::{ObjectKey, ZONE, items, selector::matches_expression},
     world::observed::{Claim, Live, Lookup, Node, Volume},
 };
 
@@ -45,44 +45,10 @@ pub fn selects_node(selector: &Value, node: &Node) -> bool {
         let mut expressions = items(labels).chain(items(fields));
         // A term without expressions matches nothing.
         expressions.next().is_some()
-            && items(labels).all(|expression| agrees(expression, |key| label(node, key)))
-            && items(fields).all(|expression| agrees(expression, |_| Some(&node.name)))
+            && items(labels).all(|expression| matches_expression(expression, |key| label(node, key)))
+            && items(fields).all(|expression| matches_expression(expression, |_| Some(&node.name)))
     };
     selector.is_null() || items(&selector["nodeSelectorTerms"]).any(term_matches)
-}
-
-/// Whether a label selector matches these labels. An absent selector matches nothing.
-pub(crate) fn selects_labels(selector: &Value, labels: &Value) -> bool {
-    let value_of = |key: &str| labels[key].as_str();
-    let mut exact = selector["matchLabels"].as_object().into_iter().flatten();
-    selector.is_object()
-        && exact.all(|(key, value)| value_of(key) == value.as_str())
-        && items(&selector["matchExpressions"]).all(|expression| agrees(expression, value_of))
-}
-
-/// Returns the label keys that a selector uses.
-pub(crate) fn selector_keys(selector: &Value) -> impl Iterator<Item = &str> {
-    let exact =
-        selector["matchLabels"].as_object().into_iter().flat_map(|labels| labels.keys().map(String::as_str));
-    exact.chain(items(&selector["matchExpressions"]).filter_map(|expression| expression["key"].as_str()))
-}
-
-/// Evaluates one selector expression, using the callback to look up the object's value for a key. An unknown
-/// operator never matches.
-pub fn agrees<'a>(expression: &Value, value_of: impl Fn(&str) -> Option<&'a str>) -> bool {
-    let actual = value_of(expression["key"].as_str().unwrap_or_default());
-    let is_listed = || items(&expression["values"]).any(|value| value.as_str() == actual);
-    let number = |text: Option<&str>| text.and_then(|text| text.parse::<i64>().ok());
-    let limit = number(expression["values"][0].as_str());
-    match expression["operator"].as_str() {
-        Some("In") => actual.is_some() && is_listed(),
-        Some("NotIn") => actual.is_none() || !is_listed(),
-        Some("Exists") => actual.is_some(),
-        Some("DoesNotExist") => actual.is_none(),
-        Some("Gt") => limit.is_some() && number(actual) > limit,
-        Some("Lt") => number(actual).is_some_and(|actual| limit.is_some_and(|limit| actual < limit)),
-        _ => false,
-    }
 }
 
 /// Returns the value of a node's label. Nodes loaded from a recording only have a host name and a zone.
@@ -115,8 +81,14 @@ mod tests {
             ("Near", [false; 5]),
         ] {
             let expression = json!({ "key": "disks", "operator": operator, "values": ["5"] });
-            assert_eq!(labels.map(|label| agrees(&expression, |_| label)), expected, "{operator}");
+            assert_eq!(
+                labels.map(|label| matches_expression(&expression, |_| label)),
+                expected,
+                "{operator}"
+            );
         }
-        assert!(!agrees(&json!({ "key": "disks", "operator": "Lt", "values": ["few"] }), |_| Some("4")));
+        assert!(!matches_expression(&json!({ "key": "disks", "operator": "Lt", "values": ["few"] }), |_| {
+            Some("4")
+        }));
     }
 }

@@ -9,8 +9,10 @@
 
 use serde_json::{Value, json};
 
-use super::placement::{selector_keys, selects_labels};
-use crate::value::object::items;
+use crate::value::object::{
+    items,
+    selector::{selector_keys, selects_labels},
+};
 
 /// The label in which Kubernetes stores each namespace's name.
 pub const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
