@@ -89,7 +89,7 @@ pub enum Error {
     #[error("the snapshot cannot be restored: {0}")]
     Bad(String),
     /// The pod was deleted before it finished. The snapshot may be fine.
-    #[error("`{0}` was deleted before it was done")]
+    #[error("`{0}` was deleted before it finished")]
     Deleted(ObjectKey),
     /// The pod was evicted from its node. The snapshot may be fine.
     #[error("`{0}` {1}")]
@@ -105,7 +105,8 @@ pub enum Error {
     NotStored(String),
     /// The pod mounts a Secret that does not exist.
     #[error(
-        "the drill cannot start: {0}; run `apply`, or create it yourself if `[tls.existing]` names it. Before an adoption, use `backup --no-drill`"
+        "the drill cannot start: {0}; run `apply` to create the Secret, or create it yourself if it is \
+         listed in `[tls.existing]`. If the cluster has not been adopted yet, use `backup --no-drill`"
     )]
     NoSecret(String),
     /// The stack's etcd image is too old to restore a snapshot.
@@ -114,7 +115,7 @@ pub enum Error {
     )]
     TooOld(Version),
     /// The pod made no progress within the timeout.
-    #[error("timed out after {} s: {last}; `--step-timeout` allows more time", .time.as_secs())]
+    #[error("timed out after {} s: {last}; increase `--step-timeout` to wait longer", .time.as_secs())]
     Late {
         /// The timeout that expired.
         time: Duration,

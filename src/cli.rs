@@ -89,7 +89,7 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     let Arguments { global, command } = arguments;
     if global.namespace.is_some() && !command.takes_namespace() {
         return Err(
-            output.error("this command does not work on a running stack", Some("leave out `--namespace`"))
+            output.error("this command cannot look up a stack by namespace", Some("leave out `--namespace`"))
         );
     }
     match command {

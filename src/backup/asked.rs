@@ -80,7 +80,7 @@ impl FromStr for Snapshot {
 
     fn from_str(typed: &str) -> Result<Self, String> {
         match typed {
-            "" => Err("it is empty; name a snapshot or a point".to_owned()),
+            "" => Err("the value is empty; specify a snapshot or a restore point".to_owned()),
             "latest" => Ok(Snapshot::Latest),
             _ if Cloud::of(typed).is_some() => {
                 typed.parse().map(Snapshot::Address).map_err(|why| format!("`{typed}` {why}"))
@@ -88,7 +88,9 @@ impl FromStr for Snapshot {
             _ if typed.ends_with(ENCRYPTED) => {
                 let file = quoted(typed);
                 let plain = quoted(typed.trim_end_matches(ENCRYPTED));
-                Err(format!("a file has to be decrypted first: `age -d -i KEY_FILE -o {plain} {file}`"))
+                Err(format!(
+                    "a local snapshot must be decrypted first: `age -d -i KEY_FILE -o {plain} {file}`"
+                ))
             }
             _ => Ok(Snapshot::File(typed.into())),
         }
@@ -145,7 +147,7 @@ mod tests {
     #[test]
     fn invalid_restore_arguments_are_rejected_with_a_reason() {
         for (typed, why) in [
-            ("", "it is empty"),
+            ("", "the value is empty"),
             ("@", "is not a restore point"),
             ("latest@yesterday", "is not a restore point"),
             ("a.db.age", "decrypted first"),

@@ -58,8 +58,9 @@ pub enum Error {
     },
     /// The server is named only by a stack file stored in the cluster, and the user has not confirmed it.
     #[error(
-        "{what} is not sent to `{value}`, which only the stack file in the cluster names. If you trust that \
-         server, set {variable}={}",
+        "refusing to send {what} to `{value}`, because that address comes from the stack file stored in \
+         the cluster and has not been confirmed on this machine. If you trust that server, set \
+         {variable}={}",
         crate::value::shell::quoted(value)
     )]
     Unconfirmed {
@@ -311,7 +312,7 @@ impl Bucket {
         }
         Err(Error::Refused {
             what: format!("listing {below}"),
-            reason: "it has too many other objects".to_owned(),
+            reason: "the prefix contains too many unrelated objects".to_owned(),
         })
     }
 

@@ -32,7 +32,12 @@ pub struct Drill<'a> {
 impl Copy {
     /// Checks that etcd's hash matches the hash that this tool computed when it built the snapshot.
     pub(super) fn require_built_hash(&self, built: DataHash) -> Result<(), Error> {
-        let why = || format!("etcd computes the hash {:x} for it, not {:x}", self.hash.hash, built.hash);
+        let why = || {
+            format!(
+                "etcd reports hash {:x} for the restored data, but {:x} was expected",
+                self.hash.hash, built.hash
+            )
+        };
         if self.hash == built { Ok(()) } else { Err(Error::Bad(why())) }
     }
 }

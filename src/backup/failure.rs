@@ -36,7 +36,7 @@ pub enum Failure {
     Bucket(#[from] bucket::Error),
     #[error("{0}")]
     NoTemporaryFolder(io::Error),
-    #[error("cannot write the proof next to `{}`: {reason}", .file.display())]
+    #[error("cannot record the drill result next to `{}`: {reason}", .file.display())]
     ProofNotWritten { file: PathBuf, reason: io::Error },
     #[error("cannot write to `{SHARED}`: {0}")]
     NotShared(io::Error),
@@ -66,14 +66,17 @@ impl Failure {
             Failure::Differs(_) => {
                 return Some("check the members with `status`, then save another snapshot".to_owned());
             }
-            Failure::Damaged(_) => return Some("`etcdctl-stack backups FILE` lists the others".to_owned()),
+            Failure::Damaged(_) => {
+                return Some("`etcdctl-stack backups FILE` lists the other snapshots".to_owned());
+            }
             Failure::Store(error) => return error.help(),
             _ => return None,
         };
         let cause_help = match error {
             Error::Evicted(..) => "an eviction does not mean that the snapshot is damaged; try again",
             _ if error.is_disk_request_rejected() => {
-                "a drill needs twice the snapshot's size: ask for a LimitRange or quota that allows that"
+                "a drill needs twice the snapshot's size in ephemeral-storage: ask your administrator to \
+                 raise the namespace's LimitRange or ResourceQuota"
             }
             _ => return extra_help,
         };

@@ -106,8 +106,9 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
         Verdict::Same(base) => Ok(format!("The change log since {base} gives the same hash as {member}")),
         Verdict::Unproven(why) => unproven(why),
         Verdict::Differs(base, other) => Err(Failure::LogDiffers(format!(
-            "the change log since {base} gives the hash {:x}, but {member} has {:x}; points between the two \
-             snapshots cannot be trusted, and nothing was deleted",
+            "replaying the change log on {base} gives the hash {:x}, but {member} reports {:x}. Restore \
+             points between that snapshot and the new snapshot cannot be trusted. No old backups were \
+             deleted",
             other.hash, hash.hash
         ))),
     }

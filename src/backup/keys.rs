@@ -261,8 +261,11 @@ async fn find_in_log(
                 Ok(point)
             } else {
                 Err(NotCompared::Failed(
-                    format!("only the change log of an earlier cluster has revision {revision}"),
-                    Some(format!("if that is the one you mean, use `--restore {point}`")),
+                    format!(
+                        "revision {revision} was found in the change log of an earlier cluster, not of the \
+                         running cluster"
+                    ),
+                    Some(format!("to restore from the earlier cluster, use `--restore {point}`")),
                 ))
             };
         }

@@ -63,16 +63,14 @@ pub enum Error {
     /// The point is ambiguous. Each choice is an unambiguous `--restore` argument and its description.
     #[error("{what}")]
     Undecided { what: String, choices: Vec<(String, String)> },
-    #[error(
-        "the snapshot no longer has revision {wanted}: the oldest one that it can give is `{base}@{oldest}`"
-    )]
+    #[error("the snapshot no longer has revision {wanted}: its oldest restore point is `{base}@{oldest}`")]
     Compacted { wanted: i64, oldest: i64, base: String },
     /// A segment is missing, damaged or in an unknown format.
     #[error("{0}")]
     Segment(String),
-    #[error("{why}; the last point that can be reached is `{base}@{reaches}`")]
+    #[error("{why}; the latest available restore point is `{base}@{reaches}`")]
     Broken { why: String, reaches: i64, base: String },
-    #[error("the snapshot and the change log are not all of one history: they differ at revision {0}")]
+    #[error("the snapshot and the change log have different histories: they differ at revision {0}")]
     OtherHistory(i64),
 }
 

@@ -186,6 +186,8 @@ impl<'a> Work<'a> {
 /// Turns [`Error::NeedsHelp`] into a note and `None`, which means that this machine has to do the transfer.
 fn fall_back_to_local<T>(done: Result<T, Error>) -> Result<Option<T>, Error> {
     let Err(Error::NeedsHelp(why)) = done else { return done.map(Some) };
-    report(Update::Note(format!("no pod can move the snapshot, so it goes through this machine: {why}")));
+    report(Update::Note(format!(
+        "the snapshot cannot be transferred by a pod, so it goes through this machine: {why}"
+    )));
     Ok(None)
 }

@@ -131,7 +131,7 @@ impl Route {
             }
             None => "there is no folder to save the snapshot in".to_owned(),
         };
-        let help = "name a folder that can be written, with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR";
+        let help = "specify a writable directory with `--snapshot-dir` or ESTACK_SNAPSHOT_DIR";
         Some(Blocked::because(Code::NoSnapshot, reason, help))
     }
 

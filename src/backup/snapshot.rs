@@ -103,7 +103,7 @@ pub enum Error {
         bytes: u64,
     },
     /// The bytes do not match the hash that the member sent.
-    #[error("the snapshot is damaged: its SHA-256 is {got}, but it ends with {wanted}")]
+    #[error("the snapshot is damaged: its SHA-256 is {got}, but the checksum stored in it is {wanted}")]
     Damaged {
         /// The SHA-256 of the received database.
         got: String,
@@ -151,7 +151,7 @@ impl Error {
     pub fn help(&self) -> &'static str {
         match self {
             Error::NotSent(_) => "nothing was saved; try again",
-            Error::Member(_) => "nothing was saved; try again once the member answers",
+            Error::Member(_) => "nothing was saved; try again once the member is reachable",
             Error::Unreadable => "please report this, with the version of etcd",
             Error::NoTrailer { .. } => "nothing was saved; try again, and check the member's log",
             Error::Damaged { .. } => {
@@ -161,7 +161,7 @@ impl Error {
             Error::Folder { .. } => "choose another folder with --snapshot-dir",
             Error::File { .. } if self.is_damage() => "choose another snapshot",
             Error::File { .. } => "run this command on the machine that has the file",
-            Error::Another(_) => "name a copy of it with `--restore SNAPSHOT`",
+            Error::Another(_) => "specify a copy of the original snapshot with `--restore SNAPSHOT`",
         }
     }
 }

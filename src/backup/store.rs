@@ -142,11 +142,14 @@ impl Error {
             Error::Log(log::Error::NoSuchPoint { help, .. }) => Some(help.clone()),
             Error::Log(log::Error::Undecided { choices, .. }) => {
                 let each = choices.iter().map(|(typed, what)| format!("`{}` for {what}", quoted(typed)));
-                Some(format!("name one instead: {}", each.reduce(|joined, choice| format!("{joined}. Or {choice}"))?))
+                Some(format!(
+                    "name one instead: {}",
+                    each.reduce(|joined, choice| format!("{joined}. Or {choice}"))?
+                ))
             }
             Error::NoBucket => Some(
-                "`backup.continuous` enables the change log. Without it, name a snapshot, or use `--prefix` with a \
-                 revision from `etcdctl-stack changes`"
+                "`backup.continuous` enables the change log. Without a change log, specify a snapshot, or \
+                 use `--prefix` with a revision from `etcdctl-stack changes`"
                     .to_owned(),
             ),
             Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
@@ -289,7 +292,8 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
     match Box::pin(store.best_effort_catalog()).await {
         Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
         Err(why) => Ok(Some(format!(
-            "the change log was not read, so it is unknown whether another cluster also has this revision: {why}"
+            "cannot check whether another cluster also has this revision, because the change log was not \
+             read: {why}"
         ))),
     }
 }
@@ -558,7 +562,7 @@ impl<'a> Store<'a> {
         if !self.has_credentials() {
             let is_pvc = self.settings.is_some_and(|backup| backup.bucket.claim().is_some());
             let has_pods = self.settings.is_some_and(|backup| backup.pods().is_some());
-            let why = if is_pvc { "it is a PVC" } else { "no variable has credentials for it" };
+            let why = if is_pvc { "it is a PVC" } else { "no bucket credentials are set in the environment" };
             let how = if has_pods { "reads it through a pod" } else { "also tries this machine's identity" };
             return Err(format!("{why}; `etcdctl-stack backups FILE` {how}"));
         }

@@ -61,8 +61,8 @@ impl Approving<'_> {
             return Ok(());
         }
         let what = format!(
-            "the plan has changed: since the command began, `{}` or a shared file was edited, or the kubeconfig \
-             points to another cluster. The context is now `{}`",
+            "the plan has changed: `{}` or a shared file was edited while this command was running, or the \
+             kubeconfig was switched to another cluster. The context is now `{}`",
             loaded.file, plan.target.context
         );
         let help = "nothing was changed. Review the new plan above, and run the command again";
@@ -90,7 +90,8 @@ impl Approving<'_> {
             ),
             Some(expected) if !can_ask() && normalize_digest(expected).len() < 32 => (
                 format!("--expect {expected} is too short: without a terminal, 32 digits are needed"),
-                "`plan --json` has the whole digest, and so does the `Apply it:` line of a plan made without a terminal",
+                "copy the full digest from `plan --json`, or from the `Apply it:` line of a \
+                 non-interactive plan",
             ),
             None if !can_ask() && !arguments.how.auto_approve && saved.is_none() => (
                 format!(
@@ -131,7 +132,8 @@ impl Approving<'_> {
                 let context = self.saved.map(|made| made.plan.target.context.as_str()).unwrap_or_default();
                 let here = &plan.target.context;
                 let what = format!(
-                    "the plan was made for another cluster: {approved}, in context `{context}`, but context `{here}` is {found}"
+                    "the plan was made for another cluster: {approved}, in context `{context}`. The \
+                     current context `{here}` points to {found}"
                 );
                 (what, "choose the cluster with --context, or plan again")
             }
@@ -140,7 +142,10 @@ impl Approving<'_> {
                 "a saved plan can be applied only once: plan again",
             ),
             NotApproved::Added(fields) => (
-                format!("this was added after the approved run began: {}", fields.join("; ")),
+                format!(
+                    "these foreign fields were added after the approved run began: {}",
+                    fields.join("; ")
+                ),
                 "nothing else was changed. Review the plan above and approve it again",
             ),
             NotApproved::Changed => {
@@ -166,16 +171,17 @@ impl Approving<'_> {
         let Some(digest) = &made.plan.digest else {
             let why = match &made.plan.against {
                 Some(_) => "it was made from a recording, not from the cluster",
-                None => "not everything could be read when it was made",
+                None => "part of the cluster's state could not be read during planning",
             };
             let what = format!("the saved plan cannot be applied: {why}");
             return Err(output.error(&what, Some("plan again")));
         };
         match typed {
             Some(typed) if !digest.0.starts_with(&typed) => {
-                let what = format!("the saved plan is {}, but --expect names {typed}", digest.short());
-                let help =
-                    "nothing was changed. Apply the saved plan that was approved, or have this one approved";
+                let what =
+                    format!("the saved plan has digest {}, but --expect specifies {typed}", digest.short());
+                let help = "nothing was changed. Apply the saved plan that was approved, or get approval for this \
+                     plan";
                 output.error(&what, Some(help));
                 Err(Exit::Mismatch)
             }

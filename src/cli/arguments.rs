@@ -124,7 +124,10 @@ impl Global {
         let cluster = self.connect(self.connection.chosen(named)).await?;
         match cluster.is_for(&file.checked.stack) {
             Err(kubernetes::Error::Context(what)) if self.connection.chosen(named).is_none() => {
-                Err(kubernetes::Error::Context(format!("{what}, because other stack files name no context")))
+                Err(kubernetes::Error::Context(format!(
+                    "{what}. The context is not switched automatically, because other stack files in this \
+                     command do not set a context"
+                )))
             }
             checked => checked.map(|()| cluster),
         }

@@ -27,10 +27,10 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
-const FENCE_NOTE: &str = "this snapshot has the fence of a move (a CORRUPT alarm that blocks writes), so the run \
-                          will stop once the first member starts. Make sure that the source cluster of that \
-                          move is permanently stopped. Then run \
-                          `etcdctl-stack connect FILE -- etcdctl alarm disarm`, and apply again";
+const FENCE_NOTE: &str = "this snapshot contains the CORRUPT alarm that was raised to block writes during \
+     a move, so the run will stop once the first member starts. Make sure that the \
+     source cluster of that move is permanently stopped. Then run \
+     `etcdctl-stack connect FILE -- etcdctl alarm disarm`, and apply again";
 
 /// Locates a stack's snapshots and restore points.
 pub struct Finder<'a> {
@@ -75,9 +75,12 @@ impl Error {
                 "`etcdctl-stack backups FILE` lists the stack's snapshots"
             }
             Error::Unfit(_, why) => why.help(),
-            Error::NoLatest(_) => "`etcdctl-stack backups FILE` lists them all: name the one to restore",
+            Error::NoLatest(_) => {
+                "`etcdctl-stack backups FILE` lists all snapshots; specify which snapshot to restore"
+            }
             Error::NoLogInFile | Error::NotInFile(_) => {
-                "for a later revision or a time, name the snapshot in its bucket, beside the change log"
+                "restoring to a later revision or to a time needs the change log, so specify the snapshot \
+                 by its bucket URL"
             }
         };
         Some(help.to_owned())

@@ -90,7 +90,7 @@ pub fn has_newer_format(tail: &[u8]) -> bool {
 
 /// Returns the error for a compressed snapshot that is itself at fault, so that no other network path is tried.
 pub fn damaged(snapshot: &Address, why: impl Display) -> Error {
-    let reason = io::Error::new(io::ErrorKind::InvalidData, format!("it is cut short or damaged: {why}"));
+    let reason = io::Error::new(io::ErrorKind::InvalidData, format!("it is truncated or damaged: {why}"));
     snapshot::Error::File { path: snapshot.to_string().into(), reason }.into()
 }
 

@@ -90,8 +90,8 @@ impl Keys {
         let why = match file.ok().and_then(|file| file.into_identities().ok()) {
             Some(all) if !all.is_empty() => return Ok(all),
             _ if self.private.trim().is_empty() => "is not set",
-            Some(_) => "has no private key: it takes the key itself, not the name of its file",
-            None => "has a key that is mistyped or cut short",
+            Some(_) => "has no private key: set the variable to the key itself, not to a file name",
+            None => "has a key that is mistyped or truncated",
         };
         Err(Error::Key(format!("{of} is encrypted, but {VARIABLE} {why}")))
     }
@@ -118,7 +118,7 @@ fn read_error(from: &Address, error: io::Error) -> Error {
 }
 
 fn damaged(from: &Address) -> Error {
-    Error::Unusable(from.clone(), "it is damaged or cut short, and cannot be decrypted".to_owned())
+    Error::Unusable(from.clone(), "it is damaged or truncated, and cannot be decrypted".to_owned())
 }
 
 /// Buffers the bytes of an upload, encrypting them if necessary.

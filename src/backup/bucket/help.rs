@@ -10,7 +10,8 @@ impl Error {
             Error::Settings(_) => Some(credentials_help(cloud)),
             Error::Refused { reason, .. } => help_for_failed_request(reason, cloud, has_credentials(cloud)),
             Error::Key(_) => Some(format!(
-                "set {VARIABLE} to the private key for `backup.encrypt_to`, and to any earlier ones"
+                "set {VARIABLE} to the private key for `backup.encrypt_to`. If the key was rotated, \
+                 include the earlier private keys too"
             )),
             _ => None,
         }
@@ -29,18 +30,19 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, has_credentials: bool) ->
     } else if mentions_any(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
         "set `backup.region` to the region of the bucket"
     } else if mentions_any(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
-        "give these credentials the permissions that docs/buckets.md lists, or use others"
+        "grant the permissions listed in docs/buckets.md, or use different credentials"
     } else if mentions_any(&["certificate"]) {
         "trust the server's CA, as docs/buckets.md describes"
     } else if mentions_any(&["NoSuchKey", "BlobNotFound"]) {
-        "`etcdctl-stack backups FILE` lists what the bucket has"
+        "`etcdctl-stack backups FILE` lists the backups in the bucket"
     } else if !has_credentials
         || mentions_any(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
     {
         // Without credentials in the environment, a connection error may come from the cloud's metadata service.
         return Some(credentials_help(cloud));
     } else if mentions_any(&["onnection", "timed out", "lookup address", "unreachable", "No route"]) {
-        "this machine has to reach the bucket's server: check the network, and `backup.endpoint`. With `backup.image`, a pod does that instead"
+        "check `backup.endpoint` and this machine's network connection to the bucket. To access the bucket \
+         from a pod instead, set `backup.image`"
     } else {
         return None;
     };
@@ -51,12 +53,14 @@ fn credentials_help(cloud: Cloud) -> String {
     let (usual, others) = match cloud {
         Cloud::S3 => ("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "AWS"),
         Cloud::Claim => {
-            return "check `backup.image`, and that the PVC exists in the stack's namespace, contains the file, and is accessible to the user that the members run as".to_owned();
+            return "check `backup.image` and the backup PVC. The PVC must exist in the stack's namespace, \
+                 contain the file, and be accessible to the user that etcd runs as"
+                .to_owned();
         }
         Cloud::Google => ("GOOGLE_APPLICATION_CREDENTIALS", "GOOGLE"),
         Cloud::Azure => ("`backup.account` and AZURE_STORAGE_ACCOUNT_KEY", "AZURE"),
     };
-    format!("set {usual}, or the other {others} variables for credentials")
+    format!("set {usual}, or provide credentials through other {others} environment variables")
 }
 
 #[cfg(test)]
@@ -67,7 +71,7 @@ mod tests {
     fn advice_matches_the_cause_of_the_error() {
         for (reason, help) in [
             ("InvalidBucketName: The specified bucket is not valid.", "`backup.bucket`"),
-            ("connection closed before message completed", "has to reach"),
+            ("connection closed before message completed", "network connection"),
             ("AuthorizationHeaderMalformed: the region is wrong", "`backup.region`"),
             ("ExpiredToken: The provided token has expired.", "AWS_ACCESS_KEY_ID"),
             ("SignatureDoesNotMatch", "AWS_ACCESS_KEY_ID"),

@@ -132,7 +132,8 @@ impl Relay {
     }
 }
 
-const NOT_RELAYED: &str = "a pod only relays reads, proofs and choices";
+const NOT_RELAYED: &str = "the relay pod does not support this operation: it can only read backups and \
+     record drill results and restore decisions";
 
 impl Server for Relay {}
 

@@ -66,7 +66,9 @@ impl Bucket {
         let mut pieces = stream::empty().boxed_local();
         let to_message = |error: Error| match error {
             Error::Refused { reason, .. } => reason,
-            Error::Key(why) => format!("{why}, in the Secret that `backup.secret` names and on this machine"),
+            Error::Key(why) => {
+                format!("{why} (checked both this machine and the Secret named in `backup.secret`)")
+            }
             other => other.to_string(),
         };
         match ask {

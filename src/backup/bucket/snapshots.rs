@@ -68,7 +68,8 @@ impl Bucket {
             return self.read_description(snapshot).await;
         }
         if is_compressed(&snapshot.path) {
-            let why = "it does not end with its description. If another tool compressed it, download it and name the file";
+            let why = "the metadata at the end of the file is missing. If another tool compressed the snapshot, \
+                 download it and pass the local file instead";
             let described = self.description_at_end(snapshot, bytes).await?;
             return described.ok_or_else(|| compression::damaged(snapshot, why));
         }
@@ -102,8 +103,8 @@ impl Bucket {
     async fn read_description(&self, encrypted: &Address) -> Result<Described, Error> {
         let description = metadata_address(encrypted, DESCRIPTION_EXTENSION);
         let described = self.read(&description).await?.and_then(|json| serde_json::from_slice(&json).ok());
-        let reason =
-            "it is missing or damaged; download the snapshot, decrypt it with `age -d`, and name that file";
+        let reason = "this metadata file is missing or damaged; download the snapshot, decrypt it with `age -d`, \
+             and pass the decrypted file instead";
         described.ok_or_else(|| Error::Refused {
             what: format!("reading {description}"),
             reason: reason.to_owned(),
@@ -114,7 +115,8 @@ impl Bucket {
     async fn description_at_end(&self, snapshot: &Address, size: u64) -> Result<Option<Described>, Error> {
         let tail = self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?;
         if compression::has_newer_format(&tail) {
-            let reason = "a later release of etcdctl-stack wrote it; use that release".to_owned();
+            let reason =
+                "the snapshot was written by a later release of etcdctl-stack; upgrade to read it".to_owned();
             return Err(Error::Refused { what: format!("reading {snapshot}"), reason });
         }
         Ok(compression::description_in(&tail))

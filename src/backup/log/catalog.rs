@@ -138,10 +138,11 @@ impl Catalog {
             .take_while(|snapshot| snapshot.proven_at.is_none())
             .find_map(|snapshot| snapshot.unreadable.as_deref());
         let doubt = match &heads[..] {
-            [only] if is_given_up && Some(only) != judge.source.as_ref() => {
-                Some("different data was chosen after the newest snapshot was saved")
-            }
-            [_, _, ..] => Some("none has the writes of all others"),
+            [only] if is_given_up && Some(only) != judge.source.as_ref() => Some(
+                "the stack was restored or recovered to different data after the newest snapshot was \
+                     saved",
+            ),
+            [_, _, ..] => Some("no single snapshot contains every write"),
             _ => None,
         };
         let Some(why) = unreadable.or(doubt) else {
@@ -273,13 +274,14 @@ impl Catalog {
             Point::Time(time) if time > now => format!("{time} is in the future"),
             Point::Time(time) => format!("the change log does not cover {time}"),
             Point::Revision(revision) => format!("the change log does not have revision {revision}"),
-            Point::End => "there is no change log with a snapshot to begin from".to_owned(),
+            Point::End => "there is no change log with a base snapshot to replay it on".to_owned(),
         };
         let help = match (before.map(named), after.map(named)) {
             (Some(before), Some(after)) => format!("the nearest points are {before}, and {after}"),
             (Some(only), None) | (None, Some(only)) => format!("the nearest point is {only}"),
             (None, None) => {
-                "`backup.continuous` enables the change log. Without it, name a snapshot, or `latest`"
+                "`backup.continuous` enables the change log. Without a change log, specify a snapshot or \
+                 `latest`"
                     .to_owned()
             }
         };

@@ -91,7 +91,7 @@ impl Log<'_> {
         };
         let broken = timeline.broken().into_iter().filter(|(from, to)| (from + 1..*to).contains(&revision));
         notes.extend(broken.map(|(from, to)| {
-            format!("the change log has failed its proof between revisions {from} and {to}")
+            format!("the change log failed verification between revisions {from} and {to}")
         }));
         let base = match on {
             On::Snapshot(base) => base.clone(),
@@ -118,14 +118,17 @@ impl Log<'_> {
         let next = revisions.iter().map(|(stamp, _)| *stamp).find(|stamp| at(stamp.arrived) > time);
         let (revision, known) =
             next.map_or((end.last, end.complete), |next| (next.revision - 1, next.absent));
-        let mut notes = vec![format!("revision {revision} is the last one that the streamer had at {time}")];
+        let mut notes = vec![format!(
+            "revision {revision} is the last revision that the streamer had received by {time}"
+        )];
         if time.duration_since(at(known)) > LAG_WARNING_THRESHOLD {
             let until =
                 next.map(|next| format!(" and {}", to_the_second(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
             notes.push(format!(
-                "the streamer was behind by then: revision {} is left out, and was written {when} {}{until}. \
-                 `etcdctl-stack changes FILE --since {revision}` shows what follows",
+                "the streamer was behind at that time, so earlier writes may be missing. The first \
+                 excluded revision is {}, written {when} {}{until}. \
+                 `etcdctl-stack changes FILE --since {revision}` lists the excluded changes",
                 revision + 1,
                 to_the_second(at(known))
             ));
@@ -162,7 +165,9 @@ impl Recipe {
         else {
             let last = all.iter().map(|timeline| timeline.end().0).max().unwrap_or(kept.revision);
             return Err(Error::NoSuchPoint {
-                what: format!("no change log leads from that snapshot to revision {revision}"),
+                what: format!(
+                    "the change log does not cover the range from that snapshot to revision {revision}"
+                ),
                 help: format!("the nearest point is `{base}@{last}`"),
             });
         };

@@ -28,12 +28,15 @@ impl Catalog {
         if open.is_empty() {
             let is_other = |timeline: &&Timeline| own.is_some() || timeline.name.cluster_id != cluster;
             let other = given_up.into_iter().find(is_other).map(|timeline| self.choice_of(timeline, point));
-            return Ok(other
-                .map(|(typed, what)| format!("`{typed}` has this revision of {what}, which was given up")));
+            return Ok(other.map(|(typed, what)| {
+                format!("this revision also exists in an abandoned history: use `{typed}` for {what}")
+            }));
         }
         let mut choices: Vec<_> = all.iter().map(|timeline| self.choice_of(timeline, point)).collect();
         if all.iter().all(|timeline| timeline.name.cluster_id != cluster) {
-            let what = format!("the running cluster {cluster}, where SNAPSHOT is a new backup of it");
+            let what = format!(
+                "the running cluster {cluster} (take a new backup first, and use its path as SNAPSHOT)"
+            );
             choices.push((format!("SNAPSHOT@{revision}"), what));
         }
         Err(Error::Undecided {

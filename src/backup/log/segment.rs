@@ -152,7 +152,7 @@ impl Segment {
                     let change = Written::decode(kind == b'D', message).ok_or("a change cannot be read")?;
                     let last =
                         revisions.last_mut().filter(|(stamp, _)| stamp.revision == change.record.revision);
-                    last.ok_or("a change is outside its revision")?.1.push(change);
+                    last.ok_or("a change does not match the preceding revision record")?.1.push(change);
                 }
                 (b'L', message) => leases.push(Lease::decode(message).map_err(error_message)?),
                 (b'E', message) if rest.is_empty() => break End::decode(message).map_err(error_message)?,

@@ -48,7 +48,10 @@ impl Log<'_> {
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
-        Ok(Verdict::Unproven("it does not reach this snapshot; `status` says whether the streamer runs"))
+        Ok(Verdict::Unproven(
+            "the log has not caught up with this snapshot; use `status` to check that the streamer is \
+             running",
+        ))
     }
 
     async fn verify_timeline(

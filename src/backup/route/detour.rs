@@ -35,7 +35,7 @@ impl Detour {
     /// Records that a pod could not get the snapshot from a member. Another pod may also fail, after a long wait,
     /// so this machine is tried first if it has credentials.
     pub fn without_member(mut self, why: &str, has_credentials: bool) -> Self {
-        self.reasons.push(format!("no pod can get it from a member: {why}"));
+        self.reasons.push(format!("a pod could not download the snapshot from a member: {why}"));
         if has_credentials {
             self.carriers.reverse();
         }
@@ -70,11 +70,14 @@ impl Detour {
             _ if self.next().is_some() => return None,
             Fallback::Folder | Fallback::Upload => return None,
             Fallback::Stop => "",
-            Fallback::StopAtRisk => ", which needs `--allow-data-loss` because of the autoscaler",
+            Fallback::StopAtRisk => {
+                ". Saving locally also needs `--allow-data-loss`, because an autoscaler may remove the \
+                 nodes that hold the members' data"
+            }
         };
         Some(format!(
-            "the snapshot cannot get into the bucket: {}. Fix one of these, or save it on this machine with \
-             `--snapshot-dir`{allowance}",
+            "the snapshot cannot be uploaded to the bucket: {}. Fix one of these problems, or save the \
+             snapshot on this machine with `--snapshot-dir`{allowance}",
             self.reasons()
         ))
     }
@@ -87,8 +90,9 @@ impl Detour {
     pub fn warning(&self) -> Option<String> {
         (!self.local_only.is_empty()).then(|| {
             format!(
-                "the snapshot is not in the bucket, but only on this machine, in {}: {}. Copy it elsewhere if this \
-                 machine is temporary. `--strict-snapshot` stops such a run before it deletes or replaces data",
+                "the snapshot is stored only on this machine, in {}, because the upload to the bucket \
+                 failed: {}. Copy the snapshot elsewhere if this machine is temporary. With \
+                 `--strict-snapshot`, a failed upload stops the run before any data is deleted or replaced",
                 self.local_only.join(" and "),
                 self.reasons()
             )
@@ -145,8 +149,8 @@ mod tests {
             assert_eq!(strict.refusal(), None);
             [&mut lenient, &mut strict].into_iter().for_each(|detour| detour.failed(carrier, "denied."));
         }
-        let reasons = "no pod can get it from a member: refused; no pod can store it: denied; this machine cannot \
-                       store it: denied. ";
+        let reasons = "a pod could not download the snapshot from a member: refused; no pod can store it: denied; \
+             this machine cannot store it: denied. ";
         assert!(strict.refusal().unwrap().contains(reasons));
         assert_eq!((lenient.refusal(), lenient.warning()), (None, None));
         lenient.leave_here("/a.db");

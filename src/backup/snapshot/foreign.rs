@@ -17,15 +17,15 @@ use crate::value::{canonical::hex, limit};
 /// Why a file cannot be converted. Each message is printed after the file's name.
 #[derive(Debug, Error)]
 pub enum Unfit {
-    #[error("is cut short: it has {has} of at least {needs} bytes")]
+    #[error("is truncated: it has {has} bytes, but at least {needs} were expected")]
     Cut { has: u64, needs: u64 },
-    #[error("is a whole database, but lacks the checksum that a snapshot ends with")]
+    #[error("is a complete etcd database, but has no snapshot checksum")]
     Bare,
-    #[error("has {0} files, but must have one snapshot")]
+    #[error("has {0} files, but an archive must contain exactly one snapshot")]
     Files(usize),
     #[error("has no etcd database in it")]
     Other,
-    #[error("is cut short or damaged: {0}")]
+    #[error("is truncated or damaged: {0}")]
     Broken(String),
     #[error("cannot be unpacked: {0}")]
     Disk(#[from] io::Error),
@@ -36,9 +36,12 @@ impl Unfit {
         match self {
             Unfit::Cut { .. } | Unfit::Broken(_) => "copy it again, or choose another snapshot",
             Unfit::Bare => {
-                "if it was copied from a stopped member, add `--skip-hash-check`; damage would go unnoticed"
+                "if the file was copied from a stopped member, add `--skip-hash-check`. Without a \
+                 checksum, corruption may go undetected"
             }
-            Unfit::Files(_) | Unfit::Other | Unfit::Disk(_) => "unpack it yourself, and name the snapshot",
+            Unfit::Files(_) | Unfit::Other | Unfit::Disk(_) => {
+                "unpack the archive yourself, and pass the extracted snapshot instead"
+            }
         }
     }
 }
@@ -171,12 +174,12 @@ mod tests {
             assert!(matches!(read(&bare, false), Err(Unfit::Bare)) && read(&bare, true).unwrap());
         }
         for (bad, words) in [
-            (&whole[..30_000], "cut short"),
-            (&whole[..16_384], "cut short"),
-            (&whole[..whole.len() - 1], "cut short"),
-            (&zstd[..zstd.len() - 1], "cut short"),
-            (&gzip(&whole)[..99], "cut short"),
-            (&zip(&["x"], &whole)[..99], "cut short"),
+            (&whole[..30_000], "truncated"),
+            (&whole[..16_384], "truncated"),
+            (&whole[..whole.len() - 1], "truncated"),
+            (&zstd[..zstd.len() - 1], "truncated"),
+            (&gzip(&whole)[..99], "truncated"),
+            (&zip(&["x"], &whole)[..99], "truncated"),
             (&zip(&["x", "y"], &whole), "has 2 files"),
             (&gzip(&[0; 9000]), "no etcd database"),
         ] {

@@ -48,7 +48,7 @@ pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
     match Database::open(&read).zip(free) {
         Some((database, free)) if database.size > free => {
             let [needs, free] = [database.size, free].map(Quantity::in_mebibytes);
-            let why = format!("no space left for the snapshot's {needs}: only {free} is free");
+            let why = format!("no space left for the snapshot: it needs {needs}, but only {free} is free");
             Err(io::Error::new(io::ErrorKind::StorageFull, why))
         }
         _ => Ok(()),

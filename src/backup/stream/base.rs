@@ -43,7 +43,8 @@ impl Streamer<'_> {
                     Ok(())
                 }
                 Ok(_) if recent.len() >= MAX_SNAPSHOTS_PER_WINDOW => Err(format!(
-                    "the cluster has already sent {MAX_SNAPSHOTS_PER_WINDOW} snapshots within {} s",
+                    "rate limit reached: the cluster has already sent {MAX_SNAPSHOTS_PER_WINDOW} snapshots \
+                     within {} s",
                     RATE_LIMIT_WINDOW.as_secs()
                 )),
                 Ok(_) => self

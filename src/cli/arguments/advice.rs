@@ -124,7 +124,7 @@ fn tip_for_command(command: &str, typed: &str) -> Option<&'static str> {
             Some("put `--` before the command: `etcdctl-stack connect orders.toml -- etcdctl get a`")
         }
         ("guard", word) if !word.starts_with('-') => {
-            Some("use `guard pause` or `guard resume`; `etcdctl-stack status FILE` shows the guard")
+            Some("use `guard pause` or `guard resume`; `etcdctl-stack status FILE` shows the guard's state")
         }
         ("unlock", "--force" | "--yes" | "-y") => {
             Some("`--force-unlock-of HOLDER` skips the confirmation prompt")
@@ -158,7 +158,8 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "--yes" | "-y" => "`etcdctl-stack apply FILE --auto-approve` skips the confirmation prompt",
         "-f" | "--file" | "--filename" => "name the file without a flag: `etcdctl-stack plan orders.toml`",
         "--force" | "--force-conflicts" | "--take-ownership" => {
-            "fields are never forced: the plan names each field and who owns it; take it with `--take`, or put its value into the stack file"
+            "conflicts cannot be forced all at once. The plan lists each conflicting field and its owner. \
+             Take ownership of a field with `--take`, or copy its value into the stack file"
         }
         "--server-side" => "every apply is server-side, with field manager `etcdctl-stack`",
         "--dry-run" | "--check" => "use `plan`: it makes a server-side dry run and changes nothing",
@@ -190,17 +191,18 @@ fn general_tip(typed: &str) -> Option<&'static str> {
             "only `plan` and `status` accept it; `apply` exits with 0 only if everything was applied"
         }
         "--parallelism" | "--concurrency" | "-p" => {
-            "only `plan` and `apply` accept it, to work on several stacks in parallel"
+            "only `plan` and `apply` can work on several stacks in parallel"
         }
         "--compact-warnings" => "warnings are already one line each",
         "--var" | "--var-file" | "--set" | "--values" | "--env" => {
             "there are no variables: write a stack file for each cluster"
         }
         "--input" | "--non-interactive" | "--no-input" => {
-            "the tool never asks if there is no terminal, or if CI or ESTACK_IN_AUTOMATION is set"
+            "prompts are disabled automatically when there is no terminal, or when CI or \
+             ESTACK_IN_AUTOMATION is set"
         }
         "--state" | "--state-out" | "--backup" | "--backend-config" | "--refresh" => NO_STATE_FILE_TIP,
-        "--chdir" => "name the file with its folder: `etcdctl-stack plan stacks/orders.toml`",
+        "--chdir" => "pass the path to the stack file: `etcdctl-stack plan stacks/orders.toml`",
         "--generate-config-out" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "--show-sensitive" => "a plan holds no secret values, so none can be shown",
         "--output" => "use `--json` for output that programs can read",
@@ -220,8 +222,8 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "state" | "workspace" => NO_STATE_FILE_TIP,
         "--wait" | "--timeout" => "apply always waits; `--step-timeout 10m` limits each wait",
         "resume" | "unpause" | "wake" => {
-            "`etcdctl-stack guard resume FILE` lets a paused guard repair again; `etcdctl-stack apply FILE` resumes an \
-             interrupted run, and wakes the members once `hibernate` is removed from the stack file"
+            "`etcdctl-stack guard resume FILE` resumes a paused guard. `etcdctl-stack apply FILE` resumes \
+             an interrupted run, and wakes the members once `hibernate` is removed from the stack file"
         }
         "--resume" | "--continue" | "continue" => {
             "apply resumes by itself: `etcdctl-stack apply orders.toml`"
@@ -232,15 +234,17 @@ fn general_tip(typed: &str) -> Option<&'static str> {
              it"
         }
         "--prune" => {
-            "apply already deletes what the stack file no longer names; a Secret also needs `--allow-delete`"
+            "apply already deletes objects that the stack file no longer defines; deleting a Secret also \
+             needs `--allow-delete`"
         }
         "delete" | "down" | "uninstall" | "teardown" => "use `etcdctl-stack destroy FILE`",
         "orphan" | "disown" | "unmanage" => "use `etcdctl-stack release FILE`",
         "--destroy" | "--release" | "--forget" => {
-            "only `plan` accepts it; to do it, use `etcdctl-stack destroy FILE` or `etcdctl-stack release FILE`"
+            "only `plan` accepts this flag; to apply that plan, use `etcdctl-stack destroy FILE` or \
+             `etcdctl-stack release FILE`"
         }
         "--delete" => {
-            "`etcdctl-stack destroy FILE --delete KIND/NAME` also deletes what would otherwise be kept"
+            "`etcdctl-stack destroy FILE --delete KIND/NAME` also deletes an object that is kept by default"
         }
         "scale" | "add" | "grow" | "shrink" => "change `members` in the stack file, then `plan` and `apply`",
         "restart" | "rollout" => {
@@ -285,7 +289,8 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         }
         "create" | "new" => "`etcdctl-stack init orders.toml` creates a file to start from",
         "logs" => {
-            "`etcdctl-stack status FILE` quotes the logs of members that are down, and `kubectl logs` has the rest"
+            "`etcdctl-stack status FILE` shows log excerpts for members that are down; use `kubectl logs` \
+             for the full logs"
         }
         "log" | "audit" | "runs" => "use `etcdctl-stack history FILE`",
         "upgrade" => "set `cluster.version` in the stack file, then use `etcdctl-stack apply FILE`",

@@ -65,7 +65,9 @@ pub struct Applies {
 /// Rejects `--record -`, because the recording would be mixed up with the run's own output.
 fn reject_stdout(path: PathBuf) -> Result<PathBuf, &'static str> {
     if path == Path::new("-") {
-        return Err("--record needs a file: `etcdctl-stack record --out -` prints the live state");
+        return Err(
+            "--record needs a file name; to print the live state, use `etcdctl-stack record --out -`",
+        );
     }
     Ok(path)
 }

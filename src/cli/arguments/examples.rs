@@ -28,16 +28,17 @@ Examples:
   etcdctl-stack plan orders.toml --against state/
       without a cluster: see `record --help`
 
-Exits with 0; with 2 if --detailed-exitcode is set and there are changes or an
-unfinished apply; with 3 if the plan is blocked or needs an allowance that was
-not given; with 1 if something could not be read. For several files the worst
-result counts: 1, then 3, then 2, then 0.";
+Exits with 0 on success, or with:
+  1  if something could not be read
+  2  if --detailed-exitcode is set and there are changes or an unfinished apply
+  3  if the plan is blocked or needs an allowance that was not given
+With several files, the most severe code is used: 1, then 3, then 2, then 0.";
 
 pub(super) const APPLY: &str = "\
 Examples:
   etcdctl-stack apply orders.toml
   etcdctl-stack apply orders.toml --expect 7f3a-91c2
-      only if this is still the plan
+      apply only if the plan still has this digest
   etcdctl-stack apply plan.json
       a plan saved with `plan --out`
   etcdctl-stack apply stacks/
@@ -163,7 +164,7 @@ Examples:
       the newest snapshot of the stack
   etcdctl-stack drill orders.toml /backups/monday.db
   etcdctl-stack drill orders.toml @end
-      the end of the continuous backup
+      the latest restore point of the continuous backup
 
 Exits with 0 if all the restored data could be read, and with 1 if not.";
 
@@ -195,7 +196,7 @@ Examples:
   etcdctl-stack record orders.toml --out - | less
   etcdctl-stack plan orders.toml --against state/orders.json
   etcdctl-stack plan stacks/ --against state/
-      each against state/NAME.json
+      plan each stack against its own state/NAME.json
   etcdctl-stack status orders.toml --against state/orders.json
 
 A plan against a recording has the same changes, steps and reasons that the
@@ -230,7 +231,7 @@ Examples:
   etcdctl-stack connect orders.toml --user app -- etcdctl get --prefix /
   etcdctl-stack connect orders.toml --member orders-0 -- etcdctl snapshot save orders.db
   etcdctl-stack connect orders.toml -- bash
-      a shell with everything set";
+      open a shell that is configured for etcdctl";
 
 pub(super) const CHECK: &str = "\
 Examples:

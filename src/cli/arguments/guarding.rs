@@ -44,8 +44,8 @@ pub enum Guard {
 fn parse_pause_duration(text: &str) -> Result<Duration, String> {
     match duration(text)? {
         time if time <= LONGEST_PAUSE => Ok(time),
-        _ => {
-            Err("a pause lasts at most 168h; for longer, set `mode = \"report\"` under `[guard]`".to_owned())
-        }
+        _ => Err("a pause lasts at most 168h; to disable repairs for longer, set `mode = \"report\"` under \
+                 `[guard]`"
+            .to_owned()),
     }
 }

@@ -245,7 +245,7 @@ impl Intents {
 /// Parses `--prefix`. Rejects an empty value, so that an unset shell variable cannot select all keys.
 pub fn prefix(typed: &str) -> Result<Key, String> {
     if typed.is_empty() {
-        Err("it is empty; for all keys, leave out --prefix".to_owned())
+        Err("the prefix is empty; to select all keys, leave out --prefix".to_owned())
     } else {
         typed.parse()
     }
@@ -260,7 +260,7 @@ fn parse_member_id(text: &str) -> Result<Id, String> {
     let digits = text.strip_prefix("0x").unwrap_or(text);
     digits
         .parse()
-        .map_err(|_| "not a member ID: use the hexadecimal one that `etcdctl member list` prints".to_owned())
+        .map_err(|_| "not a member ID: use the hexadecimal ID that `etcdctl member list` prints".to_owned())
 }
 
 #[cfg(test)]

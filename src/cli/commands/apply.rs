@@ -257,7 +257,9 @@ fn report_not_ready(
         }
         (NotReady::NoSnapshot(_), _) => {
             let help = match approving.saved {
-                Some(_) => "nothing was changed; copy the snapshot there, or plan again on this machine",
+                Some(_) => {
+                    "nothing was changed; copy the snapshot to that path, or plan again on this machine"
+                }
                 None => "nothing was changed; add `--restore SNAPSHOT` with a copy of the snapshot",
             };
             events.stop("apply::snapshot", &why.to_string(), Some(help))

@@ -195,7 +195,9 @@ impl Candidate {
     async fn try_continue(&self, client: &Client, revision: i64) -> Result<(Position, Begun), Interruption> {
         let Candidate { timeline, last, .. } = *self;
         Err(Interruption::Break(match self.end.clone() {
-            _ if last > revision => Break::Branch(format!("the cluster is back at revision {revision}")),
+            _ if last > revision => {
+                Break::Branch(format!("the cluster was rolled back to revision {revision}"))
+            }
             Err(how) => how,
             Ok(_) if revision - last > MAX_CATCH_UP_REVISIONS => {
                 Break::Gap(format!("the log is {} revisions behind", revision - last))
@@ -205,7 +207,7 @@ impl Candidate {
                     return Ok((Position { timeline, end }, begun));
                 }
                 _ if end.fingerprint.is_empty() => Break::Gap(format!("revision {last} is not in the log")),
-                _ => Break::Branch(format!("the cluster has other changes at revision {last}")),
+                _ => Break::Branch(format!("the cluster differs from the change log at revision {last}")),
             },
         }))
     }

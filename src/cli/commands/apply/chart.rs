@@ -88,8 +88,9 @@ pub async fn apply(
     let written = match reason {
         Some(reason) => {
             let reason = format!(
-                "Helm release {} could not apply its values to {stack} at {}: {reason}. If Helm then reports another operation in progress, \
-                 as it does after a refused rollback, first run `helm -n {namespace} rollback {0}`",
+                "Helm release {} could not apply its values to {stack} at {}: {reason}. After a refused \
+                 rollback, Helm may report another operation in progress. In that case, first run \
+                 `helm -n {namespace} rollback {0}`",
                 quoted(&release.name),
                 when(cluster.now())
             );
@@ -155,7 +156,10 @@ async fn explain_failure(
         reasons.extend(helm::unexpected_plan(expected, &loaded.text, &plan, live));
     }
     if reasons.is_empty() {
-        reasons.push(format!("its Job has failed, although the plan is not blocked. Upgrade again, or see `etcdctl-stack history {IN_JOBS}`"));
+        reasons.push(format!(
+            "the chart's Job failed, although the plan is not blocked. Upgrade again, or see \
+             `etcdctl-stack history {IN_JOBS}`"
+        ));
     }
     reasons.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
 }
@@ -178,7 +182,7 @@ pub async fn uninstall(
     let release =
         loaded.as_ref().and_then(|loaded| Release::of(&loaded.text)).filter(|release| release.name == name);
     let Some((loaded, release)) = loaded.zip(release) else {
-        return keep_stack("has not applied such a stack");
+        return keep_stack("does not manage a stack with this name");
     };
     if release.has_found {
         return keep_stack("did not create this stack");
@@ -191,7 +195,7 @@ pub async fn uninstall(
         ObjectKey::new(Kind::ServiceAccount, namespace, &format!("{}-chart", loaded.checked.stack.name));
     match applied::reader(global, output).await?.object(&account).await {
         Lookup::Failed(reason) => Err(output.error(
-            &format!("cannot tell whether release {name} is gone: {reason}"),
+            &format!("cannot tell whether release {name} was uninstalled: {reason}"),
             Some("nothing was destroyed"),
         )),
         Lookup::Found(found) if found.body.pointer("/metadata/deletionTimestamp").is_none() => {

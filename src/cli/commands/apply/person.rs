@@ -31,7 +31,10 @@ pub fn for_plan(
     let command = command.filter(|command| !command.trim().is_empty());
     if command.is_none() && !io::stdin().is_terminal() {
         let help = "nothing was changed; run this at a terminal, or add `--stop-source COMMAND`";
-        return Err(output.error("a move needs someone to stop the source", Some(help)));
+        return Err(output.error(
+            "a move requires stopping the source cluster, but there is no terminal to confirm that step",
+            Some(help),
+        ));
     }
     let output = output.clone();
     let address = desired.address();
@@ -42,8 +45,10 @@ pub fn for_plan(
             confirm("Writes to the source will fail from now on.".to_owned(), "yes", output.clone()).boxed()
         }
         (Question::StopSource, None) => {
-            let what =
-                format!("Now stop every member of the source for good, and point its clients at {address}.");
+            let what = format!(
+                "Now stop every member of the source cluster permanently, and point its clients at \
+                     {address}."
+            );
             confirm(what, "stopped", output.clone()).boxed()
         }
     })))

@@ -38,7 +38,7 @@ pub async fn apply(
         let Some(idle) = idle else {
             output.error(
                 "another run still holds the lock",
-                Some("nothing was changed; upgrade again when it has finished"),
+                Some("nothing was changed; upgrade again when the other run has finished"),
             );
             return Err(Exit::Locked);
         };
