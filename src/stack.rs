@@ -70,8 +70,10 @@ pub struct Checked {
 /// All errors are reported at once: an invalid key is dropped, and the rest of the file is checked without it. Use
 /// [`parse_extended`] for a file with `extends`.
 pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
-    let help = "use the merged text, which `etcdctl-stack check --print FILE` prints";
-    let reject_extends = |_: &str| Err(Unusable::new("only a file on disk can extend others", help));
+    let help = "run `etcdctl-stack check --print FILE` to merge the files, and use its output";
+    let reject_extends = |_: &str| {
+        Err(Unusable::new("`extends` is only supported in a stack file that is read from disk", help))
+    };
     parse_extended(name, text, reject_extends).map(|read| read.checked)
 }
 

@@ -159,7 +159,7 @@ fn diff_object(key: &ObjectKey, approved: &Plan, now: &Plan) -> Vec<Differing> {
         found.extend(diff_value(
             key.to_string(),
             "as it was",
-            "changed, but not in anything that the plan shows",
+            "changed, in fields that the plan does not display",
         ));
     }
     found

@@ -34,8 +34,8 @@ const STAGE_ORDER: [Link; 6] =
     [Link::Name, Link::Connection, Link::Tls, Link::Quorum, Link::Login, Link::Member];
 
 /// The advice to give if every stage passes.
-const ALL_PASSED_ADVICE: &str = "if an application still fails, read its log. The probe did not test its settings, its \
-                                access to the Secret's files, or its requests";
+const ALL_PASSED_ADVICE: &str = "if an application still fails, read its log. The probe did not test the \
+     application's own settings, requests or access to the mounted Secret";
 
 /// One container's request.
 pub struct Attempt {
@@ -114,8 +114,8 @@ pub fn pointless(
             alternative(desired)
         )),
         _ => Some(
-            "`network.allow_clients` does not admit this pod. Give it the labels of a pod that is \
-             admitted, with `--label NAME=VALUE`"
+            "`network.allow_clients` does not admit this pod. Use `--label NAME=VALUE` to give the probe the \
+             labels of an allowed pod"
                 .to_owned(),
         ),
     }
@@ -191,7 +191,8 @@ pub fn judge(
         changed: Vec::new(),
         notes: Vec::from_iter(match own_policies {
             Lookup::Failed(why) => Some(format!(
-                "NetworkPolicies in {} may treat the application differently from this pod, and are unknown: {why}",
+                "NetworkPolicies in {} could not be read, so the probe's result may not apply to the \
+                 application: {why}",
                 sender.namespace
             )),
             Lookup::Found(_) | Lookup::Absent => untested_policies_note(&others),
@@ -219,8 +220,8 @@ fn untested_policies_note(policies: &[&Value]) -> Option<String> {
     let names: Vec<&str> = policies.iter().filter_map(|policy| policy["metadata"]["name"].as_str()).collect();
     (!names.is_empty()).then(|| {
         format!(
-            "this pod is not selected by NetworkPolicy {}, which may restrict the application. `--label` gives the pod \
-             a label",
+            "NetworkPolicy {} may restrict the application, but does not select the probe's pod. Use \
+             `--label` to give the probe the application's labels",
             names.join(" or ")
         )
     })
@@ -260,7 +261,7 @@ fn innermost_error(error: &str) -> String {
 fn check_identity(header: &Value, member: Option<&str>, journal: Option<&Journal>) -> AttemptOutcome {
     let [cluster, id] = ["cluster_id", "member_id"].map(|field| Id(header[field].as_u64().unwrap_or(0)));
     let Some((journal, recorded)) = journal.and_then(|journal| Some((journal, journal.cluster_id?))) else {
-        return AttemptOutcome::Undecided(Link::Member, "no journal says which cluster should answer");
+        return AttemptOutcome::Undecided(Link::Member, "the expected cluster ID is unknown");
     };
     match member.and_then(|name| journal.members.get(name)) {
         _ if cluster != recorded => {
@@ -283,7 +284,7 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
     let unchecked_reason = outcomes.iter().find_map(|(_, outcome)| match outcome {
         AttemptOutcome::Passed => None,
         AttemptOutcome::Failed(at, _) => {
-            (position(at) < position(&link)).then_some("not every request got this far")
+            (position(at) < position(&link)).then_some("a request failed at an earlier stage")
         }
         AttemptOutcome::Undecided(at, why) => (position(at) <= position(&link)).then_some(*why),
         AttemptOutcome::Unsent(_) => Some("no request was sent"),
@@ -291,9 +292,9 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
     });
     let problem = |target: &str| match link {
         Link::Name => format!("the pod cannot look up {target}"),
-        Link::Connection => format!("the pod gets no working connection to {target}"),
+        Link::Connection => format!("the pod cannot connect to {target}"),
         Link::Tls => format!("the pod cannot complete a handshake with {target}"),
-        Link::Quorum => format!("the pod's read is not confirmed by {target}"),
+        Link::Quorum => format!("the pod cannot complete a quorum read from {target}"),
         Link::Login => format!("the user is refused by {target}"),
         _ => format!("the wrong cluster or member answers for {target}"),
     };

@@ -35,7 +35,12 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
     let journal = match journal {
         Lookup::Found((journal, _)) => journal,
         Lookup::Failed(reason) => return Err((reason.clone(), instead)),
-        Lookup::Absent => return Err(("there is no journal that says what was applied".to_owned(), instead)),
+        Lookup::Absent => {
+            return Err((
+                "there is no journal, so the last applied configuration is unknown".to_owned(),
+                instead,
+            ));
+        }
     };
     let Some(run) = &journal.run else {
         return Err(("nothing has been applied yet".to_owned(), "run `apply` first"));

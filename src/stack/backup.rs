@@ -215,7 +215,7 @@ impl FromStr for Address {
         // Reject other characters, because servers and clients encode them inconsistently.
         let is_plain = |c: char| c.is_ascii_alphanumeric() || "/-_.=+,:".contains(c);
         if let Some(other) = rest.chars().find(|c| !is_plain(*c)) {
-            return Err(format!("`{other}` is not allowed in it"));
+            return Err(format!("`{other}` is not allowed in a bucket URL"));
         }
         let (bucket, path) = rest.split_once('/').unwrap_or((rest, ""));
         match bucket.is_empty() {

@@ -315,7 +315,7 @@ impl Finder {
         });
         for (key, odd) in blanks.collect::<Vec<_>>() {
             self.warning("stack::invisible", &key, format!("`{key}` contains {odd}"))
-                .label("it is part of the value")
+                .label("this character is part of the value")
                 .help(odd.help());
         }
     }

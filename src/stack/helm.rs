@@ -158,7 +158,12 @@ impl Release {
             .iter()
             .filter(|(key, global)| !global.is_null() && lookup_toml_key(&self.body, key) != **global);
         let ignored = ignored.map(|(key, global)| {
-            format!("the stack keeps its {}, because `global` only applies to new stacks: change it with `--set-json {}`", backquoted(key), in_quotes(&format!("{values}{key}={global}")))
+            format!(
+                "the stack keeps its {}, because Helm's `global` values only apply to new \
+                 stacks. To change the setting, use `--set-json {}`",
+                backquoted(key),
+                in_quotes(&format!("{values}{key}={global}"))
+            )
         });
         lasting_allowances.chain(ignored).collect()
     }

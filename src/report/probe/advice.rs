@@ -51,10 +51,7 @@ pub(super) fn describe_next_step(
     let mut own_faults =
         status.path.iter().filter(|checked| checked.link != Link::Connection).flat_map(Checked::failures);
     if let Some(fault) = own_faults.next() {
-        return format!(
-            "run `etcdctl-stack status FILE`, which says what to do about this: {}",
-            fault.problem
-        );
+        return format!("run `etcdctl-stack status FILE` for advice on this problem: {}", fault.problem);
     }
     let namespace = sender.namespace;
     let port = desired.names.ports.client;
@@ -73,7 +70,7 @@ pub(super) fn describe_next_step(
     let label_hint =
         "If a policy admits pods by their labels, give the probe the application's labels with `--label`";
     let what = match probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link) {
-        _ if is_stale => "run `etcdctl-stack apply FILE`, which writes the application's Secret again".to_owned(),
+        _ if is_stale => "run `etcdctl-stack apply FILE` to update the application's Secret".to_owned(),
         Some(Link::Tls | Link::Login) if has_pending_changes => {
             "run `etcdctl-stack apply FILE`, which shows how the cluster differs from the stack file, and asks before changing anything".to_owned()
         }
@@ -85,25 +82,29 @@ pub(super) fn describe_next_step(
              {label_hint}"
         ),
         Some(Link::Connection) if only_service_fails => {
-            "check kube-proxy, or its replacement, on the pod's node: the members' own addresses work".to_owned()
+            "check kube-proxy, or its replacement, on the pod's node: the pod can reach the members \
+             directly, but not through the Service".to_owned()
         }
         Some(Link::Connection) if is_kept_out(probing) => format!(
-            "add {} to `network.allow_clients`, which keeps the namespace `{namespace}` out, and apply",
+            "add {} to `network.allow_clients` and apply. That setting currently blocks the namespace \
+             `{namespace}`",
             Network::entry_for(namespace)
         ),
         Some(Link::Connection) if is_closed => format!(
-            "find out what accepts connections from {namespace} and then closes them. That is likely a proxy, such as \
-             a mesh's sidecar with a policy. An address with the wrong scheme, http or https, looks the same"
+            "find out what accepts connections from {namespace} and then closes them. The likely cause is a \
+             proxy, such as a service mesh sidecar that enforces a policy. Using the wrong URL scheme (http \
+             or https) causes the same error"
         ),
         Some(Link::Connection) => format!(
-            "have port {port} opened from pods in {namespace} to the members: check NetworkPolicies in both namespaces, \
-             firewalls, routes and the MTU. {label_hint}"
+            "allow traffic on port {port} from pods in {namespace} to the members: check NetworkPolicies in \
+             both namespaces, firewalls, routes and the MTU. {label_hint}"
         ),
         Some(Link::Tls) => "replace the certificate that the error names, or add its CA to the other side".to_owned(),
         Some(Link::Login) => {
-            "compare the user, its password and its roles with `etcdctl-stack plan FILE`".to_owned()
+            "run `etcdctl-stack plan FILE` to check whether the etcd user, password and roles match the \
+             stack file".to_owned()
         }
-        Some(Link::Member) => "find out what answers in the members' place: check DNS and the Service".to_owned(),
+        Some(Link::Member) => "check DNS and the Service: requests are reaching the wrong etcd cluster or member".to_owned(),
         _ => "run `etcdctl-stack status FILE`".to_owned(),
     };
     let are_healthy =

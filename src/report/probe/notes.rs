@@ -21,7 +21,7 @@ pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
         .collect();
     if samples.is_empty() {
         return Some(
-            "whether members refuse requests is unknown, because their metrics could not be read".to_owned(),
+            "cannot check for refused requests, because the members' metrics could not be read".to_owned(),
         );
     }
     let mut increases: BTreeMap<&(String, String), u64> = BTreeMap::new();
@@ -41,7 +41,7 @@ pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
         .collect();
     (!kinds.is_empty()).then(|| {
         format!(
-            "while the probe ran, members refused these requests, counting all clients: {}",
+            "while the probe ran, members refused these requests (totals for all clients): {}",
             kinds.join(", ")
         )
     })

@@ -87,10 +87,10 @@ fn resume_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>
 fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> {
     Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
         what: format!(
-            "run `etcdctl-stack status FILE` again{}. Only this tool's own \
-             connections are known to fail, so do not restart or replace any member",
+            "run `etcdctl-stack status FILE` again{}. This tool cannot connect, but the cluster may still be \
+             serving clients, so do not restart or replace any member",
             probes::command(desired)
-                .map(|command| format!(", or ask from inside the cluster with `{command}`"))
+                .map(|command| format!(", or test from inside the cluster with `{command}`"))
                 .unwrap_or_default()
         ),
     })

@@ -16,9 +16,9 @@ const MIN_RECLAIMABLE_BYTES: i64 = 100 << 20;
 /// A certificate with fewer days left should have been renewed.
 pub const SOON: i64 = 30;
 
-const RECLAIM_ADVICE: &str = "reclaims it, and deletes the old values of keys (current ones stay)";
-const QUOTA_ADVICE: &str = "deletes the old values of keys (current ones stay); if that frees too \
-                    little, raise `etcd.quota` or delete keys";
+const RECLAIM_ADVICE: &str = "reclaims the space and deletes old revisions (current values are kept)";
+const QUOTA_ADVICE: &str = "deletes old revisions (current values are kept). If that does not free enough \
+     space, raise `etcd.quota` or delete keys";
 const RENEW_ADVICE: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Returns the conditions that need attention, most urgent first.
@@ -41,7 +41,7 @@ fn oom_warnings(members: &[MemberStatus]) -> Vec<String> {
         let at = member.killed_for_memory?.strftime("%Y-%m-%d %H:%M UTC");
         let recovery = if member.healthy == Some(true) { ", and is running again" } else { "" };
         Some(format!(
-            "{} was killed for memory on {at}{recovery}: {}{}",
+            "{} was OOM-killed on {at}{recovery}: {}{}",
             member.name,
             memory::RAISE,
             describe_watchers(member, members).unwrap_or_default()
@@ -59,7 +59,7 @@ fn describe_watchers(killed: &MemberStatus, members: &[MemberStatus]) -> Option<
     let (number, name) = watchers_of(killed).or_else(|| members.iter().filter_map(watchers_of).max())?;
     let watchers = count(usize::try_from(number).ok()?, "watcher");
     (number > 0).then(|| {
-        format!(". {name} now has {watchers}; if that number keeps rising, a client may be leaking them")
+        format!(". {name} now has {watchers}; if that number keeps rising, a client may be leaking watches")
     })
 }
 

@@ -26,7 +26,8 @@ pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>)
         // Check the requests too, because the low limit may belong to a sidecar rather than to etcd.
         (pod.counted.get(&format!("requests.{resource}"))? < &wanted).then(|| {
             format!(
-                "{} is limited to {limit} of {resource}, less than the {wanted} that its template requests: something has resized its pod. {} undoes that",
+                "{} is limited to {limit} of {resource}, less than the {wanted} that the pod template \
+                 requests, because the pod was resized. Run {} to restore the configured resources",
                 known.name,
                 crate::plan::Command::restart()
             )
@@ -43,7 +44,7 @@ pub fn unknown_users(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
     let Some(auth) = roster.reading.and_then(|reading| reading.auth.found()) else { return Vec::new() };
     let refused = |name: &str| {
         format!(
-            "auth is on, and etcd has no user {}, so it refuses that certificate: {}",
+            "auth is enabled and etcd has no user {}, so clients with that user's certificate are rejected: {}",
             backquoted(name),
             arriving_users::LIST_IT
         )

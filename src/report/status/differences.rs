@@ -20,7 +20,8 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
     for Known { name, .. } in roster.members().filter(|known| roster.sends_snapshot(known)) {
         match grown.remove(name.as_str()).map(compare_sizes) {
             Some(size) => status.attention.push(format!(
-                "{name} is sending a snapshot, and reuses no space until that ends: its database has {size}"
+                "{name} is sending a snapshot and cannot reuse free space until the transfer finishes. Its \
+                 database size is {size}"
             )),
             None => status.notes.push(format!("{name} is sending a snapshot")),
         }

@@ -38,8 +38,9 @@ fn large_wal_warning(desired: &Desired, roster: &Roster<'_>) -> Option<String> {
     let (percent_used, name, log, size) = roster.members().filter_map(usage).max()?;
     (percent_used >= NEARLY_FULL_PERCENT.unsigned_abs()).then(|| {
         format!(
-            "the write-ahead log of {name} has reached {}, so its data can fill its {size} of storage, whatever the quota: \
-             lower `etcd.snapshot_count`, or raise `storage.size` if the volumes can grow",
+            "the write-ahead log of {name} has reached {}, so the member's {size} of storage can fill up \
+             before the database reaches its quota: lower `etcd.snapshot_count`, or raise `storage.size` if \
+             the volumes can grow",
             Quantity::in_mebibytes(log)
         )
     })

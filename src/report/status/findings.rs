@@ -26,7 +26,7 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
     if let Some(newest) = &status.snapshot {
         status.next = status.next.map(|next| if next == Next::Apply { Next::Plan } else { next });
         status.problems.push(if super::health::unexplained_pvcs(desired, observed).is_empty() {
-            format!("it does not exist, but snapshots of it do; the newest has {newest}")
+            format!("the cluster does not exist, but it has snapshots. The newest snapshot has {newest}")
         } else {
             format!("its newest snapshot has {newest}")
         });

@@ -16,7 +16,10 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[
     let names = &desired.names;
     match &live.guard_obstacles {
         Lookup::Found(obstacles) => {
-            for obstacle in obstacles.iter().filter(|obstacle| !obstacle.unreached.iter().any(|member| shown.contains(&member))) {
+            for obstacle in obstacles
+                .iter()
+                .filter(|obstacle| !obstacle.unreached.iter().any(|member| shown.contains(&member)))
+            {
                 let text = describe_obstacle(desired, obstacle);
                 match obstacle.is_of_access {
                     true => status.attention.push(text),
@@ -25,8 +28,8 @@ pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[
             }
         }
         Lookup::Failed(why) => status.notes.push(format!(
-            "whether the guard is blocked is unknown ({why}): `kubectl -n {} events --for statefulset/{}` lists what it \
-             has reported",
+            "cannot check whether the guard is blocked ({why}): run `kubectl -n {} events --for \
+             statefulset/{}` to see the guard's events",
             names.namespace,
             names.stateful_set().name
         )),

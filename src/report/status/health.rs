@@ -95,8 +95,11 @@ pub fn problems(
             let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
                 let is_plain = plan::served::gap(desired, observed).is_none()
                     && plan::move_in::Unfinished::of(desired, observed).is_none();
-                let apply_hint =
-                    if is_plain { "; if all PVCs were kept, `apply` brings it back" } else { "" };
+                let apply_hint = if is_plain {
+                    "; if all PVCs were kept, `apply` recreates the cluster with its data"
+                } else {
+                    ""
+                };
                 format!("it was destroyed by {}{apply_hint}", inert(short_name(&run.who)))
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()

@@ -92,7 +92,9 @@ fn describe_problem(
     }
     if known.votes_unseen() {
         let node = known.silent_node().unwrap_or("its former node");
-        return Some(format!("still votes, but cannot be asked: the kubelet of {node} does not answer"));
+        return Some(format!(
+            "still votes, but its status cannot be read: the kubelet of {node} is not responding"
+        ));
     }
     if known.answer().is_none()
         && known.unseen_on().is_none()
@@ -128,7 +130,8 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
         && let Some(node) = known.silent_node()
     {
         return Some(format!(
-            "is on {node}, which is not Ready: its pod comes back with the node, or once you delete the node"
+            "is on {node}, which is not Ready: the pod will be recreated when the node recovers or you \
+             delete the node"
         ));
     }
     if pod.terminating {
@@ -141,7 +144,9 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
             Some("has exited and is being restarted".to_owned())
         }
         Some(trouble) if pod.mounts_no_claim && trouble.shows_loss() && known.has_found_no_data() => Some(
-            "is not running: its data was lost with its last pod, and it cannot start without it".to_owned(),
+            "is not running: its data was lost when its previous pod was deleted, and the member cannot \
+             start without data"
+                .to_owned(),
         ),
         Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
         None if pod.phase == "Pending" && known.clues().is_empty() => Some("is starting".to_owned()),

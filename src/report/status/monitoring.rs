@@ -42,7 +42,7 @@ pub fn notes(names: &Names, live: &Live) -> Vec<String> {
             }
             None if all.is_empty() => "this Kubernetes cluster has none".to_owned(),
             None => format!(
-                "change a Prometheus's selectors to match this object and namespace {}",
+                "change the selectors of your Prometheus resource to match this object and namespace {}",
                 names.namespace
             ),
         };

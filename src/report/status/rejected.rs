@@ -44,7 +44,8 @@ fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) ->
     let mut notes: Vec<String> = latest.iter().take(MAX_CLIENT_NOTES).map(note).collect();
     if latest.len() > MAX_CLIENT_NOTES {
         notes.push(
-            "the members' logs have more lines with \"rejected connection on client endpoint\"".to_owned(),
+            "for more TLS failures, search the members' logs for \"rejected connection on client endpoint\""
+                .to_owned(),
         );
     }
     notes
@@ -64,13 +65,15 @@ fn suggest_fix(
     } else if error.contains("remote error") && lacks_server_name {
         let add = if desired.has(&secret) { "`tls.server.extra_dns_names`" } else { "that certificate" };
         Some(format!(
-            "The client asked for {server_name}, which the server certificate lacks: add it to {add}"
+            "The client connected to {server_name}, but the server certificate is not valid for that name: \
+             add the name to {add}"
         ))
     } else if error.contains("remote error") {
         Some("The client has refused the server certificate: check its ca.crt, the address that it uses, and its clock".to_owned())
     } else {
         error.contains("certificate").then(|| {
-            "Let that client mount a Secret that this stack keeps current, and restart it if it only loads certificates at startup"
+            "Mount a certificate Secret managed by this stack in the client's pod. Restart the client if it \
+             does not reload certificates"
                 .to_owned()
         })
     }

@@ -41,7 +41,7 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
         _ => return None,
     };
     let last = succeeded.map_or("none has succeeded yet".to_owned(), |at| {
-        format!("the last good one is from {}", at.strftime("%Y-%m-%d %H:%M UTC"))
+        format!("the last successful run was on {}", at.strftime("%Y-%m-%d %H:%M UTC"))
     });
     let namespace = job.key.namespace.as_deref().unwrap_or_default();
     Some(format!("{problem}, and {last}: see `kubectl -n {namespace} describe {look_at}`"))
@@ -80,7 +80,10 @@ mod tests {
     fn failed_or_hanging_job_is_reported() {
         let daily = |status: Value| warning_for(json!({ "schedule": "0 3 * * *" }), status);
         let failed = daily(json!({ "lastScheduleTime": TODAY, "lastSuccessfulTime": YESTERDAY }));
-        assert!(failed.contains("failed, and the last good one is from 2026-12-22 03:00 UTC"), "{failed}");
+        assert!(
+            failed.contains("failed, and the last successful run was on 2026-12-22 03:00 UTC"),
+            "{failed}"
+        );
         assert!(daily(json!({ "lastScheduleTime": TODAY })).contains("none has succeeded"));
         assert!(daily(json!({ "lastScheduleTime": YESTERDAY, "active": [{}] })).contains("still running"));
         assert_eq!(daily(json!({ "lastScheduleTime": TODAY, "lastSuccessfulTime": TODAY })), "");

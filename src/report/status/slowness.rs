@@ -70,7 +70,8 @@ struct DiskFinding {
 
 /// Reports the slowest disk. Recent stalled writes take priority over percentiles since startup.
 fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFinding> {
-    const ADVICE: &str = "so writes wait and leaders can be lost: give it a faster disk, or a dedicated one";
+    const ADVICE: &str =
+        "which delays requests and can trigger leader elections. Use a faster or dedicated disk";
     let stalls =
         recent.iter().filter_map(|(member, figures)| Some((figures.recent?.stalled_writes, &member.name)));
     if let Some((stalls @ 3.., name)) = stalls.max() {
@@ -110,8 +111,8 @@ fn slow_peer_connection(measured: &Measured<'_>, all: &[MemberStatus]) -> Option
     });
     let (took, from, to) = links.max()?;
     Some(format!(
-        "the link from {from} to {to} is slow: since {from} started, 1% of its round trips took over {} ms (etcd alerts \
-         at {} ms). Check the network and the processors of their nodes",
+        "the peer connection from {from} to {to} is slow: since {from} started, 1% of its round trips took \
+         over {} ms (etcd alerts at {} ms). Check the network and the CPU load on both members' nodes",
         took / 1000,
         ROUND_TRIP / 1000
     ))
@@ -121,8 +122,9 @@ fn frequent_elections(measured: &Measured<'_>) -> Option<String> {
     let most = measured.iter().filter_map(|(_, figures)| Some(figures.recent?.elections)).max()?;
     (most >= MANY_ELECTIONS).then(|| {
         format!(
-            "the leader has changed {most} times in the last 15 minutes, and writes pause each time. Unless someone \
-             restarted members, check their disks, processors and network, or raise `etcd.election_timeout`"
+            "the leader has changed {most} times in the last 15 minutes, and writes pause each time. Unless \
+             someone restarted members, check their disks, CPU load and network, or raise \
+             `etcd.election_timeout`"
         )
     })
 }
@@ -136,13 +138,14 @@ fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String>
                 None => "cannot be read",
                 Some(recent) if recent.is_partial => "grows too fast to read the last 15 minutes",
                 Some(_) if logs_elections || figures.leader_changes <= MANY_ELECTIONS => return None,
-                Some(_) => "has no elections at this `etcd.log_level`",
+                Some(_) => "does not record elections at this `etcd.log_level`",
             };
             Some((figures.leader_changes, &member.name, why))
         });
     let (leaders, name, why) = counts.max()?;
     Some(format!(
-        "recent elections and stalled writes may be missing here, because the log of {name} {why}. Leaders since it started: {leaders}"
+        "recent elections and stalled writes may be missing from this report, because the log of {name} \
+         {why}. Leader changes since the member started: {leaders}"
     ))
 }
 
@@ -157,6 +160,9 @@ fn memory_pressure(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) 
     });
     let (share, name, limit): (u64, _, Quantity) = shares.max()?;
     (share >= MEMORY_WARNING_PERCENT).then(|| {
-        format!("{name} holds {share}% of its {limit} of memory, and will be killed at the limit: raise `resources.limits.memory`")
+        format!(
+            "{name} is using {share}% of its {limit} memory limit, and will be OOM-killed if it reaches \
+             the limit: raise `resources.limits.memory`"
+        )
     })
 }

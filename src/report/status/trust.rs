@@ -14,8 +14,8 @@ use crate::{
     },
 };
 
-const INVALID_CA_PROBLEM: &str = "refuses new connections: the CA that it has loaded is not valid, or did not issue the \
-                       certificates in use; it loads a CA only when it starts";
+const INVALID_CA_PROBLEM: &str = "refuses new connections: the CA that it has loaded is not valid, or did \
+     not issue the certificates in use. etcd must restart to load a new CA";
 
 /// Adds the TLS handshake results to each member, and marks members that refuse connections as unhealthy.
 pub fn add_handshakes(
@@ -102,7 +102,8 @@ fn missing_service_name(desired: &Desired, live: &Live, now: Timestamp) -> Optio
         let dns_names = Vec::from_iter(facts.dns_names.iter().map(String::as_str)).join(", ");
         Failure::new(
             format!(
-                "the certificate in `{secret}` does not name {host}, so clients of that address refuse it"
+                "the certificate in `{secret}` is not valid for {host}, so clients that connect to that \
+                 address reject the certificate"
             ),
             Seen::new(format!("Secret {}", secret.name), now, format!("its names are [{dns_names}]")),
         )

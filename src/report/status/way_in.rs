@@ -49,8 +49,8 @@ pub fn links(
     }
     let how_to_check = match probes::command(desired) {
         Some(command) => format!("see `{command}`"),
-        None => "a probe needs a namespace that has a client's Secret, and a pod that \
-                 `network.allow_clients` admits"
+        None => "a probe must run in a namespace that has a client Secret, and its pod must be allowed by \
+             `network.allow_clients`"
             .to_owned(),
     };
     // `unread` describes a failed read that might otherwise have revealed a problem at this stage.
@@ -163,7 +163,10 @@ fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) 
             seen_on_pod(pod, format!("{}, without {}", pod.phase, pod.missing_labels.join(" and "))),
         ),
         Mismatch::Unready(pod) => Failure::new(
-            format!("{} answers, but its pod is not Ready, so the Service sends it no clients", pod.name),
+            format!(
+                "{} answers, but its pod is not Ready, so the Service does not route clients to it",
+                pod.name
+            ),
             seen_on_pod(pod, "not Ready for more than 30 s".to_owned()),
         ),
         Mismatch::Unfit(pod) => Failure::new(
@@ -172,14 +175,14 @@ fn endpoint_failure(desired: &Desired, mismatch: &Mismatch<'_>, now: Timestamp) 
                 names.client_service().name,
                 pod.name
             ),
-            seen_on_pod(pod, "not Ready for more than 30 s, and still a ready endpoint".to_owned()),
+            seen_on_pod(pod, "not Ready for more than 30 s, but still listed as a ready endpoint".to_owned()),
         ),
         Mismatch::LeftOut(pod, side) => {
             let service =
                 if *side == Side::Client { names.client_service() } else { names.peer_service() }.name;
             let address = pod.ip.map_or_else(|| pod.name.clone(), |ip| ip.to_string());
             Failure::new(
-                format!("Service {service} does not lead to {}, although its pod runs", pod.name),
+                format!("Service {service} does not route to {}, although the pod is running", pod.name),
                 Seen::new(
                     format!("the EndpointSlices of {service}"),
                     now,
@@ -205,7 +208,7 @@ fn non_member_failure(service: &str, endpoint: &Endpoint<'_>, now: Timestamp) ->
     let text = text.into_iter().chain([last.map(|owner| format!("last written by {}", owner.manager))]);
     let source = format!("EndpointSlice {}", slice["metadata"]["name"].as_str().unwrap_or_default());
     Failure::new(
-        format!("Service {service} leads to {address}, which is not an etcd member"),
+        format!("Service {service} routes to {address}, which is not an etcd member"),
         Seen::new(source, now, Vec::from_iter(text.flatten()).join(", ")),
     )
 }

@@ -27,7 +27,7 @@ pub fn links(
     healthy_voters: usize,
     now: Timestamp,
 ) -> Vec<Checked> {
-    let unreached = || Verdict::not_checked("too few members answer this tool");
+    let unreached = || Verdict::not_checked("this tool cannot reach enough members");
     let is_known = roster.reading.is_some() && !roster.is_out_of_reach();
     let unhealthy = members.iter().filter(|member| member.healthy == Some(false));
     let unhealthy = unhealthy.filter_map(|member| member_failure(member, now)).chain(other_cluster).collect();
@@ -84,8 +84,9 @@ pub fn other_cluster(roster: &Roster<'_>, recorded: Option<Id>, now: Timestamp) 
     let actual = roster.reading?.membership.cluster_id;
     let recorded = recorded?;
     let seen = Seen::new("the member list", now, format!("cluster {actual}"));
-    (actual != recorded)
-        .then(|| Failure::new(format!("another cluster answers in the place of {recorded}"), seen))
+    (actual != recorded).then(|| {
+        Failure::new(format!("the members report a different cluster ID than the recorded {recorded}"), seen)
+    })
 }
 
 fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<Failure> {

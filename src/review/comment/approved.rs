@@ -70,8 +70,10 @@ pub fn approved(
     if head != request.head {
         let head = short_sha(head);
         let tip = short_sha(&request.head);
-        let reason =
-            format!("the comment is about {head}, but the tip of request {} is {tip}", request.number);
+        let reason = format!(
+            "the plan comment was written for {head}, but the latest commit of request {} is {tip}",
+            request.number
+        );
         return Err(unapproved(reason, PLAN_AGAIN_HELP));
     }
     let Some(digest) = mentioned.plan else {
@@ -148,7 +150,7 @@ fn invalid_approval_reason(request: &Request, note: &Note, me: &str, review: &Re
     };
     if *of != request.head {
         return Some(format!(
-            "`{by}` approved {}, but the tip is {}",
+            "`{by}` approved {}, but the latest commit is {}",
             short_sha(of),
             short_sha(&request.head)
         ));

@@ -84,8 +84,9 @@ fn has_changes(saved: &Saved) -> bool {
 
 fn unapprovable_plans_warning(plans: usize) -> String {
     format!(
-        "⚠️ **{} cannot be approved here**: the digests do not fit into one comment. Post each subfolder or \
-         context with its own `--combine NAME`.\n",
+        "⚠️ **{} cannot be approved here**: the digests do not fit into one comment. Split the plans across \
+         several comments (for example, by directory or Kubernetes context), and give each comment a \
+         different `--combine NAME`.\n",
         count(plans, "plan")
     )
 }

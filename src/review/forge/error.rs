@@ -51,7 +51,9 @@ pub enum Error {
     #[error("the comment is too long: {0}")]
     TooLong(String),
     /// The server asked us to wait, but the retries or the time allowed by `--patience` ran out.
-    #[error("{server} accepts no more requests for {seconds} s, but --patience has only {left} s left")]
+    #[error(
+        "{server} is rate-limiting requests for another {seconds} s, but --patience has only {left} s left"
+    )]
     Limited {
         /// The server's host name.
         server: String,
@@ -107,7 +109,7 @@ impl Error {
             Error::TooLong(_) => "comment on fewer stacks at once".to_owned(),
             Error::Limited { .. } => "try again later, or wait longer with --patience".to_owned(),
             Error::Server { .. } | Error::Lost { .. } => {
-                "try again: this never creates a second comment".to_owned()
+                "try again: retrying does not create a duplicate comment".to_owned()
             }
             Error::Refused { .. } | Error::Unexpected { .. } => return None,
         })

@@ -37,5 +37,8 @@ fn check_total_size(f: &mut Finder, table: &str, own: &Texts, stack_wide: &Texts
     let message = format!("`{table}` has {total} bytes{with}, but the limit is {MAX_BYTES}");
     f.unworkable("stack::too_large", &join(table, largest.0), message)
         .label(format!("the largest, with {} bytes", bytes(&largest)))
-        .help("shorten or remove some: Kubernetes allows 256 KiB for each object, and the tool needs 1 KiB");
+        .help(
+            "shorten or remove some annotations: Kubernetes allows 256 KiB per object, and 1 KiB of that \
+             is reserved for this tool",
+        );
 }

@@ -34,7 +34,7 @@ fn parse_roles(f: &mut Finder, sections: Vec<RoleSection>) -> BTreeMap<String, B
         let table = format!("auth.roles[{index}]");
         let grants = parse_permissions(f, &table, permissions.unwrap_or_default());
         let Some(name) = name else { continue };
-        let reserved_message = "the role `root` exists in every etcd, and can do everything";
+        let reserved_message = "the role `root` is built into etcd and already has all permissions";
         check_name(f, &format!("{table}.name"), "role", &name, reserved_message, roles.contains_key(&name));
         roles.insert(name, grants);
     }
@@ -85,8 +85,11 @@ fn parse_key_range(f: &mut Finder, table: &str, section: PermissionSection) -> O
         (None, Some(prefix), None, None) => Some(Keys::prefix(&prefix)),
         (None, None, Some(from), Some(to)) => {
             if from >= to {
-                f.contradiction(&format!("{table}.to"), format!("no key is between {from:?} and {to:?}"))
-                    .label(format!("must be after {from:?}"));
+                f.contradiction(
+                    &format!("{table}.to"),
+                    format!("the key range from {from:?} to {to:?} is empty"),
+                )
+                .label(format!("must be after {from:?}"));
             }
             Some(Keys::between(&from, &to))
         }
@@ -138,7 +141,8 @@ fn parse_users(
             )
             .label("if this user is new, it has no way to log in")
             .help(match tls.users.iter().any(|user| user.name == name) {
-                true => "set `password_secret`: its entry in `[[tls.users]]` has `login = \"password\"`",
+                true => "set `password_secret`, because this user's entry in `[[tls.users]]` has `login = \
+                     \"password\"`",
                 false => "add it to `[[tls.users]]`, or issue a certificate with this common name yourself",
             });
         }
@@ -166,14 +170,17 @@ fn check_client_certificates_required(f: &mut Finder, tls: &Tls) {
         let key = "tls.client.mode";
         f.contradiction(key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
             .label("members don't ask for certificates")
-            .help("remove it: this tool logs in as `root` by certificate. For clients that log in with a password, also \
-                   over HTTP, add `[[tls.users]]` with a `name` and `login = \"password\"`");
+            .help(
+                "remove this setting: the tool needs a client certificate to log in as `root`. For clients \
+                 that log in with a password (including HTTP clients), add `[[tls.users]]` with a `name` and \
+                 `login = \"password\"`",
+            );
     }
     if tls.accept_plain {
         let key = "tls.client.accept_plain";
         f.contradiction(key, format!("`auth.enabled` cannot be used with `{key}`"))
             .label("accepts clients without a certificate")
-            .help("move all clients to TLS and remove it, then enable `[auth]`");
+            .help("move all clients to TLS, remove this setting, then enable `[auth]`");
     }
 }
 
@@ -210,8 +217,8 @@ fn check_token_type(f: &mut Finder, etcd: &Etcd) {
     ];
     for (key, value) in settings {
         if value.is_some_and(|value| value != "simple") {
-            f.contradiction(key, "clients with a password need simple tokens")
-                .label("etcd rejects these tokens for a few seconds after a role changes")
+            f.contradiction(key, "password login requires etcd's `simple` auth token type")
+                .label("etcd rejects tokens of this type for a few seconds after a role changes")
                 .help("remove it, or give every user a certificate instead of a password");
         }
     }

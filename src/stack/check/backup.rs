@@ -65,7 +65,7 @@ pub(super) fn backup(
     {
         let key = format!("backup.{key}");
         f.misplaced(&key, format!("`{key}` has no effect without an image"))
-            .label("only used by the pods that move snapshots")
+            .label("only used by the pods that upload or download snapshots")
             .help("set `backup.image` as well, or remove this");
     }
     let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
@@ -111,17 +111,19 @@ pub(super) fn backup(
     } else {
         None
     };
-    let schedule = schedule.map(|at| {
-        let key = "backup.schedule";
-        super::check_schedule(f, key, &at);
-        if image.is_none() {
-            f.contradiction(key, format!("`{key}` needs `backup.image`"))
+    let schedule =
+        schedule.map(|at| {
+            let key = "backup.schedule";
+            super::check_schedule(f, key, &at);
+            if image.is_none() {
+                f.contradiction(key, format!("`{key}` needs `backup.image`"))
                 .label("the CronJob runs etcdctl-stack")
-                .help("write an image with `etcdctl-stack image image.tar`, push it to your registry and name it here");
-        }
-        let image = image.unwrap_or_default();
-        ScheduledBackup { at, image, keep, keep_daily, secret, service_account, disk, continuous }
-    });
+                .help("build an image with `etcdctl-stack image image.tar`, push it to your registry and set \
+                     `backup.image` to its name");
+            }
+            let image = image.unwrap_or_default();
+            ScheduledBackup { at, image, keep, keep_daily, secret, service_account, disk, continuous }
+        });
     let encrypt_to = encrypt_to.map(|keys| check_public_keys(f, keys)).unwrap_or_default();
     let bucket = bucket?;
     check_syntax(f, "backup.bucket", &bucket, "an address such as `s3://BUCKET/PREFIX`", |address| {
@@ -168,8 +170,11 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
     }
     if !f.given("backup.image") && !f.given("backup.schedule") {
         f.contradiction("backup.claim", "`backup.claim` needs `backup.image`")
-            .label("only a pod with etcdctl-stack can use it")
-            .help("write an image with `etcdctl-stack image image.tar`, push it to your registry and name it here");
+            .label("the PVC is accessed through a pod that runs etcdctl-stack")
+            .help(
+                "build an image with `etcdctl-stack image image.tar`, push it to your registry and set \
+                 `backup.image` to its name",
+            );
     }
     syntax::dns_subdomain(&claim).ok().map(|()| format!("{}{claim}", Cloud::Claim.scheme()))
 }
@@ -186,16 +191,16 @@ fn parse_continuous(
     if !(60..=MAX_CONTINUOUS_HOURS * 3600).contains(&seconds) {
         f.error("stack::out_of_range", key, format!("`{key}` must be from 1m to {MAX_CONTINUOUS_HOURS}h"))
             .label("out of range")
-            .help("to go back further, keep more snapshots with `backup.keep`");
+            .help("to restore older data, keep more snapshots with `backup.keep`");
     }
     if schedule.is_none() {
         f.misplaced(key, format!("`{key}` needs `backup.schedule`"))
-            .label("the scheduled job proves the change log, and deletes its old parts")
+            .label("the scheduled job verifies the change log and deletes old entries")
             .help("set `backup.schedule` as well, such as \"0 3 * * *\"");
     }
     if version < WATCHES_FROM {
         f.misplaced(key, format!("`{key}` needs etcd {WATCHES_FROM} or newer, not {version}"))
-            .label("older versions can drop a delete from a watch")
+            .label("older versions can omit delete events from a watch")
             .help("first upgrade with `cluster.version`");
     }
     Some(seconds)
@@ -215,7 +220,7 @@ fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
     {
         f.contradiction(key, format!("`{key}` mixes post-quantum keys with others"))
             .label("age cannot encrypt a file to both kinds of key")
-            .help("list only keys that start with `age1pq`, or none of them");
+            .help("either remove the post-quantum keys (starting with `age1pq`), or remove all other keys");
     }
     keys
 }

@@ -22,7 +22,10 @@ pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
             "this annotation lets the CAs and the admin certificate be copied to other namespaces",
         )
         .label("is set on every Secret of the stack")
-        .help("set `namespace` under `[[tls.users]]` instead, or move it to that user's `annotations`");
+        .help(
+            "set `namespace` under `[[tls.users]]` instead, or move the annotation to that user's \
+             `annotations`",
+        );
     }
     warn_about_missing_certificate(f, stack);
     let Some(allowed) = stack.network.as_ref().and_then(|network| network.clients.as_ref()) else { return };
@@ -66,7 +69,7 @@ fn warn_about_missing_certificate(f: &mut Finder, Stack { auth, tls, .. }: &Stac
             "auth.enabled",
             format!("the user `{name}` has a password, but needs a certificate too"),
         )
-        .label("members refuse every client without one")
+        .label("members reject clients that have no certificate")
         .help(format!("add `[[tls.users]]` with `name = \"{name}\"` and `login = \"password\"`"));
     }
 }

@@ -28,7 +28,7 @@ fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
             format!("`{key}` is {count}, so large writes can fill the `storage.size` of {size} before the quota is reached"),
         )
         .label(format!("the write-ahead log can grow to {largest}"))
-        .help(format!("remove it to get {default}, or lower `etcd.max_request`"));
+        .help(format!("remove it to use the default of {default}, or lower `etcd.max_request`"));
     }
 }
 
@@ -38,10 +38,11 @@ fn warn_about_low_disk_limit(f: &mut Finder, stack: &Stack) {
             "stack::small_disk_limit",
             DISK_LIMIT_KEY,
             format!(
-                "`{DISK_LIMIT_KEY}` is {limit}, and members that reach it are evicted and lose their data"
+                "`{DISK_LIMIT_KEY}` is {limit}, and members that reach this limit are evicted and lose their \
+                 data"
             ),
         )
-        .label("all members reach it at the same time")
+        .label("all members reach the limit at the same time")
         .help(format!("remove it, or raise it to {}", stack.lowest_disk_limit()));
     }
 }

@@ -74,7 +74,8 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Orig
         )
         .label(format!("at most {max_quota}"))
         .help(format!(
-            "lower it to {max_quota}, or raise `storage.size` to {needed}: defragmentation writes a second copy"
+            "lower it to {max_quota}, or raise `storage.size` to {needed}: defragmentation needs space for a \
+             second copy of the database"
         ));
     } else if quota.bytes() > MAX_RECOMMENDED_QUOTA {
         f.warning(
@@ -82,7 +83,7 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Orig
             key,
             format!("`{key}` is {quota}, more than the 8Gi that etcd recommends"),
         )
-        .label("starts and snapshots will be slow");
+        .label("member startup and snapshots will be slow");
     }
     quota.bytes()
 }
@@ -144,7 +145,7 @@ fn parse_raft_timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&
         } else {
             format!("at most {} ms", election / 5)
         })
-        .help("etcd would refuse to start; 10 times `etcd.heartbeat` is usual");
+        .help("etcd would refuse to start; the usual election timeout is 10 times `etcd.heartbeat`");
     }
     let milliseconds = |duration: u64| u32::try_from(duration).unwrap_or(u32::MAX);
     (milliseconds(heartbeat), milliseconds(election))

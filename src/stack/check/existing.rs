@@ -91,7 +91,7 @@ fn report_ignored_keys(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().filter(|other| f.given(other)).copied().collect::<Vec<_>>() {
         f.misplaced(other, format!("`{other}` has no effect, because `tls.existing.{secret}` is set"))
             .label("issued by another program")
-            .help("remove it, and let that program issue what you need");
+            .help("remove this setting, and configure the certificate in the program that issues it");
     }
 }
 
@@ -101,7 +101,7 @@ fn check_secret_name(f: &mut Finder, stack: &str, key: &str, secret: &str) {
     } else if reserved_secrets(f, stack).contains_key(secret) {
         f.error("stack::duplicate", key, format!("this tool writes the Secret `{secret}` itself"))
             .label("already used")
-            .help("let the other program use another name");
+            .help("configure your certificate issuer to write to a different Secret");
     }
 }
 

@@ -11,7 +11,7 @@ use crate::{
     value::version::{Feature, Known, Version, flag_known, flag_of_variable, flags, gate_of_flag, gates},
 };
 
-const HELP_FIXED: &str = "remove it; the tool sets it, and no other value would work";
+const HELP_FIXED: &str = "remove it; the tool manages this option, and no other value would work";
 const HELP_NAMES: &str = "remove it; members find each other by names that the tool sets";
 const HELP_TLS: &str = "use `[tls]`";
 const HELP_DATA_LOSS: &str = "remove it; acknowledged writes could be lost";
@@ -25,7 +25,8 @@ const RESERVED_FLAGS: &[(&str, &str)] = &[
     ("config-file", HELP_FIXED),
     (
         "listen-client-http-urls",
-        "remove it; the Service and the NetworkPolicy have no port for it, so HTTP clients would be cut off",
+        "remove it; the Service and the NetworkPolicy do not include a separate HTTP port, so HTTP clients \
+         would be cut off",
     ),
     ("listen-client-urls", "use `ports.client`"),
     ("listen-peer-urls", "use `ports.peer`"),
@@ -190,7 +191,7 @@ fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, 
             Some(format!("write `{}`", in_written_style(&other))),
         ),
         Known::Gate(gate) => (
-            "a feature gate in this version".to_owned(),
+            "replaced by a feature gate in this version".to_owned(),
             Some(format!("write `extra_args.feature-gates = \"{gate}=true\"`")),
         ),
         Known::OnlyIn(minors) => {

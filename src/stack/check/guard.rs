@@ -15,12 +15,15 @@ pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Op
     if sizes.is_empty() && f.right(&[key]) {
         f.error("stack::out_of_range", key, format!("`{key}` is empty"))
             .label("names no size")
-            .help("write for example [3, 5], or remove it");
+            .help("list the allowed member counts, such as [3, 5], or remove this setting");
     }
     if f.given("cluster.members") {
         f.misplaced(key, format!("`{key}` cannot be combined with `cluster.members`"))
             .label("lets `kubectl scale` choose the size")
-            .help("remove `cluster.members`: a running cluster keeps its size if that is listed");
+            .help(
+                "remove `cluster.members`: a running cluster keeps its current size as long as \
+                 `guard.sizes` includes that size",
+            );
     }
     sizes.iter().min().copied()
 }
@@ -84,22 +87,24 @@ fn check_repair_applies(f: &mut Finder, stack: &Stack, key: &str, repair: Repair
     let needs_three = repair.replaces() || repair.defragments() || repair == Repair::LostPod;
     let (why, help) = match repair {
         Repair::LostPod if !has_data_in_pods(stack) => (
-            "members have volumes, and keep their data when they lose their pods",
+            "members have volumes, and keep their data when their pods are deleted",
             "use \"lost-volume\" instead",
         ),
         _ if repair.replaces() && has_data_in_pods(stack) => {
             ("members have no volumes", "use \"lost-pod\" instead")
         }
         _ if needs_three && stack.members < 3 => {
-            ("it needs three or more members", "raise `cluster.members`, or remove it")
+            ("this repair needs three or more members", "raise `cluster.members`, or remove it")
         }
         Repair::Certificates if existing.client.is_some() && existing.peer.is_some() => (
             "another program issues all certificates",
-            "remove it; the guard still reports when they are due",
+            "remove it; the guard still reports when certificates are due for renewal",
         ),
         _ => return,
     };
-    f.contradiction(key, format!("the guard could never make the repair `{repair}`")).label(why).help(help);
+    f.contradiction(key, format!("the guard cannot perform the repair `{repair}` on this stack"))
+        .label(why)
+        .help(help);
 }
 
 /// Checks that the guard can save a snapshot before the repairs that need one.
@@ -114,7 +119,7 @@ fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &
     let key = index.map_or("guard.sizes".to_owned(), |index| format!("guard.repairs[{index}]"));
     let Some(backup) = &stack.backup else {
         f.contradiction(&key, format!("`{repair}` needs `backup.bucket`"))
-            .label("saves a snapshot before it deletes data")
+            .label("the guard saves a snapshot before it deletes data")
             .help("name a bucket under `[backup]`, or set `skip_snapshot = true` under `[guard]`");
         return;
     };
@@ -128,13 +133,16 @@ fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &
         (None, None) => ("the guard has no credentials for the bucket", "set `backup.secret`, or "),
         (None, Some(_)) => return,
     };
-    f.warning("stack::bucket_access", &key, what.to_owned()).label("deletes nothing unless its snapshot is stored").help(
-        format!(
-            "{instead}let the cloud give the ServiceAccount `{}-guard` access: `guard.service_account_annotations` \
-             annotates it",
+    f.warning("stack::bucket_access", &key, what.to_owned())
+        .label(
+            "the guard must upload a snapshot before \
+         it can delete data",
+        )
+        .help(format!(
+            "{instead}give the ServiceAccount `{}-guard` access to the bucket by linking it to a cloud \
+             identity with `guard.service_account_annotations`",
             stack.name
-        ),
-    );
+        ));
 }
 
 fn check_settings_match_repairs(f: &mut Finder, stack: &Stack, guard: &Guard) {
@@ -154,7 +162,7 @@ fn check_settings_match_repairs(f: &mut Finder, stack: &Stack, guard: &Guard) {
         f.warning(
             "stack::unguarded",
             "storage.kind",
-            "the guard does not bring back members that lose their pods",
+            "the guard is not configured to replace members whose pods are deleted",
         )
         .label("every eviction needs an `apply`")
         .help("add \"lost-pod\" to `guard.repairs`");

@@ -55,7 +55,7 @@ fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
     if !is_supported {
         let known = Version::MINORS.map(|minor| format!("3.{minor}")).join(", ");
         f.error("stack::bad_version", key, format!("etcd {version} is not supported"))
-            .label("this release of etcdctl-stack does not know its flags")
+            .label("this release of etcdctl-stack does not know the flags of that etcd version")
             .help(format!("supported minor versions: {known}; the default is {}", Version::DEFAULT));
     }
     if version.lacks_probes() {
@@ -66,7 +66,7 @@ fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
         )
         .label("it lacks `/livez` and `/readyz`, which the probes need")
         .help(format!(
-            "use {}, or any release from {} on; it can use the existing data of {version}",
+            "use {}, or any release from {} on. These releases can read the existing data of {version}",
             version.usable(),
             Version::OLDEST
         ));
@@ -94,9 +94,9 @@ fn warn_about_bitnami_image(f: &mut Finder, image: &Image) {
     f.warning(
         "stack::bitnami_image",
         key,
-        format!("`{key}` seems to refer to Bitnami's image, in which members cannot start"),
+        format!("`{key}` seems to refer to Bitnami's image, and members cannot start with that image"),
     )
-    .label("members run /usr/local/bin/etcd, as in the official image")
+    .label("the image must provide /usr/local/bin/etcd, like the official image")
     .help("remove `image.repository` and `image.tag`, and set `cluster.version`");
 }
 
@@ -130,7 +130,7 @@ fn check_tag_matches_version(
                 tag_key,
                 format!("`{tag_key}` is {tag:?}, which is not a specific release"),
             )
-            .label("the image behind it can change")
+            .label("this tag may later point to a different image")
             .help(format!("use a tag such as \"v{}\", or set `image.digest`", Version::DEFAULT));
         }
         _ => {}
@@ -138,8 +138,8 @@ fn check_tag_matches_version(
     let is_version_known = declared.or(tagged).is_some();
     if !is_version_known && (f.given("image.digest") || f.given(tag_key)) {
         let key = if f.given("image.digest") { "image.digest" } else { tag_key };
-        f.warning("stack::unknown_version", key, format!("`{key}` does not say which etcd version it is"))
-            .label(format!("the flags of {} will be used", Version::DEFAULT))
+        f.warning("stack::unknown_version", key, format!("`{key}` does not identify the etcd version"))
+            .label(format!("members will be configured for etcd {}", Version::DEFAULT))
             .help(format!("set `{version_key}`"));
     }
 }

@@ -21,7 +21,11 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
     if let Some(folder) = &wal_dir {
         let require_separate_from_data = |value: &str| {
             let has_data = holds(value, data_dir.as_deref().unwrap_or("data"));
-            syntax::require(!has_data, "must not contain the data: etcd empties it when a member joins")?;
+            syntax::require(
+                !has_data,
+                "must not contain the data directory: etcd empties the WAL directory \
+                 when a member joins",
+            )?;
             require_path_in_volume(value)
         };
         check_syntax(f, "inherited.wal_dir", folder, "a folder on the volume", require_separate_from_data);

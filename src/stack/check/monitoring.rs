@@ -28,7 +28,7 @@ pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitori
         f.warning(
             "stack::nothing_scrapes",
             "monitoring.rules",
-            "there are alerts, but nothing collects the members' metrics",
+            "alert rules are enabled, but no PodMonitor is configured to scrape the members",
         )
         .label("`EtcdNoQuorum` would fire all the time")
         .help("set `pod_monitor = true`, or `false` if something else scrapes the members");

@@ -18,7 +18,7 @@ pub(super) fn network(f: &mut Finder, section: NetworkSection) -> Option<Network
             check_source(f, &format!("{key}[{index}]"), source);
         }
         if given.is_some() && policy != Some(true) {
-            f.contradiction(key, format!("`{key}` has no effect without a policy"))
+            f.contradiction(key, format!("`{key}` has no effect without a NetworkPolicy"))
                 .label("access is not restricted")
                 .help("set `network.policy = true`");
         }

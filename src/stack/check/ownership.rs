@@ -29,7 +29,10 @@ pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership 
             f.error(
                 "stack::reserved",
                 &key,
-                format!("`{}` cannot be left to {}", owned.field, owned.manager),
+                format!(
+                    "`{}` must be managed by this tool, so changes by {} cannot be tolerated",
+                    owned.field, owned.manager
+                ),
             )
             .label(why)
             .help("set the value that you want in the stack file, or take the field back");

@@ -88,9 +88,9 @@ fn syntax_rule(table: &str, key: &str) -> Option<Rule> {
             |path| require(!path.is_empty(), "must not be empty").and(require_no_parent_segment(path))
         }
         ("nfs", "path") => |path| require(path.starts_with('/'), "must start with `/`"),
-        (_, "mountPropagation") => {
-            |mode| require(mode != "Bidirectional", "only for privileged containers, which members are not")
-        }
+        (_, "mountPropagation") => |mode| {
+            require(mode != "Bidirectional", "requires a privileged container, but etcd runs unprivileged")
+        },
         _ => return None,
     })
 }
@@ -120,7 +120,7 @@ fn find_conflict(table: &str, fields: &Value) -> Option<(&'static str, String)> 
             let block = fields["cidr"].as_str()?;
             let mut parts = list("except").iter().filter_map(Value::as_str);
             let outside = parts.find(|part| is_proper_subnet(part, block) == Some(false))?;
-            Some(("except", format!("`{outside}` is not a smaller block inside `{block}`")))
+            Some(("except", format!("`{outside}` is not a smaller CIDR range within `{block}`")))
         }
         _ if fields["nodeSelectorTerms"].as_array().is_some_and(Vec::is_empty) => {
             Some(("nodeSelectorTerms", "must not be empty".to_owned()))

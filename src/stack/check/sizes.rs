@@ -30,13 +30,13 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
         f.warning(
             "stack::small_volume",
             key,
-            format!(
-                "`{key}` is {size}, which etcd's write-ahead log \
-                                                       alone can fill"
-            ),
+            format!("`{key}` is {size}, so small that etcd's write-ahead log alone can fill the volume"),
         )
         .label("less than 1Gi")
-        .help("beside its database, etcd needs at least 3 log files of 61Mi, and room for 30 s of writes");
+        .help(
+            "in addition to the database, etcd needs space for at least 3 WAL files of 61Mi each and for \
+             30 s of writes",
+        );
     }
     if let Some(class) = class.as_deref().filter(|class| !class.is_empty()) {
         check_syntax(f, "storage.class", class, "a valid StorageClass name", syntax::dns_subdomain);
@@ -75,7 +75,7 @@ fn report_pvc_keys(f: &mut Finder) {
     for key in keys.iter().filter(|key| f.given(key)).collect::<Vec<_>>() {
         f.misplaced(key, format!("`{key}` needs `storage.kind = \"volume\"`"))
             .label("has no effect")
-            .help("remove it: the data is in the pods, and is deleted with them");
+            .help("remove it: this stack has no PVCs, so a member's data is deleted with its pod");
     }
 }
 
@@ -90,7 +90,10 @@ pub(super) fn check_members_without_pvcs(f: &mut Finder, kind: StorageKind, memb
             format!("`{key}` is {members}, but a cluster that keeps its data in its pods needs at least 3"),
         )
         .label("at least 3")
-        .help("a member that restarts copies the data from the others; use 3 members, or volumes");
+        .help(
+            "use 3 members or persistent volumes: without a PVC, a recreated pod must copy its data from \
+             the other members",
+        );
     }
 }
 
@@ -166,7 +169,7 @@ fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quot
             key,
             format!("`{key}` is {limit}, too little for the quota of {}", Quantity::from_bytes(quota)),
         )
-        .label("members can be killed for memory before the database is full")
+        .label("members can be OOM-killed before the database is full")
         .help(help);
     }
 }
@@ -204,8 +207,7 @@ fn parse_positive_quantity(f: &mut Finder, key: &str, value: &str) -> Option<Qua
 /// Rejects hibernation without PVCs, because stopping all pods would delete the data.
 pub fn check_hibernation(f: &mut Finder, kind: StorageKind, hibernate: bool) {
     if hibernate && kind != StorageKind::Volume {
-        let what =
-            "a cluster whose members keep their data in their pods cannot hibernate: it would lose all data";
+        let what = "a cluster without PVCs cannot hibernate: deleting its pods would lose all data";
         f.error("stack::hibernate", "cluster.hibernate", what.to_owned()).help("remove `hibernate`");
     }
 }

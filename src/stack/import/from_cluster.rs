@@ -193,7 +193,8 @@ fn resource_rows(etcd: &Value) -> Vec<Row> {
         // Without a request, Kubernetes uses the limit.
         requests.entry(name).or_insert_with(|| {
             etcd["resources"]["limits"].get(name).cloned().unwrap_or_else(|| {
-                requests_note = "missing requests were set low; raise them if the nodes have room";
+                requests_note =
+                    "low defaults for requests that were not set; raise them if the nodes have room";
                 fallback.into()
             })
         });
@@ -262,7 +263,7 @@ fn placement_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
         None => {}
     }
     if let Some(spread) = non_empty("topologySpreadConstraints") {
-        rows.push(row("zones", quoted("off"), "the pods have rules of their own"));
+        rows.push(row("zones", quoted("off"), "the pods already have topology spread constraints"));
         rows.push(row("topology_spread", inline(spread), "as before"));
     }
     rows.extend(

@@ -35,7 +35,9 @@ pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
         if version.is_on_the_way() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
     let repository = match private_repository(etcd["image"].as_str().unwrap_or_default()) {
         Some(mirror) => {
-            let note = format!("your registry; first copy {official}:v{version} there, with that tag");
+            let note = format!(
+                "your registry; first copy {official}:v{version} to this repository, keeping the tag"
+            );
             Some(row("repository", quoted(&mirror), note))
         }
         None => version.is_on_the_way().then(|| {

@@ -38,7 +38,7 @@ pub fn pod_settings(spec: &Value) -> Vec<String> {
         fields.filter(|(name, value)| !HANDLED_POD_FIELDS.contains(&name.as_str()) && !is_default(value));
     other_containers(spec)
         .map(|name| format!("container {name}: the new pods run only etcd"))
-        .chain(fields.map(|(name, _)| format!("{name}: stack files have no key for it")))
+        .chain(fields.map(|(name, _)| format!("{name}: this pod field cannot be set in a stack file")))
         .collect()
 }
 
