@@ -38,37 +38,38 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             stack.backup.as_ref().is_none_or(|backup| backup.schedule.is_none()),
             "backup.schedule",
             "the data cannot be recovered if the volumes are lost",
-            "set it with `backup.bucket` and `backup.image`; costs a bucket, and a pod for each backup",
+            "set it together with `backup.bucket` and `backup.image`. This needs a bucket, and runs a pod \
+             for each backup",
         ),
         (
             stack.members < 3,
             "cluster.members",
             "every restart is an outage",
-            "set it to 3; costs a node and a volume for each member",
+            "set it to 3. This needs a node and a volume for each member",
         ),
         (
             stack.storage.kind != StorageKind::Volume,
             "storage.kind",
             "the data is lost if most pods are deleted at the same time",
-            "use volumes; needs a new stack",
+            "use volumes. This needs a new stack",
         ),
         (
             stack.tls.clients != ClientTls::Mutual || stack.tls.accept_plain,
             "tls.client.mode",
             "clients need no certificate",
-            "use `mutual` without `accept_plain`; costs a rolling restart, and a certificate for each client",
+            "use `mutual` without `accept_plain`. This needs a rolling restart, and a certificate for each client",
         ),
         (
             stack.tls.peers != PeerTls::Mutual,
             "tls.peer.mode",
-            "whoever reaches the members can act as one of them",
-            "use `mutual`; costs a rolling restart",
+            "anyone who can reach the peer port can impersonate a member",
+            "use `mutual`. This needs a rolling restart",
         ),
         (
             !stack.monitoring.rules,
             "monitoring.rules",
             "there are no alerts for a lost quorum, a failing backup or an expiring certificate",
-            "set it and `monitoring.pod_monitor` to true; needs the Prometheus operator",
+            "set it and `monitoring.pod_monitor` to true. This needs the Prometheus operator",
         ),
         (
             !stack
@@ -82,37 +83,38 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
             } else {
                 "certificates expire unless someone runs `apply`"
             },
-            "list `certificates` and `space`, and set `guard.image`; costs one small pod, which can read the CAs",
+            "add `certificates` and `space`, and set `guard.image`. This runs one small pod with access to the CAs",
         ),
         (
             memory_risk.is_some(),
             "resources.requests.memory",
             memory_risk.as_deref().unwrap_or_default(),
-            "request at least half the limit, or lower `etcd.quota`, which determines the default limit; costs that memory on each node, and a rolling restart",
+            "request at least half the limit, or lower `etcd.quota` to reduce the default limit. The \
+             request is reserved on each member's node, and the change needs a rolling restart",
         ),
         (
             !stack.version_pinned,
             "cluster.version",
             "a recreated stack gets the tool's default etcd version, which can change between releases",
-            "set it to the version that `status` shows; costs nothing",
+            "set it to the version that `status` shows. This does not restart any member",
         ),
         (
             stack.network.as_ref().is_none_or(|network| network.clients.is_none()),
             "network.allow_clients",
             "every pod in the cluster can reach the members",
-            "set it with `network.policy`; cuts off the clients that it does not list",
+            "set it together with `network.policy`. Clients that are not listed lose access",
         ),
         (
             stack.budget != Budget::Quorum,
             "disruption.budget",
             "draining nodes can cause a loss of quorum",
-            "remove it; drains then wait for members",
+            "remove this key. Node drains then wait until a member can be evicted safely",
         ),
         (
             stack.placement.nodes != Spread::Required && stack.placement.affinity.is_none(),
             "placement.nodes",
             "one node failure can cause a loss of quorum",
-            "remove it; costs a node for each member, and a rolling restart",
+            "remove this key. This needs a node for each member, and a rolling restart",
         ),
         (
             stack
@@ -121,8 +123,10 @@ pub fn gaps(stack: &Stack) -> Vec<Gap> {
                 .as_ref()
                 .is_some_and(|affinity| affinity.pointer(REQUIRED_ANTI_AFFINITY).is_none()),
             "placement.affinity",
-            "it replaces the rule that keeps members apart, so one node failure can cause a loss of quorum",
-            "add a required `podAntiAffinity`, or use `placement.node_selector` instead; costs a rolling restart",
+            "a custom affinity replaces the default pod anti-affinity, so one node failure can cause a \
+             loss of quorum",
+            "add a required `podAntiAffinity`, or use `placement.node_selector` instead. This needs a \
+             rolling restart",
         ),
     ];
     checklist
@@ -137,7 +141,8 @@ pub(crate) fn warnings(stack: &Stack) -> Vec<Gap> {
     Vec::from_iter((stack.etcd.auto_compaction == Compaction::Off).then(|| Gap {
         key: "etcd.auto_compaction",
         risk: "compaction is off, so old revisions fill the quota unless the application compacts them".to_owned(),
-        remedy: "set it to \"1h\", unless the application compacts, as a Kubernetes API server does; costs a rolling restart",
+        remedy: "set it to \"1h\" unless the application runs its own compaction (a Kubernetes API server \
+            does). This needs a rolling restart",
     }))
 }
 

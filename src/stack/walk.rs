@@ -28,7 +28,8 @@ pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
     let exceeded = limit::STACK_FILE.admit(bytes as u64).err()?;
     let mut finder = Finder::new(Places::default(), NamedText::new(name, String::new(), Lines::of("")));
     let message = format!("the file takes {bytes} bytes in the journal: {exceeded}");
-    let help = "shorten it; the journal is JSON, in which each quote, backslash and line break takes 2 bytes";
+    let help = "shorten the file. The journal stores it as JSON, so each quote, backslash and line break \
+        takes 2 bytes";
     Some(finder.error("stack::too_large", "", message).help(help).clone())
 }
 

@@ -57,8 +57,16 @@ const CRASH_PATTERNS: &[Pattern] = &[
         "its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",
         EMPTY,
     ),
-    ("has already been bootstrapped", "the cluster knows this member, but its volume is empty", EMPTY),
-    ("tocommit(", "its volume has lost entries that the cluster relies on", Some(Loss::VolumeBehind)),
+    (
+        "has already been bootstrapped",
+        "the member has already joined the cluster, but its volume is empty",
+        EMPTY,
+    ),
+    (
+        "tocommit(",
+        "its volume has lost Raft log entries that the member had already acknowledged",
+        Some(Loss::VolumeBehind),
+    ),
     ("failed to find database snapshot", NO_DATABASE, GONE),
     ("recover v3 backend from snapshot", NO_DATABASE, GONE),
     // A stack frame, in case the message before it is cut off.
@@ -86,7 +94,7 @@ const CRASH_PATTERNS: &[Pattern] = &[
     ("member count is unequal", BOOTSTRAP_LIST_MISMATCH, None),
     ("no match found for existing member", BOOTSTRAP_LIST_MISMATCH, None),
     ("unmatched member while checking PeerURLs", BOOTSTRAP_LIST_MISMATCH, None),
-    (CANNOT_JOIN, "the other members do not answer it, so it cannot join", None),
+    (CANNOT_JOIN, "it cannot join the cluster because the other members do not respond", None),
     // Both sides log this, so it does not say whose volume is wrong.
     (ID_MISMATCH, OTHER_CLUSTER, None),
     ("detected disallowed v2 WAL", V2_KEYS, None),
@@ -100,7 +108,7 @@ const CRASH_PATTERNS: &[Pattern] = &[
     ),
     ("lower than determined cluster version", TOO_NEW, None),
     ("discovery failed: version \"", TOO_NEW, None),
-    ("found data inconsistency with peers", "its data differs from that of its peers", None),
+    ("found data inconsistency with peers", "its data is inconsistent with its peers", None),
     ("too many learner member", "its volume still lists promoted members as learners", None),
     (
         "shadowed by corresponding command-line flag",

@@ -25,7 +25,7 @@ pub fn parse(key: &str) -> Result<Box<dyn Recipient + Send>, String> {
     };
     let why = match key {
         _ if key.contains(PRIVATE) => "this is a private key; `age-keygen -y` prints its public key",
-        _ if key.starts_with("age1") => "it is mistyped or cut short, or needs a plugin",
+        _ if key.starts_with("age1") => "the key is mistyped, is truncated, or needs an age plugin",
         _ => "must start with `age1`",
     };
     parsed.ok_or_else(|| why.to_owned())

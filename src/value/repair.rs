@@ -105,8 +105,9 @@ impl fmt::Display for Repair {
 pub(crate) const MAY: &str = "may.";
 
 /// Why `lost-volume` leaves some empty volumes alone, for the plan and the guard's Event.
-pub(crate) const EMPTY_VOLUME_RULE: &str = "with `cluster.data_folder`, an empty volume cannot be told from another \
-    member's, so `lost-volume` only repairs one that a provisioner has created for a new PVC";
+pub(crate) const EMPTY_VOLUME_RULE: &str = "when `cluster.data_folder` is set, an empty volume looks the \
+    same as another member's volume. `lost-volume` therefore repairs a member only if its volume was \
+    provisioned for a new PVC";
 
 /// Returns the repairs that the guard's mandate ConfigMap allows.
 pub(crate) fn mandated(mandate: &serde_json::Value) -> Vec<Repair> {

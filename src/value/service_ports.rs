@@ -5,7 +5,8 @@ use serde_json::Value;
 use super::object::{items, words};
 
 /// The warning about a removed port, in case it was used for metrics.
-pub const WITHOUT_A_PORT: &str = "a ServiceMonitor that scrapes it would find nothing. Set `pod_monitor = true` under `[monitoring]` instead";
+pub const WITHOUT_A_PORT: &str = "a ServiceMonitor that scrapes this port would get no metrics. Set \
+    `pod_monitor = true` under `[monitoring]` instead";
 
 /// Describes each port of the Service that is neither the client port nor the peer port.
 pub fn other_ports(service: &Value, client: Option<u16>) -> Vec<String> {

@@ -109,7 +109,9 @@ impl Unreadable {
     pub fn help(&self) -> &'static str {
         match self {
             Unreadable::NotARecording(_) => "create one with `etcdctl-stack record FILE`",
-            Unreadable::Newer(_) => "use the version of etcdctl-stack that made it, or record again",
+            Unreadable::Newer(_) => {
+                "use the version of etcdctl-stack that made the recording, or record again"
+            }
             Unreadable::Damaged(_) => "record again: `etcdctl-stack record FILE`",
         }
     }

@@ -93,7 +93,7 @@ impl UnusableValues {
 }
 
 /// The help text for a file that cannot be parsed as values.
-const NOT_VALUES_HELP: &str = "it must be the values of the chart, as for `helm install --values`";
+const NOT_VALUES_HELP: &str = "pass a values file for the chart, as you would to `helm install --values`";
 
 /// Paths of values that a stack file cannot express, and the reason to show the user.
 ///

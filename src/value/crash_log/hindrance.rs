@@ -64,7 +64,7 @@ impl Hindrance {
             Hindrance::NoMemory => "it cannot get more memory",
             Hindrance::CertificatesUnreadable => "it is not allowed to read its certificates: check `[pod]`",
             Hindrance::VolumeUnwritable => {
-                "its volume must be writable by its user, which is 65532 unless `[pod]` says otherwise. If the \
+                "its volume must be writable by the user that runs etcd (65532 unless set in `[pod]`). If the \
                  storage ignores fsGroup, as NFS and hostPath do, set `pod.run_as_user` to the user that owns the \
                  files (0 for root), or chown the volume and all files on it"
             }

@@ -54,13 +54,16 @@ impl Owned {
             }
             Kind::StatefulSet if within("spec.selector") => Some("it selects the members' pods"),
             Kind::StatefulSet if IMMUTABLE_STATEFUL_SET_FIELDS.into_iter().any(within) => {
-                Some("it can never change, so the StatefulSet would have to be recreated without it")
+                Some("the field is immutable, so the StatefulSet would have to be recreated without it")
             }
             // The name of a stack's client Service never ends in `-peer`.
             Kind::Service if self.name.ends_with("-peer") && within("spec.clusterIP") => {
-                Some("it can never change, and members could not find each other without it")
+                Some("the field is immutable, and members need a headless Service to find each other")
             }
-            Kind::Secret if within("type") => Some("it can never change, and certificates need it"),
+            Kind::Secret if within("type") => Some(
+                "the field is immutable, and certificates need the \
+                correct Secret type",
+            ),
             Kind::ConfigMap if within("data") => Some("it determines which members can start without data"),
             Kind::Secret if within("data") => Some("members and clients authenticate with it"),
             _ if within(&format!("metadata.labels.{STACK_LABEL}")) => {

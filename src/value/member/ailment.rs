@@ -88,8 +88,8 @@ impl fmt::Display for Ailment {
                 write!(f, "reports the ID {reported}, but is listed as {listed}")
             }
             Ailment::NoLeader => f.write_str("has no leader"),
-            Ailment::UnconfirmedLeader => f.write_str("reports a leader that no quorum confirms"),
-            Ailment::OtherLeader => f.write_str("reports a different leader than the others"),
+            Ailment::UnconfirmedLeader => f.write_str("reports a leader that is not confirmed by a quorum"),
+            Ailment::OtherLeader => f.write_str("reports a different leader than the other members"),
             Ailment::Behind(behind) => {
                 let entries = if *behind == 1 { "entry" } else { "entries" };
                 write!(f, "is not keeping up with the leader: it is {behind} {entries} behind")

@@ -140,7 +140,7 @@ fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refu
         Unseen::NotRunning => None,
         Unseen::Unasked { container, source, reason } => Some(Refusal {
             why: format!(
-                "{unknown}: {source} may set some of them, and the etcd process cannot be inspected because {reason}"
+                "{unknown}: {source} may set some options, and the etcd process cannot be inspected because {reason}"
             ),
             help: format!(
                 "the tool needs the permissions in deploy/adopt.yaml, and a shell that can see etcd's process. \
@@ -154,7 +154,7 @@ fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refu
             ),
             help: format!(
                 "check that the file still has the `data-dir` and `wal-dir` that the members use. Then restart \
-                 one member at a time, and wait until it serves again: {}",
+                 one member at a time, and wait until each is serving clients again: {}",
                 kubectl_for_each_pod(namespace, pods, |pod| format!("delete pod {pod}"))
             ),
         }),

@@ -79,7 +79,7 @@ impl Evidence {
             text_clue(
                 "log",
                 format!(
-                    "nothing since {}, although its probes fail. Any lines below are from before that",
+                    "no output since {}, although the pod's probes are failing. Any log lines below are older",
                     at.strftime("%Y-%m-%d %H:%M:%S")
                 ),
             )

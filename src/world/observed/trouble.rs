@@ -80,8 +80,8 @@ impl Trouble {
         // Kubernetes keeps no log excerpt if a process exits with 0.
         if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
             return Some(
-                "either the other members consider it removed, or a failing probe keeps restarting it: `kubectl logs --previous` \
-                 shows which",
+                "either the other members consider it removed, or a failing probe keeps restarting it: \
+                 check `kubectl logs --previous` to find the cause",
             );
         }
         // The process was killed, so its last log lines may be unrelated to its exit.
@@ -184,7 +184,11 @@ mod tests {
         };
         let between = died("CrashLoopBackOff", "back-off 10s restarting failed container=etcd");
         assert_eq!(between.describe(), died("Error", "exit code 2").describe());
-        assert_eq!(between.describe(), "exit code 2: its volume has lost entries that the cluster relies on");
+        assert_eq!(
+            between.describe(),
+            "exit code 2: its volume has lost Raft log entries that the member \
+            had already acknowledged"
+        );
         let killed = Trouble { exit_code: Some(137), ..trouble("OOMKilled", "back-off 10s") };
         assert_eq!(killed.describe(), "exit code 137: it needs more memory than `resources.limits` allows");
     }

@@ -44,7 +44,7 @@ impl VolumeRecord {
     pub fn parse(text: &str) -> Result<Self, String> {
         let record: VolumeRecord = serde_json::from_str(text).map_err(|error| error.to_string())?;
         if record.format > FORMAT {
-            return Err(format!("it has format {}, which a later release has written", record.format));
+            return Err(format!("it was written by a later release of this tool (format {})", record.format));
         }
         Ok(record)
     }

@@ -56,7 +56,8 @@ impl fmt::Display for Cause {
         f.write_str(match self {
             Cause::VolumeMissing => "the path of its volume does not exist on its node",
             Cause::Locked => {
-                "it waits for the lock on its database file, or is slow to open it: etcd logs the same for both"
+                "its database file is either locked by another process or slow to open (etcd logs the \
+                 same message in both cases)"
             }
             Cause::LooksIn(namespace) => {
                 return write!(f, "it looks for the other members in namespace `{namespace}`, because its data was created there");
@@ -65,18 +66,18 @@ impl fmt::Display for Cause {
             Cause::Exited(meaning) => meaning,
             Cause::OtherCluster => crash_log::OTHER_CLUSTER,
             Cause::SlowDisk => {
-                "writes to its disk stall for more than a second: check the disk, or move the member to another one"
+                "writes to its disk stall for more than a second: check the disk, or move the member to another disk"
             }
             Cause::Link(Link::Name, _) => "the members' names do not resolve in DNS, either from its pod or from a peer",
-            Cause::Link(Link::Tls, _) => "TLS fails between it and another member",
-            Cause::Link(..) => "connections between its pod and another member do not get through",
+            Cause::Link(Link::Tls, _) => "TLS connections between this member and a peer are failing",
+            Cause::Link(..) => "connections between its pod and another member are failing",
             Cause::Unpublished => "it passes its probe but is not serving clients, because it cannot announce itself to the cluster",
-            Cause::Unanswered => "it keeps failing to join, although other members run",
+            Cause::Unanswered => "it keeps failing to join, although other members are running",
         })
     }
 }
 
-const POLICIES: &str = "docs/production.md has the policies for a namespace that denies everything";
+const POLICIES: &str = "see docs/production.md for the policies that a default-deny namespace needs";
 
 /// How many restarts are normal for a new member while DNS and NetworkPolicies catch up with its pod.
 const EXPECTED_STARTUP_RESTARTS: i32 = 2;
@@ -107,8 +108,8 @@ impl Cause {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
             Cause::Locked => format!(
-                "end the process that holds the lock on the database of {name}, on its node or on the file server. If \
-                 there is none, check its disk"
+                "stop the process that holds the lock on the database of {name}. Look on the member's \
+                 node and on the file server. If no process holds the lock, check the disk"
             ),
             Cause::Link(Link::Name, _) => {
                 format!(
@@ -116,7 +117,10 @@ impl Cause {
                 )
             }
             Cause::Link(Link::Tls, _) => {
-                format!("fix the certificate that the logs above reject, for {name} or its peers")
+                format!(
+                    "fix the certificate that was rejected in the logs above. It belongs to {name} or \
+                    one of its peers"
+                )
             }
             Cause::Link(..) | Cause::Unanswered => format!(
                 "reconnect {name} and its peers: check NetworkPolicies, firewalls, and the routes and the MTU between \

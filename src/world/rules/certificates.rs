@@ -98,7 +98,7 @@ fn is_signed_directly(secret: &SecretFacts) -> bool {
 
 impl Misfit {
     /// Tells the user how to fix a trust mismatch.
-    pub const HELP: &str = "give both Secrets certificates from one CA, or add each CA to the \
+    pub const HELP: &str = "issue the certificates in both Secrets from the same CA, or add each CA to the \
                             trusted CAs of the other Secret. A restart does not help";
 }
 

@@ -49,7 +49,10 @@ impl fmt::Display for Gap {
         } else if self.is_cut {
             write!(f, "{} and {} cannot reach each other", first.min(second), first.max(second))?;
         } else {
-            write!(f, "{first} reports no connection to {second}, which {second} does not confirm")?;
+            write!(
+                f,
+                "{first} reports no connection to {second}, but {second} does not confirm the failure"
+            )?;
         }
         self.error.iter().try_for_each(|error| write!(f, " ({error})"))
     }

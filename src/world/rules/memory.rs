@@ -6,7 +6,7 @@ use jiff::{SignedDuration, Timestamp};
 use crate::world::observed::Pod;
 
 /// The advice to give when a member was OOM-killed.
-pub const RAISE: &str = "raise `resources.limits.memory`, unless its node was out of memory";
+pub const RAISE: &str = "raise `resources.limits.memory`, unless the node itself ran out of memory";
 
 /// How long the kubelet may take to report an OOM kill.
 pub const REPORTED_WITHIN: std::time::Duration = std::time::Duration::from_secs(5);
@@ -15,5 +15,5 @@ pub const REPORTED_WITHIN: std::time::Duration = std::time::Duration::from_secs(
 pub fn killed_since(pod: &Pod, began: Timestamp) -> Option<String> {
     // Kubernetes reports whole seconds, so a kill just after `began` may be dated up to a second before it.
     let at = pod.killed_for_memory.filter(|at| *at + SignedDuration::from_secs(1) > began)?;
-    Some(format!("{} was killed for memory at {}: {RAISE}", pod.name, at.strftime("%H:%M:%S UTC")))
+    Some(format!("{} was OOM-killed at {}: {RAISE}", pod.name, at.strftime("%H:%M:%S UTC")))
 }

@@ -104,7 +104,7 @@ pub fn progress(pod: &Object) -> Progress {
     if let Some(receiver) = named("receive").filter(crashes) {
         Progress::Evicted(format!("cannot keep its receiver running: {}", why(receiver)))
     } else if let Some(copy) = named("serve").filter(crashes) {
-        Progress::Failed(format!("etcd does not start with the copy: {}", why(copy)))
+        Progress::Failed(format!("etcd fails to start on the copied data: {}", why(copy)))
     } else if ["receive", "verify", "hold", "restore", "serve"]
         .into_iter()
         .filter_map(named)
@@ -242,7 +242,7 @@ fn container_start_error(container: &Value) -> Option<String> {
 /// Everything else is `Failed`.
 fn classify_failure(container: &Value) -> Progress {
     if container["state"]["terminated"]["reason"] == "OOMKilled" {
-        return Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned());
+        return Progress::Failed("its pod was OOM-killed: raise `resources.limits.memory`".to_owned());
     }
     let message = termination_message(container).unwrap_or_default();
     let runs_this_tool = ["fetch", "save", "store"].iter().any(|name| container["name"] == *name);
@@ -301,7 +301,7 @@ mod tests {
         for (why, proves) in [
             ("Error: open /var/lib/etcd/data/member/snap/db: no such file or directory", true),
             ("panic in go.etcd.io/bbolt.(*DB).loadFreelist", true),
-            ("etcd does not start with the copy: invalid database", true),
+            ("etcd fails to start on the copied data: invalid database", true),
             ("Error: read /var/lib/etcd/data/member/snap/db: input/output error", false),
             ("exec: \"etcdutl\": no such file or directory", false),
             ("restoring snapshot", false),

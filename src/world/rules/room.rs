@@ -19,7 +19,7 @@ pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, Stri
     let free = Quantity::in_mebibytes(free);
     let needs = Quantity::in_mebibytes(needs);
     let help = format!(
-        "free space there, or raise `storage.size`; the kubelet measures it every 1 to 2 minutes. If old values take up most of \
+        "free up space on the volume, or raise `storage.size`. The kubelet updates volume usage every 1 to 2 minutes. If old revisions take up most of \
          the database, `etcdctl-stack connect FILE -- etcdctl compact {}` deletes them",
         status.revision
     );

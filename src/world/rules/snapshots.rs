@@ -48,7 +48,7 @@ pub(crate) fn senders(
     serving.sort_by_key(|(.., status)| status.leader == status.member_id);
     let is_corrupt = |id: Id| alarms.iter().any(|alarm| alarm.is_of_corruption() && alarm.member_id == id);
     for (_, name, _) in serving.extract_if(.., |(.., status)| is_corrupt(status.member_id)) {
-        complaints.push(format!("the data of {name} differs from that of the others"));
+        complaints.push(format!("the data of {name} is inconsistent with the other members"));
     }
     if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|sender| sender.0).collect()) }
 }
@@ -110,7 +110,7 @@ mod tests {
         );
         assert_eq!(
             senders_for([(1, 7), (1, 8), (0, 7)], Some(7), &[1]).unwrap_err().join("; "),
-            "m1 belongs to cluster 8; m2 has no leader; the data of m0 differs from that of the others"
+            "m1 belongs to cluster 8; m2 has no leader; the data of m0 is inconsistent with the other members"
         );
     }
 }

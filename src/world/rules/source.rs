@@ -16,14 +16,16 @@ use crate::value::{
     version::{Version, minor_of},
 };
 
-const NO_SERVICE: &str = "list each member once and do not use a Service, because pods can become unready while writes are blocked";
+const NO_SERVICE: &str = "list each member once, by its own address. Do not use a Service: pods can \
+    become unready while the move blocks writes, and a Service stops routing to unready pods";
 const REPAIR_HELP: &str = "repair the source first";
-const OTHER_MOVE_HELP: &str = "if another stack started that move, finish or abandon it there. If that stack is gone \
-    and never accepted a write, it is safe to run `etcdctl alarm disarm` on the source. If it did accept writes, \
+const OTHER_MOVE_HELP: &str = "if another stack started that move, finish or abandon the move from that stack. If that stack is gone \
+    and never accepted a write, it is safe to run `etcdctl alarm disarm` on the source. If that stack did accept writes, \
     the source is out of date: restore a backup of that stack instead";
 
-const SPLIT_CLUSTER_HELP: &str = "do not stop any of them, because each may have keys that the others lack. Save a snapshot of each \
-                     with `etcdctl snapshot save`, and move each into a stack of its own, with only its endpoint";
+const SPLIT_CLUSTER_HELP: &str = "do not stop any of these clusters, because each may have keys that \
+    exist nowhere else. Save a snapshot of each cluster with `etcdctl snapshot save`. Then move each \
+    cluster into a separate stack, using only that cluster's endpoint";
 
 /// Why a source cluster cannot be moved, and how to fix that.
 pub struct Unfit {
@@ -44,7 +46,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
         return Some(source_problem(
             format!(
-                "the source's member {} is a learner, so its data cannot be compared with the copy",
+                "the source's member {} is a learner, so its data cannot be compared with the restored cluster",
                 backquoted(name)
             ),
             format!(
@@ -55,7 +57,10 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     if let Some(why) =
         source.endpoints.iter().find_map(|(url, answer)| Some(format!("{url}: {}", answer.as_ref().err()?)))
     {
-        return Some(source_problem(format!("not every endpoint of the source answers: {why}"), REPAIR_HELP));
+        return Some(source_problem(
+            format!("an endpoint of the source cluster is not responding: {why}"),
+            REPAIR_HELP,
+        ));
     }
     let cluster = fence.map(|fence| fence.cluster_id).or(source.cluster_id())?;
     let responding_ids: BTreeSet<_> = source.statuses().map(|status| status.member_id).collect();
@@ -69,7 +74,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
         let minors = Vec::from_iter(minors).join(" and ");
         source_problem(
             format!("the source runs etcd {minors}"),
-            "bring all its members to one minor version, 3.4 or newer",
+            "upgrade the source cluster so that all members run the same minor version (3.4 or newer)",
         )
     } else if let Some(status) = source.statuses().find(|status| status.leader.0 == 0) {
         source_problem(format!("member {} of the source has no leader", status.member_id), REPAIR_HELP)
@@ -92,7 +97,8 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
             )
         }
     } else if source.stores_kubernetes {
-        let why = "the source is the etcd of this stack's Kubernetes cluster, so blocking its writes would freeze Kubernetes";
+        let why = "the source is the datastore of the Kubernetes cluster that this stack runs in, so \
+            blocking its writes would freeze Kubernetes";
         source_problem(why, "move it into another Kubernetes cluster")
     } else {
         return None;
@@ -120,13 +126,14 @@ pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
             Vec::from_iter(unreached_members.iter().map(|(id, name)| format!("{} ({id})", backquoted(name))))
                 .join(", ");
         Some(source_problem(
-            format!("no endpoint leads to the source's {members} {names}"),
+            format!("none of the endpoints reaches the source's {members} {names}"),
             missing_endpoint_help(source),
         ))
     } else if source.endpoints.len() != source.members.len() {
         // The extra endpoints may still be separate clusters, whose hashes could not be compared.
         let help = format!(
-            "make sure with `etcdctl endpoint hashkv` that all have the same data. Then, in ETCDCTL_ENDPOINTS, {NO_SERVICE}"
+            "run `etcdctl endpoint hashkv` to check that all endpoints have the same data. Then, in \
+             ETCDCTL_ENDPOINTS, {NO_SERVICE}"
         );
         Some(source_problem("there are more endpoints than the source has members", help))
     } else {
@@ -145,7 +152,7 @@ fn missing_endpoint_help(source: &SourceReading) -> String {
     if urls.len() < source.members.len() {
         return format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}");
     }
-    format!("{NO_SERVICE}: `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
+    format!("{NO_SERVICE}. Run `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
 }
 
 /// Whether the etcd that responds at an endpoint after a move still belongs to the source `cluster`. The address

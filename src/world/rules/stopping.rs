@@ -132,10 +132,10 @@ impl Obstacle {
     /// Describes what would go wrong if the member `name` were stopped.
     pub fn consequence(&self, name: &str) -> String {
         match self {
-            Obstacle::Cut(_) => format!("the other members may not carry on without {name}"),
-            Obstacle::Held(_) => format!("{name} would stop, but not be deleted"),
+            Obstacle::Cut(_) => format!("the other members may lose quorum without {name}"),
+            Obstacle::Held(_) => format!("{name} would stop, but its deletion would not finish"),
             Obstacle::Refused(_) | Obstacle::Flawed(..) => format!("{name} would not come back"),
-            Obstacle::Misfit(_) => format!("this tool could not connect to {name} again"),
+            Obstacle::Misfit(_) => format!("this tool would be unable to reconnect to {name}"),
         }
     }
 
@@ -143,13 +143,14 @@ impl Obstacle {
     pub fn help(&self) -> &'static str {
         match self {
             Obstacle::Cut(Gap { is_one_way: true, .. }) => {
-                "revert the last change to its pod, or check what keeps it from dialling: DNS, NetworkPolicies, a proxy"
+                "revert the last change to the pod that cannot connect, or check whether DNS, \
+                 NetworkPolicies or a proxy block its outgoing connections"
             }
             Obstacle::Cut(_) => "check routes, firewalls, NetworkPolicies and DNS between their pods",
             Obstacle::Refused(_) => "fix what refuses the pod",
             Obstacle::Held(_) => {
                 "if a controller removes this finalizer automatically, list it in `ownership.finalizers`; \
-                 otherwise remove it"
+                 otherwise remove the finalizer yourself"
             }
             Obstacle::Flawed(..) => "restore or renew that Secret",
             Obstacle::Misfit(_) => Misfit::HELP,

@@ -140,8 +140,10 @@ impl<'a> Judge<'a> {
         if self.source.is_none() {
             self.choices = self.heads(|_, _| true);
             let at = to_the_second(choice.at);
-            self.reason_to_ask
-                .get_or_insert(format!("no backup is known to have the data that was chosen on {at}"));
+            self.reason_to_ask.get_or_insert(format!(
+                "no backup is known to contain the data that you chose to continue \
+                    with on {at}"
+            ));
         }
     }
 
@@ -246,8 +248,8 @@ impl<'a> Judge<'a> {
         let lost = heads.filter(|copy| copy.known.is_none() && copy.end.revision > EMPTY_REVISION);
         lost.map(|copy| {
             format!(
-                "the change log of cluster {} has a gap at revision {}, and no snapshot after it: the writes up to \
-                 revision {}, at {}, cannot be restored",
+                "the change log of cluster {} has a gap at revision {}, and there is no snapshot after \
+                 the gap. The writes from the gap up to revision {} ({}) cannot be restored",
                 copy.cluster_id,
                 copy.start.revision,
                 copy.end.revision,

@@ -13,7 +13,7 @@ use super::{
     typed::{budget, first, limits, seconds, storage_class, unchanged},
 };
 
-const PROBES: &str = "members have probes of their own; see `[probes]`";
+const PROBES: &str = "a stack defines its own probes; see `[probes]`";
 
 pub const CHART: Chart = Chart {
     name: "bitnami/etcd",
@@ -56,8 +56,8 @@ pub const CHART: Chart = Chart {
     ],
     converters: &[version, domain, pull_secrets, memory_limit, storage, client_auth, peers, placement, user_and_group, service_account, options, metrics_port, annotations, network, defragment, snapshots],
     unsupported: &[
-        (&["auth.rbac", "usePasswordFiles", "auth.existingSecret"], "clients have a certificate instead of a password"),
-        (&["auth.token"], "clients have a certificate, and need no token"),
+        (&["auth.rbac", "usePasswordFiles", "auth.existingSecret"], "clients authenticate with a certificate instead of a password"),
+        (&["auth.token"], "clients authenticate with a certificate instead of a token"),
         (&["configuration", "existingConfigmap"], "write its options under `[etcd]`"),
         (&["containerPorts"], "members listen on the port of the Service"),
         (&["containerSecurityContext", "podSecurityContext", "securityContext"], "members always run without privileges"),
@@ -65,14 +65,14 @@ pub const CHART: Chart = Chart {
         (&["extraDeploy"], "create these objects yourself"),
         (&["serviceAccount"], "a stack does not manage a ServiceAccount; set this on a ServiceAccount that you create"),
         (&["extraEnvVarsCM"], "write its variables under `[etcd.extra_env]`"),
-        (&["extraEnvVarsSecret"], "a stack file holds no secrets; mount it with `pod.extra_volumes`"),
+        (&["extraEnvVarsSecret"], "a stack file cannot contain secrets; mount the Secret with `pod.extra_volumes`"),
         (&["global.imageRegistry", "image"], "members run etcd's own image; set `image.repository` to a mirror"),
         (&["initialClusterToken"], "a new cluster gets a token of its own"),
         (&["livenessProbe", "readinessProbe", "startupProbe"], PROBES),
         (&["customLivenessProbe", "customReadinessProbe", "customStartupProbe"], PROBES),
-        (&["metrics", "networkPolicy", "persistence", "service"], "there is no such option here"),
+        (&["metrics", "networkPolicy", "persistence", "service"], "a stack file has no equivalent option"),
         (&["nodeAffinityPreset", "podAffinityPreset", "nodeAffinity", "podAffinity"], "write the rule as `placement.affinity`"),
-        (&["pdb"], "the budget always keeps a quorum running"),
+        (&["pdb"], "the stack's PodDisruptionBudget is sized to preserve quorum"),
         (&["podManagementPolicy", "updateStrategy", "statefulset"], "members start together, and restart one at a time"),
         (&["common.exampleValue", "common.global", "defrag.cronjob", "preUpgradeJob"], ""),
         (&["statefulsetLabels"], "`stack.labels` labels the StatefulSet, along with the other objects"),
@@ -96,7 +96,7 @@ pub const CHART: Chart = Chart {
                 "shareProcessNamespace",
                 "sidecars",
             ],
-            "there is no such option here",
+            "a stack file has no equivalent option",
         ),
     ],
     // The most recent of these renames happened in chart version 6.13.

@@ -30,7 +30,7 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
     values.version = Version::newest(&minor).unwrap_or(Version::DEFAULT);
     let version = values.version.to_string();
     if is_frozen {
-        values.set("image.repository", DEFAULT_REPOSITORY, from[0], "the old registry gets no new images");
+        values.set("image.repository", DEFAULT_REPOSITORY, from[0], "the old registry is no longer updated");
     } else if is_custom {
         values.set("image.repository", repository, from[0], &format!("it needs the tag v{version}"));
     }

@@ -43,7 +43,7 @@ pub const CHART: Chart = Chart {
         report_safeguards,
     ],
     unsupported: &[
-        (&["component"], "the chart does not use it either"),
+        (&["component"], "the chart also ignores this value"),
         (&["Name"], "choose the name with --name"),
     ],
     // These names were used before chart version 0.4.

@@ -70,7 +70,7 @@ fn node_placement(values: &mut Transfer) {
 fn options(values: &mut Transfer) {
     // The chart overrides `args.data-dir` with a later argument.
     if values.take("args.data-dir").is_some_and(|directory| directory != "/var/run/etcd/default.etcd") {
-        values.leave_out("args.data-dir", "the chart does not use it either");
+        values.leave_out("args.data-dir", "the chart also ignores this value");
     }
     for (name, value) in &values.take_table("args") {
         values.set_option(name, value, &format!("args.{name}"));

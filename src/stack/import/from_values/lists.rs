@@ -41,7 +41,9 @@ pub fn release_list_error(tree: &Value) -> Option<UnusableValues> {
         (true, false) => values_path_help(&inline, ""),
         (false, true) => in_files,
         (false, false) => {
-            "run `helm get values RELEASE`, which merges its files and its inline values".to_owned()
+            "run `helm get values RELEASE` to get the release's values files and inline values merged \
+             into one file"
+                .to_owned()
         }
     };
     Some(UnusableValues::new("it lists releases, and has no values at its top level".to_owned(), help))

@@ -102,7 +102,9 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         let place = path.describe();
         let chart = known.chart.name;
         if let Some(key) = other_chart_count_key(known, &path, table) {
-            return Some(format!("`{key}` sets the number of members {place}, but not in {chart}"));
+            return Some(format!(
+                "`{key}` sets the number of members {place}, but {chart} does not use that key"
+            ));
         }
         let is_essential =
             |name: &&str| ["tls", "storage", "persistence"].contains(name) && table[*name].is_object();
@@ -111,7 +113,9 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential)
             && is_etcd
         {
-            return Some(format!("`{name}` is a table {place}, but {chart} has none of its keys"));
+            return Some(format!(
+                "`{name}` is a table {place}, but {chart} does not recognise any key in that table"
+            ));
         }
         let has_options = |name: &&str| {
             !is_etcd_name(name)

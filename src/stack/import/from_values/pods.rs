@@ -19,7 +19,13 @@ pub fn use_volume_storage(values: &mut Transfer, from: &str) {
     let note = "without volumes, members lost their data when their pods were deleted";
     values.set("storage.kind", "volume", from, note);
     if add_guard(values, &["lost-volume", "lost-node"]) {
-        values.set("guard.skip_snapshot", true, "", "or name a bucket under [backup]");
+        values.set(
+            "guard.skip_snapshot",
+            true,
+            "",
+            "to take a snapshot before repairs, remove this line \
+            and set a bucket under [backup]",
+        );
     }
 }
 
@@ -43,7 +49,12 @@ fn add_guard(values: &mut Transfer, repairs: &[&str]) -> bool {
             "",
             "add your registry; `etcdctl-stack image` builds the image",
         );
-        values.set("guard.repairs", json!(repairs), "", "as in the chart, a member without data joins again");
+        values.set(
+            "guard.repairs",
+            json!(repairs),
+            "",
+            "rejoin members that lose their data, as the chart does",
+        );
     }
     has_enough
 }
@@ -57,7 +68,7 @@ pub fn allow_shared_nodes(values: &mut Transfer) {
 
 /// Reports that a stack has probes and a disruption budget, which the chart lacks.
 pub fn report_safeguards(values: &mut Transfer) {
-    let stack_behaviour = "a stack has both; see `[probes]` and `[disruption]`";
+    let stack_behaviour = "a stack adds probes and a PodDisruptionBudget; see `[probes]` and `[disruption]`";
     values.leave_out("the chart's default (no probes, no disruption budget)", stack_behaviour);
 }
 
@@ -105,11 +116,17 @@ pub fn variables(values: &mut Transfer, path: &str) {
         let flag = flag_of_variable(&name);
         let is_known = flag.as_ref().is_some_and(|flag| flag_known(values.version, flag) != Known::No);
         match (variable.get("value"), flag) {
-            (None, _) => {
-                values.leave_out(&from, "only plain values are possible; mount it with `pod.extra_volumes`")
-            }
+            (None, _) => values.leave_out(
+                &from,
+                "only literal values are supported; mount the variable's source \
+                    with `pod.extra_volumes`",
+            ),
             _ if !is_known && SECRET_NAME_PARTS.iter().any(|part| name.contains(part)) => {
-                values.leave_out(&from, "a stack file holds no secrets; mount it with `pod.extra_volumes`");
+                values.leave_out(
+                    &from,
+                    "a stack file cannot contain secrets; mount a Secret with \
+                    `pod.extra_volumes`",
+                );
             }
             (Some(value), Some(flag)) => values.set_option(&flag, value, &from),
             (Some(value), None) => values.set(&format!("etcd.extra_env.{name}"), value.clone(), &from, ""),

@@ -11,14 +11,16 @@ use crate::value::shell;
 
 /// Advice for values stored outside the given files. They must come first, because inline values override
 /// them.
-pub const UNREAD_VALUES_HELP: &str = "save them to a file, and pass it with another --from before this one";
+pub const UNREAD_VALUES_HELP: &str = "save those values to a file, and pass that file with an extra \
+    --from before the current --from";
 
 /// Advice on how to include a parent chart's defaults.
 pub const PARENT_DEFAULTS_HELP: &str =
-    "write them to a file with `helm show values`, and pass it as the first --from";
+    "save the defaults to a file with `helm show values`, and pass that file as the first --from";
 
 /// Advice for values that belong to a different etcd chart.
-const ADOPT_HELP: &str = "to describe the cluster that they run, use `--from NAMESPACE/NAME` without --chart";
+const ADOPT_HELP: &str = "to generate a stack file from the running cluster, use `--from NAMESPACE/NAME` \
+    without --chart";
 
 /// Explains why etcd's values were not found in a release. `flags` selects that release, and is prepended to
 /// each suggested `--values-path`.
@@ -44,7 +46,7 @@ pub fn search_error(
                         suggest_path_flags(std::slice::from_ref(place), flags)
                     )
                 }
-                None => "specify their path in this file with --values-path".to_owned(),
+                None => "specify the path of etcd's values in this file with --values-path".to_owned(),
             };
             (
                 format!("etcd is switched off: {cause}"),
@@ -74,7 +76,7 @@ pub fn search_error(
     }
     if !release.unread.is_empty() {
         reason = format!("{reason}. {}", describe_unread(release));
-        help = format!("if the values of etcd are there, {UNREAD_VALUES_HELP}. Otherwise, {help}");
+        help = format!("if the unread values configure etcd, {UNREAD_VALUES_HELP}. Otherwise, {help}");
     }
     UnusableValues::new(reason, help)
 }
@@ -83,7 +85,7 @@ fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -
     let chart = known.chart.name;
     match why {
         Rejection::MostlyUnknownKeys(path) => describe_unknown_keys(known, release, path),
-        Rejection::OtherEtcdChart(_, why) => format!("these are the values of another chart for etcd: {why}"),
+        Rejection::OtherEtcdChart(_, why) => format!("these values are for a different etcd chart: {why}"),
         Rejection::OtherChart => {
             // Only print the last segment, because the rest of a URL could contain a password.
             let name = release.chart.rsplit(['/', '@']).find(|part| !part.is_empty()).unwrap_or_default();
@@ -111,7 +113,7 @@ pub fn describe_unknown_keys(known: &KnownValues, release: &Release, path: &Valu
     let how_many = if keys.known.is_empty() { "none" } else { "hardly any" };
     let has_dots = keys.unknown.iter().any(|name| name.contains('.'));
     let dots = if has_dots { ". Helm does not split a key at its dots; write nested keys" } else { "" };
-    format!("{chart} has {how_many} of the keys {place}: it has no {unknown}{dots}")
+    format!("{chart} recognises {how_many} of the keys {place}: it has no {unknown}{dots}")
 }
 
 /// Suggests another chart that accepts all keys of the table at `path`.

@@ -201,7 +201,9 @@ fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, 
     let has_object = !helm["valuesObject"].is_null();
     release.read(helm, if has_object { "valuesObject" } else { "values" })?;
     if has_object && !is_empty(&helm["values"]) {
-        release.notes.push("`values` was not read: Argo CD ignores it next to `valuesObject`.".to_owned());
+        release
+            .notes
+            .push("`values` was not read: Argo CD ignores it when `valuesObject` is set.".to_owned());
     }
     for parameter in items(&helm["parameters"]) {
         release.set(parameter["name"].as_str().unwrap_or_default(), &parameter["value"])?;

@@ -196,7 +196,8 @@ fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Rele
     } else if all.len() == 1 {
         format!("if it holds values, {}", values_path_help(known, first))
     } else {
-        "if one of them holds values, select it with --values-of and specify their path with --values-path"
+        "if one of these objects contains Helm values, select the object with --values-of and the path of \
+         the values with --values-path"
             .to_owned()
     };
     UnusableValues::new(
@@ -210,7 +211,7 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
     let keys = known.keys(table);
     if !release.unread.is_empty() {
         notes.push(format!(
-            "{}. If any are for etcd and missing here, {UNREAD_VALUES_HELP}.",
+            "{}. If they include etcd settings that are missing from this stack file, {UNREAD_VALUES_HELP}.",
             refusal::describe_unread(release)
         ));
     }
@@ -218,22 +219,25 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
         notes.push(format!("In these values, etcd is switched off: {cause}."));
     }
     if keys.is_empty() {
-        notes.push("Nothing is set there, so these are the chart's defaults.".to_owned());
+        notes.push("No values are set at that path, so the chart's defaults are used.".to_owned());
     } else if !keys.are_mostly_known() {
         notes.push(
-            "The chart recognises few of the keys at that path, so most values are its defaults.".to_owned(),
+            "The chart recognises few of the keys at that path, so most settings use the chart's \
+             defaults."
+                .to_owned(),
         );
     }
     if path.depth() > 0 && (!release.is_other_object || path.parents().any(|parent| parent.name() == "etcd"))
     {
         if !known.has_member_count(table) {
             notes.push(format!(
-                "The number of members is not set there, so it is the default of {}.",
+                "The number of members is not set at that path, so the default of {} is used.",
                 known.chart.name
             ));
         }
         notes.push(format!(
-            "A parent chart may have its own defaults for etcd. If they are missing here, {PARENT_DEFAULTS_HELP}."
+            "A parent chart may have its own defaults for etcd. If those defaults are missing from this \
+             stack file, {PARENT_DEFAULTS_HELP}."
         ));
     }
     notes

@@ -37,7 +37,7 @@ pub fn peers(values: &mut Transfer) {
         ["useAutoTLS", "enableAuthentication"].map(|name| values.take_switch(&format!("auth.peer.{name}")));
     if !is_secure && tls_features == [false, false] {
         let from = "auth.peer.secureTransport";
-        values.set("tls.peer.mode", "off", from, "remove this line for TLS between members");
+        values.set("tls.peer.mode", "off", from, "remove this line to enable TLS between members");
     }
     existing_certificates(values, "peer", is_secure);
 }

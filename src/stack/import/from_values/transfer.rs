@@ -42,7 +42,7 @@ pub const WRONG_FORM: &str = "it does not have the form that the chart expects";
 /// Each is reported unless the stack file sets the key.
 const DIFFERENT_DEFAULTS: [(&str, &str, &str, &str); 4] = [
     ("etcd", "auto_compaction", "no compaction", "a stack keeps 1h of history; see `etcd.auto_compaction`"),
-    ("etcd", "quota", "a quota of 2Gi", "a stack derives it from `storage.size`; see `etcd.quota`"),
+    ("etcd", "quota", "a quota of 2Gi", "a stack derives the quota from `storage.size`; see `etcd.quota`"),
     (
         "resources",
         "requests",
@@ -243,7 +243,7 @@ impl Transfer {
         if limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\"")) {
             let default = (
                 "2147483648".to_owned(),
-                "assumed, as etcd's default; raise it if the database is larger".to_owned(),
+                "assumed to be etcd's default; raise it if the database is larger".to_owned(),
             );
             self.options.entry("quota-backend-bytes".to_owned()).or_insert(default);
         }
@@ -270,7 +270,7 @@ impl Transfer {
         }
         for path in chart.retired {
             if self.given.take(path).is_some() {
-                self.leave_out(path, "a value of older releases of the chart, and not needed here");
+                self.leave_out(path, "only used by older chart versions; a stack does not need it");
             }
         }
         let mut rest = self.given.rest(&self.defaults);

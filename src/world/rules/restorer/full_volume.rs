@@ -28,9 +28,10 @@ pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> 
     let member = flag("--name=")?;
     let folder = flag("--data-dir=")?.rsplit('/').next()?;
     Some(format!(
-        "cannot write, because the volume of {member} (PVC {claim}) is full. It needs room for the snapshot, and {} for \
-         etcd's log. Free space there and resume; the incomplete directory `{}` can be deleted. Or use `--abandon`, and \
-         then apply a larger `storage.size`, or get an empty volume with `--replace {member}`",
+        "cannot write, because the volume of {member} (PVC {claim}) is full. The volume needs room for \
+         the snapshot, plus {} for etcd's write-ahead log. Free up space on the volume and resume the \
+         run. The incomplete directory `{}` can be deleted. Alternatively, use `--abandon`, then either \
+         apply a larger `storage.size` or get an empty volume with `--replace {member}`",
         Quantity::in_mebibytes(NEW_LOG),
         folder.replace("$(POD_UID)", pod.uid()?),
     ))

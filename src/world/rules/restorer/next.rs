@@ -78,10 +78,10 @@ impl Task {
     /// Describes the work of the pod `name`, as a phrase to put after "waiting for".
     pub fn awaited(self, name: &str) -> String {
         let work = match self {
-            Task::Save { is_proven: true } | Task::Prove => "restore a copy and read all of it",
+            Task::Save { is_proven: true } | Task::Prove => "test-restore the snapshot and read all its data",
             Task::Save { is_proven: false } | Task::Store => "store the snapshot",
-            Task::ReadVolume => "copy the database and read all of it",
-            Task::Ask => "get an answer from the bucket",
+            Task::ReadVolume => "copy the database and read all its data",
+            Task::Ask => "get a response from the bucket",
             Task::Hold => "verify the snapshot",
             Task::Restore => "restore the snapshot",
         };

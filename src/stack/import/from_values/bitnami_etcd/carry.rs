@@ -114,7 +114,9 @@ pub fn user_and_group(values: &mut Transfer) {
         } else if values.take(&path).is_some() && !is_left_to_platform {
             values.leave_out(
                 &path,
-                &format!("switched off, but a stack sets `{key}` unless `pod.platform_ids` is true"),
+                &format!(
+                    "disabled in the values, but a stack sets `{key}` unless `pod.platform_ids` is true"
+                ),
             );
         }
     }
@@ -123,8 +125,11 @@ pub fn user_and_group(values: &mut Transfer) {
 /// Carries over the name of the ServiceAccount, which the chart may have created.
 pub fn service_account(values: &mut Transfer) {
     let is_created_by_chart = values.take_switch("serviceAccount.create");
-    let note =
-        if is_created_by_chart { "create it yourself; unlike the chart, a stack does not" } else { "" };
+    let note = if is_created_by_chart {
+        "create this ServiceAccount yourself; a stack does not create it"
+    } else {
+        ""
+    };
     if let Some(name) = values.take("serviceAccount.name") {
         values.set("pod.service_account", name, "serviceAccount.name", note);
     }
@@ -140,8 +145,8 @@ fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
     let [older_enabled, newer_enabled] = [older, newer].map(|path| values.take_switch(path));
     if is_older && !older_enabled && newer_enabled {
         values.notes.push(format!(
-            "`{older}` is false, so clients need no password. Releases from 6.13 on still ask for one \
-             unless `{newer}` is false, too."
+            "`{older}` is false, so clients need no password. Chart 6.13 and later still require a \
+             password unless `{newer}` is also false."
         ));
     }
     if newer_enabled && !is_older { Some(newer) } else { older_enabled.then_some(older) }
