@@ -62,13 +62,13 @@ pub enum Error {
     #[error("the CA's private key does not belong to its certificate")]
     KeyMismatch,
     /// The CA is an intermediate CA, so only its parent CA can renew it.
-    #[error("its certificate was signed by another CA, which has to renew it")]
+    #[error("the CA is an intermediate CA, so its parent CA must renew it")]
     OfAnother,
     /// The CA expired at the given time.
     #[error("the CA's certificate expired at {0}; renew it first")]
     AuthorityEnded(Timestamp),
     /// A CA was requested from the function that issues leaves, or the reverse.
-    #[error("{0:?} cannot be issued in this way")]
+    #[error("this operation cannot issue a certificate with usage {0:?}")]
     WrongUsage(Usage),
     /// The requested number of days puts the expiry beyond the latest date that X.509 supports.
     #[error("a validity of {0} days ends after the year 9999")]

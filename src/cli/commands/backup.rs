@@ -42,7 +42,7 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let stored =
         runner.run(async |work| work.keep(taken, route, should_drill, |text| output.say(text)).await).await?;
     if stored.proven_at.is_some() {
-        output.say("The snapshot was restored and read in a drill");
+        output.say("The snapshot passed a restore drill");
     }
     let text = if arguments.how.json { format!("{:#}", json!(stored)) } else { stored.location.to_string() };
     Ok(output.answer(&format!("{text}\n")))
@@ -57,7 +57,10 @@ fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
     if let Members::Read(reading) = &observed.members {
         let persistent_alarms = reading.alarms.iter().filter(|alarm| !alarm.is_of_space());
         for alarm in persistent_alarms.map(|alarm| &alarm.name).collect::<BTreeSet<_>>() {
-            output.say(&format!("It includes the active {alarm} alarm, which a restore brings back"));
+            output.say(&format!(
+                "The {alarm} alarm is active, so a cluster restored from this snapshot will also have the \
+                 alarm"
+            ));
         }
     }
 }

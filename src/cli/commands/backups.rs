@@ -211,8 +211,8 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
         }
     }
     if all.is_empty() && Cloud::of(folder).is_none() {
-        let help = "Snapshots stay on the machine that saved them: look there, or choose another folder with \
-                    --snapshot-dir.";
+        let help = "Snapshots are stored on the machine that saved them. Run this command on that machine, \
+                    or choose another folder with --snapshot-dir.";
         let _infallible = writeln!(text, "\n{}", style.wrap("", 0, help));
     }
     text

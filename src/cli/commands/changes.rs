@@ -49,7 +49,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     } else if needs_log {
         return Err(output.error(
             "this value of --since needs a change log, but the stack has none",
-            Some("give --since a revision, or leave it out"),
+            Some("pass a revision number to --since, or omit the flag"),
         ));
     }
     let revision = if let Some(Point::Revision(revision)) = since { Some(*revision) } else { None };
@@ -67,13 +67,16 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     found.judge_last();
     if let Some((first, last)) = found.skipped {
         let what = format!("revisions {first} to {last} are left out: the change log ends before them");
-        output.warning(&what, "`status` says whether the streamer runs");
+        output.warning(&what, "run `status` to check that the change log streamer is running");
     }
     if let Some((first, last)) = found.gap {
         let what = format!("the change log has a gap: it lacks revisions {first} to {last}");
         output.warning(
             &what,
-            &format!("a very large delete can cause a gap; `@{}` is the last point before it", first - 1),
+            &format!(
+                "a very large delete can cause a gap; `@{}` is the last restore point before the gap",
+                first - 1
+            ),
         );
     }
     let (after, up_to) = found.range.unwrap_or_default();
@@ -110,7 +113,10 @@ async fn watchable_member(loaded: &StackFile, global: &Global) -> Result<(Id, Cl
     let member = healthy_member(loaded, global).await?;
     let status = member.status().await.map_err(error_text)?;
     if status.version.parse().is_ok_and(|version| WATCHES_FROM > version) {
-        return Err(format!("reading it needs etcd {WATCHES_FROM} or newer, not {}", status.version));
+        return Err(format!(
+            "etcd {WATCHES_FROM} or newer is required, but the member runs {}",
+            status.version
+        ));
     }
     Ok((status.cluster_id, member))
 }

@@ -193,7 +193,7 @@ impl Task<'_> {
     /// Prints each request that would be sent, as `METHOD URL` and a line of JSON.
     fn print_dry_run(&self, job: &CiJob, forge: &Forge, progress: &Progress) -> Result<Exit, Exit> {
         if job.number.is_none() {
-            let help = "pass its number with --number; --dry-run does not look it up";
+            let help = "pass the pull request number with --number; --dry-run does not look it up";
             return Err(self.output.error("cannot tell which pull request this is", Some(help)));
         }
         let mut text = String::new();
@@ -213,7 +213,7 @@ impl Task<'_> {
         let is_written = self.write_summary(progress);
         self.write_outputs(None);
         let shown_in = if is_written { "the job summary" } else { "standard output" };
-        let why = "the token of this run is read-only, as on a pull request from a fork";
+        let why = "this CI job's token is read-only, which is normal for pull requests from forks";
         let notice = format!("no comment was written: {why}. The plan is in {shown_in} instead");
         let prefix = if variable("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
         self.output.say(&format!("{prefix}{notice}"));
@@ -243,7 +243,7 @@ impl Task<'_> {
     fn write_outputs(&self, url: Option<&str>) {
         let Some(path) = variable("GITHUB_OUTPUT") else { return };
         if let Err(error) = outputs::outputs(path.as_ref(), &self.plans, url) {
-            self.output.say(&format!("cannot write the outputs of the step: {error}"));
+            self.output.say(&format!("cannot write the GitHub Actions step outputs: {error}"));
         }
     }
 }

@@ -55,7 +55,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         Lookup::Absent => {
             return Err(output.error(
                 &format!("`{secret}` does not exist"),
-                Some("apply the stack first: it issues the certificate"),
+                Some("apply the stack first to issue the certificate"),
             ));
         }
         Lookup::Failed(reason) => return Err(output.error(&reason, None)),
@@ -69,7 +69,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         && is_without_clients(&pod)
     {
         let help = format!(
-            "to let them connect again, run `etcdctl-stack apply {} --abandon`",
+            "to let clients connect again, run `etcdctl-stack apply {} --abandon`",
             stacks::target(&loaded, global)
         );
         return Err(output.error(CLIENTS_DISCONNECTED, Some(&help)));
@@ -161,7 +161,7 @@ async fn forward_endpoints(
         let pod = names.pod(ordinal);
         let live = reader.pod(names, ordinal).await;
         if live.is_absent() {
-            output.say(&format!("{} has no pod, so its endpoint does not answer", names.member(ordinal)));
+            output.say(&format!("{} has no pod, so its endpoint is unreachable", names.member(ordinal)));
         }
         let live = live.found();
         let port = live.map_or(names.ports.client, |live| client_port(names, live));

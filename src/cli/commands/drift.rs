@@ -96,7 +96,7 @@ async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result
         Err(reason) => {
             return report_unknown(
                 &reason,
-                "`plan` compares the cluster with the current stack file instead",
+                "run `plan` to compare the cluster with the current stack file instead",
             );
         }
     };
@@ -116,9 +116,9 @@ fn applied_stack_file(loaded: &StackFile, since: &LastApply) -> Result<StackFile
     let text = since.stack.clone();
     match parse_stored(&loaded.file, &text) {
         Ok(checked) => Ok(StackFile { file: loaded.file.clone(), text, checked }),
-        Err(findings) => {
-            Err(format!("this version does not accept the stack file of the last apply: {findings}"))
-        }
+        Err(findings) => Err(format!(
+            "the last applied stack file is not valid for this version of etcdctl-stack: {findings}"
+        )),
     }
 }
 

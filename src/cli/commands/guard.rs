@@ -103,8 +103,10 @@ async fn require_guard(
         Lookup::Found(_) => Ok((cluster, names, target)),
         Lookup::Failed(reason) => Err(output.error(&reason, None)),
         Lookup::Absent => {
-            let help =
-                format!("`etcdctl-stack apply {target}` starts one if the file has a `[guard]` section");
+            let help = format!(
+                "to start a guard, make sure the stack file has a `[guard]` section and run `etcdctl-stack \
+                 apply {target}`"
+            );
             Err(output.error(&format!("stack `{}` has no guard", names.stack), Some(&help)))
         }
     }

@@ -32,7 +32,7 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
             .run
             .map(|run| crate::stack::helm::Release::without_header(run.stack))
             .filter(|text| !text.is_empty());
-        let text = text.ok_or_else(|| output.error("no run has recorded its stack file", None))?;
+        let text = text.ok_or_else(|| output.error("the journal contains no stack file", None))?;
         return Ok(output.answer(&text));
     }
     // Treat an expired or unreadable lock as free.

@@ -8,10 +8,11 @@ use crate::{
     output::render::size,
 };
 
-const NEEDS_LINUX_HELP: &str = "use the image of a release, or run this in a clone to write dist/image.tar: \
-                        docker run --rm -v \"$PWD:/src\" -w /src rust:1.95 make image";
-const STATIC_BINARY_HELP: &str = "use the Linux binary of a release, which needs no libraries, or build one: cargo rustc \
-                      --release --bin etcdctl-stack -- -C target-feature=+crt-static";
+const NEEDS_LINUX_HELP: &str = "use a released image, or build dist/image.tar from a clone of the \
+                                repository: docker run --rm -v \"$PWD:/src\" -w /src rust:1.95 make image";
+const STATIC_BINARY_HELP: &str = "use a statically linked Linux binary, either from a release or built \
+                                  with: cargo rustc --release --bin etcdctl-stack -- -C \
+                                  target-feature=+crt-static";
 
 /// Writes the image archive to a file, or to stdout for `-`.
 pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
@@ -20,7 +21,8 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
         return Err(output.error("refusing to write an image to the terminal", Some("name a file")));
     }
     if !cfg!(target_os = "linux") {
-        return Err(output.error("an image needs a binary for Linux", Some(NEEDS_LINUX_HELP)));
+        return Err(output
+            .error("building an image requires the Linux binary of etcdctl-stack", Some(NEEDS_LINUX_HELP)));
     }
     let name = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
     let archive = build_archive(name, output)?;
@@ -41,11 +43,18 @@ fn build_archive(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
     // If we were started as `ld.so PROGRAM`, `current_exe` returns the dynamic loader.
     if path.file_name().is_some_and(|file| file.as_encoded_bytes().starts_with(b"ld-")) {
         let help = "run it directly, without the loader";
-        return Err(output.error("cannot find this program, because a loader started it", Some(help)));
+        return Err(output.error(
+            "cannot locate the etcdctl-stack binary, because it was started through the dynamic loader \
+             (ld.so)",
+            Some(help),
+        ));
     }
     let program = fs::read(&path).map_err(unreadable)?;
     let needed = libraries::needed_by(&path, &program).map_err(|error| {
-        output.error(&format!("cannot read the libraries of this program: {error}"), Some(STATIC_BINARY_HELP))
+        output.error(
+            &format!("cannot read the shared libraries that etcdctl-stack links to: {error}"),
+            Some(STATIC_BINARY_HELP),
+        )
     })?;
     archive_with(&program, &needed, name)
         .map_err(|error| output.error(&format!("cannot make the image: {error}"), None))

@@ -47,9 +47,9 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
             .await?,
         ),
         Some(_) if arguments.out.is_some() => {
-            let help =
-                "save the stack file with `history --print-file`, and plan that; or use `apply --expect`";
-            return Err(output.error("a saved plan needs a stack file", Some(help)));
+            let help = "save the stack file with `history --print-file` and plan from that file, or use \
+                        `apply --expect` instead of a saved plan";
+            return Err(output.error("cannot save a plan without a local stack file", Some(help)));
         }
         Some(namespace) => single_stack(applied::one(&arguments.files, namespace, global, output).await?),
         None => {
@@ -61,7 +61,9 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
     };
     let only = folders::only(&files, &named).cloned();
     if arguments.drift && matches!(arguments.printed.format(), Format::Markdown | Format::Html) {
-        return Err(output.error("`--drift` is only printed as text or JSON", Some("leave out `--format`")));
+        return Err(
+            output.error("`--drift` supports only text and JSON output", Some("leave out `--format`"))
+        );
     }
     if arguments.drift {
         let entries = match (applied, &only) {
@@ -82,7 +84,8 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
     };
     match (only, intents.single_stack_flag()) {
         (Some(_), _) if arguments.changed_since.is_some() => {
-            let what = "--changed-since chooses among several stacks, but you named a single file";
+            let what =
+                "--changed-since requires a folder or several stack files, but you named a single file";
             Err(output.error(what, Some("name its folder, or leave out --changed-since")))
         }
         (Some(file), _) => {
@@ -91,7 +94,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         }
         (None, Some(flag)) => {
             let what = format!("{flag} is for a single stack, but you named several files or a folder");
-            Err(output.error(&what, Some("name only the file of that stack")))
+            Err(output.error(&what, Some("pass a single stack file")))
         }
         (None, None) => several::plan_many(files, &named, arguments, &options, output).await,
     }

@@ -129,7 +129,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
             let stored = in_pod::store(&store, members.as_ref(), clock, say).await.map_err(failed)?;
-            let proof = if *no_drill { "" } else { "; a restored copy was read" };
+            let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
             let since = continuous.map(|seconds| clock.now() - SignedDuration::from_secs(seconds.into()));
             if since.is_some() {

@@ -93,7 +93,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
         _ if needs_single_stack => {
             let what =
                 "--watch and --against are for a single stack, but you named several files or a folder";
-            Err(output.error(what, Some("name only the file of that stack")))
+            Err(output.error(what, Some("pass a single stack file")))
         }
         _ => {
             let entries = fleet::of_contexts(files, global, output)?;

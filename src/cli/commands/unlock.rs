@@ -55,8 +55,9 @@ fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
         ),
     };
     let consequences = format!(
-        "If you take the lock away from a run that is alive, it stops within {TAKEOVER_SECONDS} s, possibly in the middle of \
-         a step. No other run can start before that, and the next apply resumes."
+        "If that run is still alive, unlocking stops it within {TAKEOVER_SECONDS} s, possibly in the \
+         middle of a step. No other run can start during that time. The next apply resumes the interrupted \
+         run."
     );
     let style = output.answer;
     let lines = [
@@ -78,7 +79,7 @@ fn require_confirmation(
         Some(named) if named == identity => Ok(()),
         Some(named) => {
             let what = format!("the lock is held by {identity}, not by {named}");
-            let help = "nothing was changed; pass the run that holds the lock, exactly as shown";
+            let help = "nothing was changed; pass the identity of the lock holder, exactly as shown";
             output.error(&what, Some(help));
             Err(Exit::Locked)
         }
@@ -92,7 +93,7 @@ fn require_confirmation(
             Err(Exit::Error)
         }
         None => {
-            let help = "pass --force-unlock-of with the run that holds the lock, exactly as shown above";
+            let help = "pass --force-unlock-of with the identity of the lock holder, exactly as shown above";
             Err(output.error("unlock asks for confirmation, but there is no terminal to ask on", Some(help)))
         }
     }
@@ -116,7 +117,7 @@ async fn break_and_free_lock(
     let lock =
         writer.break_lock(names, held, &me, output.now(), TAKEOVER_SECONDS + 5).await.map_err(failed)?;
     if liveness != Liveness::Over {
-        output.say(&format!("Waiting {TAKEOVER_SECONDS} s for that run to notice, if it is still alive."));
+        output.say(&format!("Waiting {TAKEOVER_SECONDS} s for that run to stop, in case it is still alive."));
         tokio::time::sleep(Duration::from_secs(u64::from(TAKEOVER_SECONDS))).await;
     }
     writer.unlock(lock).await.map_err(failed)?;

@@ -68,7 +68,10 @@ pub async fn find(
         [] => return Ok(None),
         [name] => name,
         all => {
-            let what = format!("this command works on a single stack in namespace `{namespace}`");
+            let what = format!(
+                "this command works on a single stack, but several were selected in namespace \
+                 `{namespace}`"
+            );
             return Err(output.error(&what, Some(&format!("name one of {}", all.join(", ")))));
         }
     };
@@ -129,7 +132,8 @@ fn require_valid_name(typed: &Path, output: &Output) -> Result<String, Exit> {
     if is_valid_name(&name) {
         return Ok(name);
     }
-    let help = "`--namespace` names a running stack, as in `-n etcd-orders orders`. A file sets `stack.namespace` instead";
+    let help = "use `--namespace` with the name of a running stack, as in `-n etcd-orders orders`. With a \
+                stack file, omit the flag and set `stack.namespace` in the file";
     Err(output.error(&format!("`{name}` is not the name of a stack or a namespace"), Some(help)))
 }
 
@@ -145,10 +149,13 @@ pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option
         Lookup::Failed(reason) => return Err(reason),
     };
     let file = format!("{namespace}/{name}");
-    let unusable = |why: &str| format!("the journal of {file} {why}: name its stack file instead");
+    let unusable =
+        |why: &str| format!("the journal of {file} {why}: pass the path of the stack file instead");
     let run = run.ok_or_else(|| unusable("contains no stack file"))?;
     let mut checked = parse_stored(&file, &run.stack).map_err(|findings| {
-        unusable(&format!("has a file that this version does not accept ({findings})"))
+        unusable(&format!(
+            "contains a stack file that is not valid for this version of etcdctl-stack ({findings})"
+        ))
     })?;
     // A backup tool may have restored another stack's journal into this namespace.
     if (checked.stack.namespace.as_str(), checked.stack.name.as_str()) != (namespace, name) {

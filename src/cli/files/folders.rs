@@ -69,7 +69,8 @@ pub fn does_not_exist(folder: &Path) -> String {
 }
 
 /// The help text for a missing folder.
-pub const CHECK_THE_NAME: &str = "check its name. Git does not keep a folder that has no files";
+pub const CHECK_THE_NAME: &str =
+    "check the path. Git does not track empty folders, so they are missing from a checkout";
 
 /// Lists the given files and the files in the given folders, without duplicates.
 pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
@@ -117,7 +118,7 @@ fn files_in_folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Re
         Kind::Plans if has_deeper => ("saved plans", recursive),
         Kind::Either if has_deeper => ("stack files or saved plans", recursive),
         Kind::Remaining => return Ok(found),
-        Kind::Stacks => ("stack files", "the name of a stack file ends in `.toml`"),
+        Kind::Stacks => ("stack files", "stack file names must end in `.toml`"),
         Kind::Plans | Kind::Either => (
             "saved plans",
             "create one with `etcdctl-stack plan FILE --out PLAN`; its name must end in `.json`",

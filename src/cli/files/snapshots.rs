@@ -49,14 +49,15 @@ pub fn announce(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_
             let fate =
                 fate.map_or(" on the machine that applies this plan".to_owned(), |fate| format!(", {fate}"));
             format!(
-                "`{bucket}`. If it cannot get there, the run may continue with the snapshot in `{folder}`{fate}; `--strict-snapshot` stops it instead"
+                "`{bucket}`. If that fails, the run may continue with a local snapshot in \
+                 `{folder}`{fate}. Pass `--strict-snapshot` to stop the run instead"
             )
         }
-        (Route::ByPod(_), _) => format!("`{bucket}`. If it cannot get there, the run stops"),
+        (Route::ByPod(_), _) => format!("`{bucket}`. If that fails, the run stops"),
         (_, None) => return,
         (_, Some((folder, None))) => format!("`{folder}` on the machine that applies this plan"),
         (_, Some((folder, Some(fate)))) => {
-            format!("`{folder}`, {fate}: choose a folder that is kept, with `--snapshot-dir` or {VARIABLE}")
+            format!("`{folder}`, {fate}: choose a persistent folder with `--snapshot-dir` or {VARIABLE}")
         }
     };
     plan.warnings.push(format!("the snapshot will be saved to {to}"));
@@ -93,10 +94,12 @@ pub fn check_resumed(
         return;
     }
     let Some(saved) = local_snapshot else { return };
-    let what =
-        format!("the snapshot of the unfinished run is not in the bucket, but only in `{}`", saved.path);
+    let what = format!(
+        "the snapshot of the unfinished run is not in the bucket. It was saved locally to `{}`",
+        saved.path
+    );
     if is_strict {
-        let help = "copy it to a place that is kept, and resume without `--strict-snapshot`";
+        let help = "copy the snapshot to persistent storage, then resume without `--strict-snapshot`";
         plan.blocked.push(Blocked::because(Code::NoSnapshot, what, help));
     } else {
         plan.warnings.push(what);

@@ -102,7 +102,8 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
     let (for_stack, for_plan) = match error.kind() {
         ErrorKind::InvalidData => ("save the stack file as UTF-8 text", create),
         ErrorKind::FileTooLarge => (
-            "check that this is the right file; the journal in the cluster cannot hold a longer one",
+            "check that this is the right file; stack files are limited in size because they are stored in \
+             the journal ConfigMap",
             "check that this is the right file",
         ),
         ErrorKind::NotFound => (

@@ -120,8 +120,9 @@ fn parse_with_base_shared_files(base: &Base, file: &Path, text: &str) -> Option<
 
 fn warn_about_deleted_file(file: &Path, Stack { name, namespace, .. }: &Stack, output: &Output) {
     let what = format!(
-        "`{}` was deleted, but that does not delete stack `{name}` in namespace `{namespace}`. If it is still \
-         running, bring the file back and run `etcdctl-stack destroy` or `release` with it first",
+        "`{}` was deleted, but that does not delete stack `{name}` in namespace `{namespace}`. If the \
+         stack is still running, restore the file, run `etcdctl-stack destroy` or `release`, and then \
+         delete the file again",
         file.display()
     );
     output.say(&output.progress.wrap("warning: ", 2, &what));

@@ -20,7 +20,8 @@ fn has_different_context(stack: &Stack, other: &Stack) -> bool {
 /// with an error.
 pub fn same_stack<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
     clashing_pairs(stacks, is_same).map(|(first, second, stack)| {
-        let help = "keep one of them, or rename one of the stacks. If they are for two clusters, set `stack.context` in both";
+        let help = "remove one of the files, or rename one of the stacks. If the files are for different \
+                    Kubernetes clusters, set `stack.context` in both";
         (second, Refusal { what: duplicate_stack_message(first, second, stack), help })
     })
 }
@@ -65,8 +66,8 @@ pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<I
     };
     clashing_pairs(stacks, shares_snapshots).map(|(first, second, Stack { name, namespace, .. })| {
         let what = format!(
-            "`{first}` and `{second}` keep the snapshots of two stacks `{name}` in namespace `{namespace}` in \
-             the same place, so each could restore or delete the other's snapshots"
+            "`{first}` and `{second}` use the same backup location, stack name (`{name}`) and namespace \
+             (`{namespace}`), so each stack could restore or delete the other's snapshots"
         );
         (second, Refusal { what, help: "give each cluster its own prefix in `backup.bucket`" })
     })

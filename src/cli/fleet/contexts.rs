@@ -73,7 +73,7 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
 }
 
 /// The help text for when only some stacks set `stack.context`.
-pub const NAME_ALL: &str = "set `stack.context` for all of them, for example in a shared file";
+pub const NAME_ALL: &str = "set `stack.context` for every stack, for example in a shared file";
 
 /// Returns the distinct values of `stack.context`, and the files that do not set it.
 fn collect_contexts<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, Vec<&'a str>) {

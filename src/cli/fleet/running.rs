@@ -67,7 +67,7 @@ pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
         let names = contexts::listed(&Vec::from_iter(names.iter().map(String::as_str)));
         let place = context.as_ref().map(|context| format!(" in context `{context}`")).unwrap_or_default();
         (!all.is_empty())
-            .then(|| format!("Stacks{place} that have no file here: {names}. `status -A` shows them."))
+            .then(|| format!("Stacks{place} with no matching stack file: {names}. `status -A` shows them."))
     };
     for line in futures::future::join_all(files.into_iter().map(others)).await.into_iter().flatten() {
         output.say(&output.progress.wrap("", 0, &line));

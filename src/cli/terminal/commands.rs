@@ -126,7 +126,8 @@ impl Commands {
             return text;
         }
         format!(
-            "{with_file}. First create that file with `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and make the same change in it"
+            "{with_file}. First create that file with `{PROGRAM} history {stack}{connection} --print-file \
+             > stack.toml`, and edit it to match your change to the Helm values"
         )
     }
 

@@ -59,7 +59,7 @@ pub fn explain_unneeded(
     (!objects.is_empty()).then(|| {
         let what = format!("--allow-delete names {}, which the plan does not delete", join_names(&objects));
         let help = match needed(plan).delete.as_slice() {
-            [] => "remove the flag: the plan deletes nothing that requires it".to_owned(),
+            [] => "remove the flag: no step of this plan needs --allow-delete".to_owned(),
             objects => format!("the plan deletes {}", join_names(objects)),
         };
         (what, help)

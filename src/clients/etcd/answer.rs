@@ -73,7 +73,7 @@ pub(super) fn added_member_id(answer: proto::MemberAddResponse) -> Result<Id, Er
     answer
         .member
         .map(|member| Id(member.id))
-        .ok_or_else(|| Error::Ambiguous("the answer does not name the member".to_owned()))
+        .ok_or_else(|| Error::Ambiguous("etcd's response does not include the added member".to_owned()))
 }
 
 pub(super) fn entry(answer: proto::RangeResponse) -> Option<Entry> {

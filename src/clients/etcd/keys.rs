@@ -115,7 +115,7 @@ impl Client {
         let call = async |channel, request| KvClient::new(channel).txn(request).await;
         let answers = self.ask(CHANGE_DEADLINE, message, call).await?.responses;
         if answers.len() != writes.len() {
-            return Err(Error::Ambiguous("the answer does not match the request".to_owned()));
+            return Err(Error::Ambiguous("the response does not match the request".to_owned()));
         }
         Ok(answers.into_iter().map(|one| one.txn.is_some_and(|txn| txn.succeeded)).collect())
     }

@@ -80,7 +80,9 @@ impl Login {
                 return answer;
             }
         }
-        Err(Error::Unreachable("it is a learner, and no voter answers to check the password".to_owned()))
+        Err(Error::Unreachable(
+            "the member is a learner and cannot verify passwords, and no voting member responded".to_owned(),
+        ))
     }
 
     async fn authenticate(&self, channel: Channel) -> Result<Option<Token>, Error> {

@@ -155,7 +155,7 @@ impl Watch {
             }
             let changes = events.into_iter().map(|event| Written::decode(event.is_delete, event.kv.into()));
             let changes = changes.collect::<Option<_>>().map(Watched::Changes);
-            return changes.ok_or_else(|| ended("it has sent a change that cannot be read".to_owned()));
+            return changes.ok_or_else(|| ended("etcd sent an event that cannot be decoded".to_owned()));
         }
     }
 

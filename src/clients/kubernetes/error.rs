@@ -142,7 +142,8 @@ impl Error {
     pub fn help(&self) -> Option<&'static str> {
         Some(match self {
             Error::Context(_) => {
-                "pass --context, or change the current one with `kubectl config use-context`; `kubectl config get-contexts` lists them"
+                "pass --context, or change the current context with `kubectl config use-context`; `kubectl \
+                 config get-contexts` lists them"
             }
             Error::Unreachable { reason, .. } if reason.contains("UnknownIssuer") => {
                 "the server's certificate was signed by a CA that the kubeconfig does not trust: check `certificate-authority` of this cluster in the kubeconfig"
@@ -166,14 +167,14 @@ impl Error {
             }
             Error::Webhook(_) => {
                 "restore the webhook, or exclude these objects from its rules; `kubectl get \
-                 validatingwebhookconfigurations,mutatingwebhookconfigurations` lists them"
+                 validatingwebhookconfigurations,mutatingwebhookconfigurations` lists the webhooks"
             }
             Error::Forbidden(_) => "ask an administrator for the permission, or use another identity",
             Error::NewerJournal { .. } => "upgrade etcdctl-stack, then repeat the command",
-            Error::NamespaceTerminating(_) => "wait until it is deleted, then plan again",
+            Error::NamespaceTerminating(_) => "wait until the namespace is deleted, then plan again",
             Error::Locked { .. } | Error::Unrenewed { .. } => {
-                "wait for that run to finish; if it is no longer running, repeat the command, which takes the lock \
-                 once it has expired"
+                "wait for that run to finish. If it is no longer running, repeat the command to take over \
+                 the lock after the lock expires"
             }
             _ => return None,
         })

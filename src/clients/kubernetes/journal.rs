@@ -96,7 +96,7 @@ impl Reader {
             Ok(Some(body)) => match secret::credentials(&body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!(
-                    "`{key}` does not hold CAs, a certificate and its private key{}",
+                    "`{key}` must contain a CA bundle, a certificate and its private key{}",
                     self.describe_key_mismatch(names, key).await.unwrap_or_default()
                 )),
             },
@@ -116,7 +116,7 @@ impl Reader {
             Vec::from_iter(secret::values(&self.secret_of(names, &provided.secret).await.ok()??).into_keys());
         let table = if names.existing.client.as_ref() == Some(provided) { "keys" } else { "operator_keys" };
         Some(format!(
-            " under {}: it has {}. Set the correct key names in `tls.existing.{table}`",
+            " under {}, but its keys are {}. Set the correct key names in `tls.existing.{table}`",
             provided.keys[usize::from(provided.trust.is_some())..].join(", "),
             actual_keys.join(", ")
         ))

@@ -60,7 +60,7 @@ impl Http {
             next_url = format!("{first_url}&continue={token}");
         }
         let exceeded = limit::Exceeded(limit::KUBERNETES_LIST);
-        Err(Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")))
+        Err(Error::Server(format!("cannot read the response for `{path}`: {exceeded}")))
     }
 
     /// Fetches all items of a list. Errors that are not [fatal](Error::is_fatal) are reported in the `Lookup`.

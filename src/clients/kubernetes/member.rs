@@ -103,8 +103,8 @@ impl Reader {
             pod.found().and_then(|pod| Some((&pod.uid, pod.node.as_ref()?))).ok_or("the pod has no node")?;
         if !may(&self.http, "get", "nodes/proxy", None, node).await {
             return Err(
-                "that needs permission to get `nodes/proxy`, which is optional, and dangerous: it allows \
-                        running commands in any pod on the node"
+                "reading volume usage needs permission to get `nodes/proxy`. This optional permission is \
+                 dangerous, because it allows running commands in any pod on the node"
                     .to_owned(),
             );
         }
@@ -119,7 +119,7 @@ impl Reader {
             .find(|volume| volume["name"] == names.inherited.claim);
         volume
             .and_then(|volume| volume["availableBytes"].as_u64())
-            .ok_or_else(|| "the kubelet has not measured the volume".to_owned())
+            .ok_or_else(|| "the kubelet has not reported usage for the volume".to_owned())
     }
 
     /// Finds the last eviction or preemption of a pod with this name. We use Events because the evicted pod is

@@ -71,7 +71,7 @@ impl Plugin {
         drop(child.stdin.take());
         let (printed, stderr) =
             tokio::try_join!(read_pipe(child.stdout.take()), read_pipe(child.stderr.take()))
-                .map_err(|error| self.failed(&format!("printed something that cannot be read: {error}")))?;
+                .map_err(|error| self.failed(&format!("produced unreadable output: {error}")))?;
         let status = child.wait().await.map_err(run_error)?;
         if !status.success() {
             let stderr = String::from_utf8_lossy(&stderr);
@@ -80,7 +80,7 @@ impl Plugin {
                 ("", Some(ExecInteractiveMode::Always)) if !has_terminal => {
                     "its `interactiveMode` is `Always`, but standard input is not a terminal"
                 }
-                ("", _) => "see above for anything that it printed",
+                ("", _) => "see the plugin's output above, if any",
                 (stderr, _) => stderr,
             };
             return Err(self.failed(&format!("failed with {status}: {stderr}")));

@@ -182,7 +182,7 @@ impl Http {
             }
             let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
                 Cut::Exceeded(exceeded) => FailedAttempt {
-                    error: Error::Server(format!("cannot read its reply for `{path}`: {exceeded}")),
+                    error: Error::Server(format!("cannot read the response for `{path}`: {exceeded}")),
                     retry: Retry::Never,
                 },
                 Cut::Broken(error) => self.transport_error(&error).into(),

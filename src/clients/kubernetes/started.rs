@@ -168,7 +168,7 @@ impl Reader {
         let query = format!("container={}&limitBytes={LOG_BYTES}", member.container());
         let log = match self.http.get(&format!("{}/log?{query}", path::object(&member.key))).await {
             Ok(answer) => answer.body,
-            Err(Error::Forbidden(_)) => return Err("the permission to read its log is missing".to_owned()),
+            Err(Error::Forbidden(_)) => return Err("you have no permission to read its log".to_owned()),
             Err(error) => return Err(format!("its log cannot be read ({error})")),
         };
         Process::logged(log.as_str().unwrap_or_default())
@@ -261,9 +261,7 @@ fn describe_exec_error(error: &Error) -> String {
         text if text.contains("/bin/sh") && text.contains("no such file") => {
             "its image has no shell".to_owned()
         }
-        text if text.contains("403 Forbidden") => {
-            "the permission to run commands in its pod is missing".to_owned()
-        }
+        text if text.contains("403 Forbidden") => "you have no permission to exec into its pod".to_owned(),
         text => format!("a command in its pod failed ({text})"),
     }
 }

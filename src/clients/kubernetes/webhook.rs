@@ -64,9 +64,9 @@ fn describe_failure(reason: &str, owner: Option<&str>) -> String {
     let problem = if reason.contains("does not support dry run") {
         "does not support dry runs (`sideEffects`)"
     } else {
-        "does not answer, and nothing can be stored without it (`failurePolicy`)"
+        "does not answer, and its `failurePolicy` makes the API server reject the request"
     };
-    format!("{webhook} {problem}; restore it, or exclude this object from its rules: {reason}")
+    format!("{webhook} {problem}; fix the webhook, or exclude this object from its rules: {reason}")
 }
 
 #[cfg(test)]

@@ -71,11 +71,12 @@ fn describe_repair(stack: &Stack, guard: &Guard, repair: Repair) -> String {
 pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
     let key = &mandate.key;
     let data = &mandate.body["data"];
-    let version_advice = "the guard's image must have the version of the tool that applied the stack";
+    let version_advice = "the guard's image must match the version of etcdctl-stack that applied the stack";
     let semantics = data[SEMANTICS_KEY].as_str().unwrap_or("none");
     if semantics != PLAN_SEMANTICS.to_string() {
         return Err(format!(
-            "`{key}` is for plan semantics {semantics}, but this guard has {PLAN_SEMANTICS}: {version_advice}"
+            "`{key}` was written for plan semantics version {semantics}, but this guard uses version \
+             {PLAN_SEMANTICS}: {version_advice}"
         ));
     }
     let stack = parse_stored("the journal", text).map_err(|findings| {
@@ -84,7 +85,8 @@ pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
     match &stack.stack.guard {
         Some(guard) if data[HASH_KEY] == guard.stack_sha256 => Ok(stack.stack),
         _ => Err(format!(
-            "the stack file in the journal is not the one that `{key}` approves: run `apply`, and note that {version_advice}"
+            "the stack file in the journal does not match the approved hash in `{key}`. Run `apply` to \
+             update both. Note that {version_advice}"
         )),
     }
 }

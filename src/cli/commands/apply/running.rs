@@ -35,7 +35,8 @@ const SIGINT: u8 = 2;
 
 const STOPPING: &str = "Stopping after the current step. Press Ctrl-C again to stop waiting for it.";
 const NOT_WAITING: &str = "Not waiting any longer. Press Ctrl-C again to abort immediately.";
-const ABORTED: &str = "Aborted. The current step may be half done; the next apply checks and resumes.";
+const ABORTED: &str =
+    "Aborted. The current step may be half done; the next apply will check its state and resume.";
 
 const PLAN_CHANGED: &str = "the plan changed after it was approved but before apply got the lock";
 
@@ -198,7 +199,8 @@ impl Applying<'_> {
             events.stopped("apply::plan_changed", PLAN_CHANGED, Some(help));
             return Err(Exit::Mismatch);
         }
-        let what = "The plan changed before apply got the lock. --auto-approve takes the new one.";
+        let what = "The plan changed before apply got the lock. Continuing with the new plan because of \
+                    --auto-approve.";
         output.say(&format!("{}\n{how}", output.progress.wrap("", 0, what)));
         let new =
             show_and_check(ready.instead(planned), PlanRound::Changed, loaded, approving, global, output)?;

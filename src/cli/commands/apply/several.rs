@@ -52,11 +52,11 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
         && !is_one_file(arguments)
     {
         let what = format!("{flag} is for a single stack, but you named several files or a folder");
-        return Err(output.error(&what, Some("name only the file of that stack")));
+        return Err(output.error(&what, Some("pass a single stack file")));
     }
     let is_file = |path: &&Path| path.is_file() || path.extension().is_some_and(|end| end == "json");
     if arguments.record.as_deref().filter(is_file).is_some() && !is_one_file(arguments) {
-        let what = "--record is for a single stack, unless it names a folder";
+        let what = "--record must be a folder when you apply several stacks";
         return Err(output.error(what, Some("name a folder, such as state/")));
     }
     let stacks = stacks::open(arguments, global, output)?;
@@ -238,8 +238,9 @@ impl Rollout<'_> {
             _ => ", or --context NAME to apply only the stacks of one cluster",
         };
         format!(
-            "these stacks were not changed. Fix the problem or revert the change, and run the command again. If the \
-             change is not the cause, as in an outage, pass --keep-going{instead}{context_hint}"
+            "these stacks were not changed. Fix the problem or revert the change, and run the command \
+             again. If the failure is unrelated to the change (for example, an outage), pass \
+             --keep-going{instead}{context_hint}"
         )
     }
 

@@ -163,7 +163,8 @@ async fn find_obstacle(
         && reader.object(&secret).await.is_absent()
     {
         return Some(format!(
-            "`{secret}` does not exist. `etcdctl-stack plan FILE` shows what would write it"
+            "`{secret}` does not exist. Run `etcdctl-stack plan FILE` to see the steps that would create \
+             it"
         ));
     }
     foreign_secret(probing)
@@ -189,8 +190,9 @@ fn confirm_and_announce(
     let is_from_journal = global.namespace.is_some();
     if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY && can_ask() {
         let question = format!(
-            "The image is not from {DEFAULT_REPOSITORY}. Its name comes from the journal, which anyone who may apply \
-             this stack can edit. Start {what}? Only `yes` will be accepted:"
+            "The image is not from {DEFAULT_REPOSITORY}. The image name was read from the journal, and \
+             anyone with permission to apply this stack can edit the journal. Start {what}? Only `yes` will \
+             be accepted:"
         );
         if !consent::says(&question, "yes", output) {
             return Err(not_checked("no pod was started", output));

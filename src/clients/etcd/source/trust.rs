@@ -21,8 +21,8 @@ use crate::clients::{
 };
 
 const SKIP_VERIFY_HINT: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true skips the check, but only use it if you trust the network to the source";
-const KEY_TYPE_HINT: &str = "its certificate has a type of key that this tool cannot verify, such as the ECDSA \
-                             P-521 of `etcd --auto-tls`, or RSA below 2048 bits";
+const KEY_TYPE_HINT: &str = "its certificate has an unsupported key type, such as ECDSA P-521 (used by \
+                             `etcd --auto-tls`) or RSA below 2048 bits";
 
 /// The certificate verifier for one endpoint.
 #[derive(Debug)]
@@ -47,7 +47,9 @@ impl Trust {
             }
         };
         if roots.is_empty() {
-            return Err(Error::Unusable("this machine trusts no CA: set ETCDCTL_CACERT".to_owned()));
+            return Err(Error::Unusable(
+                "no trusted CA certificates were found on this machine: set ETCDCTL_CACERT".to_owned(),
+            ));
         }
         Ok(Trust {
             trusted_certificates,
@@ -97,23 +99,25 @@ fn explain_certificate_error(error: &rustls::Error) -> Option<&'static str> {
             "its certificate is from a CA that is not trusted: set ETCDCTL_CACERT to that CA"
         }
         Cause::NotValidForNameContext { presented, .. } if presented.is_empty() => {
-            "its certificate has no subject alternative name, and a common name does not count"
+            "its certificate has no subject alternative name, and the common name (CN) is not used to \
+             verify host names"
         }
         Cause::NotValidForName | Cause::NotValidForNameContext { .. } => {
-            "its certificate is not for this host: set ESTACK_SOURCE_NAME to one of the names in it"
+            "its certificate is not for this host: set ESTACK_SOURCE_NAME to one of the certificate's \
+             subject alternative names"
         }
         Cause::Expired
         | Cause::ExpiredContext { .. }
         | Cause::NotValidYet
         | Cause::NotValidYetContext { .. } => "its certificate has expired, or is not valid yet",
         _ if mentions("UnsupportedCertVersion") => {
-            "its certificate is X.509 version 1, which cannot name a host"
+            "its certificate is X.509 version 1, which does not support subject alternative names"
         }
         _ if mentions("CaUsedAsEndEntity") => {
             "its certificate is a CA certificate: add that same certificate to ETCDCTL_CACERT"
         }
         _ if mentions("UnsupportedSignatureAlgorithm") => {
-            "its certificate is signed in a way that this tool cannot verify, such as with SHA-1 or ECDSA P-521"
+            "its certificate uses an unsupported signature algorithm, such as SHA-1 or ECDSA P-521"
         }
         _ => return None,
     })

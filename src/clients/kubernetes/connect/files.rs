@@ -39,7 +39,7 @@ fn check_or_inline<T: From<String>>(
     }
     let Some(path) = path else { return Ok(false) };
     let read = input::screen(path, limit::CREDENTIAL).map_err(|error| {
-        Error::Kubeconfig(format!("cannot read `{path}`, which the kubeconfig names: {error}"))
+        Error::Kubeconfig(format!("cannot read `{path}` (referenced in the kubeconfig): {error}"))
     })?;
     *content = read.map(|bytes| encode(&bytes).into());
     Ok(content.is_some())

@@ -78,7 +78,8 @@ impl Login {
             let (token, expiry) = self.oidc.id_token(provider.config).await?;
             user.username = None;
             user.exec = None;
-            set_token(user, token).ok_or_else(|| self.oidc.failed("it cannot be sent in a header"))?;
+            set_token(user, token)
+                .ok_or_else(|| self.oidc.failed("the token is not a valid HTTP header value"))?;
             return Ok((config, expiry));
         }
         let Some(plugin) = Plugin::take_from(user) else { return Ok((config, None)) };
@@ -87,7 +88,7 @@ impl Login {
             user.client_certificate_data = Some(STANDARD.encode(certificate));
             user.client_key_data = Some(STANDARD.encode(key).into());
         } else if let Some(token) = issued.token {
-            let invalid_token = || plugin.failed("printed a token that cannot be sent in a header");
+            let invalid_token = || plugin.failed("printed a token that is not a valid HTTP header value");
             set_token(user, token).ok_or_else(invalid_token)?;
         }
         Ok((config, issued.expiration_timestamp))

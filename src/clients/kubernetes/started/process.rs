@@ -50,7 +50,7 @@ impl Process {
         };
         let found: Vec<&[&str; 4]> = parts.as_chunks().0.iter().filter(is_etcd).collect();
         let [[proc_dir, arguments, variables, links]] = found.as_slice() else {
-            return Err(format!("a shell in its pod sees {} etcd processes instead of one", found.len()));
+            return Err(format!("expected one etcd process in its pod, but found {}", found.len()));
         };
         let arguments = arguments.split_terminator('\0').skip(1).map(str::to_owned).collect();
         let variables = variables.split('\0').filter_map(|entry| entry.split_once('='));

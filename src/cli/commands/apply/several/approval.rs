@@ -74,7 +74,7 @@ impl<'a> Approver<'a> {
     async fn plan<'s>(&self, stacks: Vec<&'s Stack>) -> Result<Vec<(&'s Stack, PlanOfFile<'s>)>, Exit> {
         let Approver { arguments, global, output, .. } = *self;
         if self.needs_prompt() && !can_ask() {
-            let help = "pass --auto-approve or --approved, or apply plans that `plan --out` saved";
+            let help = "pass --auto-approve or --approved, or apply plans saved with `plan --out`";
             return Err(
                 output.error("apply asks for approval, but there is no terminal to ask on", Some(help))
             );
@@ -132,7 +132,7 @@ impl<'a> Approver<'a> {
         Ok(match reviews.digest(&stack.sources(), self.output).await {
             Ok(Some(digest)) => Stage::Approved(Terms::Digest(digest)),
             Ok(None) => Stage::Refused(Exit::Blocked, "is not approved"),
-            Err(exit) => Stage::Refused(exit, "has an approval that cannot be looked up"),
+            Err(exit) => Stage::Refused(exit, "could not be checked for approval"),
         })
     }
 
