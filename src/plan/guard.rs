@@ -265,7 +265,7 @@ impl Decision {
             waits.retry(id, need.pod.as_deref()?, now);
             let need = need
                 .clone()
-                .recreating(ordinal, "the wait is over, and a new pod tries the volume once more");
+                .recreating(ordinal, "the waiting period has ended, so the pod is recreated to check whether the volume still fails");
             return self.plan_repair(context, waits, &[&need], begun);
         }
         plan.guard.counted.retain(|counted| now.duration_since(counted.at) < DAY);
@@ -289,10 +289,9 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
     // Scaling down deletes the data of members without PVCs. They must be repaired in the same run, because no
     // member can join while another is down.
     if scope.any(Repair::scales) && context.lists_repair(Repair::LostPod) && proofs::has_lost_pods(context) {
-        scope
-            .repairs
-            .entry(Repair::LostPod)
-            .or_insert_with(|| "members have lost their pods during a scale".to_owned());
+        scope.repairs.entry(Repair::LostPod).or_insert_with(|| {
+            "members have lost their pods while the StatefulSet was being scaled".to_owned()
+        });
     }
     let shrinks = roster.members().skip(desired.stack.members.into()).any(|known| known.listed.is_some());
     // A guard keeps the PVCs of the members that leave in a shrink, so a shrink needs no snapshot.

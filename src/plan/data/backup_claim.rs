@@ -40,7 +40,7 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
         }
     } else if configures_backup {
         let guard = if desired.stack.guard_saves_snapshots() {
-            ". The guard keeps it mounted, so it must be ReadWriteMany"
+            ". The guard keeps this PVC mounted, so its access mode must be ReadWriteMany"
         } else {
             ""
         };

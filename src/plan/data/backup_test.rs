@@ -65,7 +65,7 @@ pub fn failure<'a>(
 pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
     let again = Command::apply(Intent::default());
     format!(
-        "the backup has failed its test on {}: {}. {again} tests it again",
+        "the backup has failed its test on {}: {}. Run {again} to repeat the test",
         to_the_second(*at),
         why.trim_end_matches('.')
     )
@@ -86,8 +86,8 @@ pub fn older_image_failure(desired: &Desired) -> Option<String> {
         ""
     };
     Some(format!(
-        "{OLDER_IMAGE}, which does not know `{key}`, so its backups fail, and delete nothing. Update \
-         `backup.image` to an image of this release{log}"
+        "{OLDER_IMAGE}, which does not support `{key}`. New backups will fail, and no existing backups will be \
+         deleted. Update `backup.image` to an image of this release{log}"
     ))
 }
 

@@ -86,10 +86,14 @@ fn check_recorded_location(
             ("inherited.data_dir", place, quoted(&recorded.folder))
         }
         _ if recorded.log != wanted.log => match &recorded.log {
-            Some(log) => {
-                ("inherited.wal_dir", format!("with its log in the folder {}", backquoted(log)), quoted(log))
+            Some(log) => (
+                "inherited.wal_dir",
+                format!("with the write-ahead log in the folder {}", backquoted(log)),
+                quoted(log),
+            ),
+            None => {
+                ("inherited.wal_dir", "with the write-ahead log in its default location".to_owned(), None)
             }
-            None => ("inherited.wal_dir", "with its log in the usual place".to_owned(), None),
         },
         _ => return None,
     };

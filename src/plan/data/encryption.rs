@@ -11,11 +11,11 @@ pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
         Some(run) => applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default(),
         None => Vec::new(),
     };
-    let older = "Older backups stay as they are, so keep the keys for them";
+    let older = "Older backups are not changed, so keep the private keys that decrypt them";
     (before != *wanted).then(|| match (before.is_empty(), wanted.is_empty()) {
         (true, _) => format!(
             "backups will be encrypted, and cannot be restored without the private key in {VARIABLE}. Keep a \
-             copy of it outside this Kubernetes cluster"
+             copy of that key outside this Kubernetes cluster"
         ),
         (_, true) => format!("new backups will NOT be encrypted. {older}"),
         _ => format!(

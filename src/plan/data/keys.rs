@@ -118,13 +118,13 @@ pub fn resolve(
     let (reason, help) = match &intent.restore {
         _ if is_asked(desired, intent) => return None,
         Some(Restore::Revision(_)) => {
-            ("only keys can be put back from a revision of etcd's history", "add `--prefix`")
+            ("an etcd revision can be used to restore keys, but not the whole cluster", "add `--prefix`")
         }
         _ if intent.prefix.is_some() => {
-            ("`--prefix` needs a snapshot or a point", "name one with `--restore`")
+            ("`--prefix` needs a snapshot or a point in time to restore from", "name one with `--restore`")
         }
         _ if intent.planned_at.is_some() || intent.overwrite => (
-            "`--planned-at` and `--overwrite` only apply to keys that are put back",
+            "`--planned-at` and `--overwrite` only apply when restoring keys by prefix",
             "add `--prefix`, or leave them out",
         ),
         _ => return None,
@@ -166,7 +166,8 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     let step =
         Step::new(step_title(request, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
-        Some(_) => "keys come back up to 100 at a time, not atomically; watchers see ordinary puts, with new revisions",
+        Some(_) => "keys are restored in batches of up to 100, not atomically. Watchers see ordinary puts with new \
+         revisions",
         None => "the keys get new, low revisions: restart every client that watched the earlier cluster",
     }.to_owned());
     let first = (needs_snapshot && request.cluster_id.is_some()).then(Step::snapshot);
@@ -215,7 +216,7 @@ pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) ->
             ));
         }
         Some(Err(NotCompared::Failed(why, _) | NotCompared::NoAnswer(why))) => why,
-        _ => "that needs a snapshot, and a cluster with a quorum",
+        _ => "a comparison needs a snapshot and a cluster with a quorum",
     };
     Some(format!("the keys were not compared: {why}"))
 }
@@ -237,11 +238,11 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
         let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
         let help = if run.is_some_and(|run| run.intended.put_back.is_some()) {
             format!(
-                "{} drops the unfinished run, so that the cluster can come back first. Then put the keys back again",
+                "run {} to discard the unfinished run. Once the cluster has a quorum, restore the keys again",
                 Command::abandon()
             )
         } else {
-            "`status` says how to bring the cluster back first".to_owned()
+            "first bring the cluster back up: run `status` for instructions".to_owned()
         };
         return Some(cannot_restore("keys can only be put back while the cluster has a quorum", help));
     }
@@ -257,7 +258,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     if request.cluster_id.is_none() && observed.live.is_restored() && !desired.names.data_in_pods {
         let help = "finish that first: `status` says how";
         return Some(cannot_restore(
-            "keys cannot be put back into restored data that has not started yet",
+            "keys cannot be put back while a restore of the whole cluster is unfinished",
             help,
         ));
     }
@@ -265,13 +266,14 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
         let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
         return Some(cannot_restore(
-            "keys cannot be put back into a stack that only a move has prepared",
+            "keys cannot be put back yet: a move has prepared this stack, but has not created its cluster",
             help,
         ));
     }
     if oldest < WATCHES_FROM {
         let reason = format!(
-            "putting keys back needs etcd {WATCHES_FROM} or newer: {oldest} may hide a delete from this tool"
+            "putting keys back needs etcd {WATCHES_FROM} or newer: in {oldest}, a watch can miss the deletion of \
+             a key"
         );
         return Some(cannot_restore(reason, "first upgrade with `cluster.version`"));
     }
@@ -288,9 +290,12 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     match &observed.live.keys {
         Some(Ok(_)) => None,
         Some(Err(why)) => Some(comparison_error(given, request, why)),
-        None => request
-            .cluster_id
-            .map(|_| cannot_restore("a recording has no keys to compare", "plan without `--against`")),
+        None => request.cluster_id.map(|_| {
+            cannot_restore(
+                "the keys cannot be compared, because a recording does not contain them",
+                "plan without `--against`",
+            )
+        }),
     }
 }
 
@@ -323,14 +328,18 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
         ),
         NotCompared::PlannedAtCompacted => cannot_restore(
             format!(
-                "etcd has compacted revision {planned_at}, so nothing shows which keys have changed since the plan"
+                "etcd has compacted revision {planned_at}, so this tool cannot tell which keys have changed \
+                 since the plan"
             ),
             format!("plan again: {}", plan_again(&from)),
         ),
         NotCompared::Compacted { oldest, log } => {
             let log = log.as_ref().map(|log| format!(", and {log}")).unwrap_or_default();
             let help = match saved {
-                Some(_) => format!("the snapshot of the unfinished run has it: {}", plan_again(&from)),
+                Some(_) => format!(
+                    "restore that revision from the snapshot that the unfinished run saved: {}",
+                    plan_again(&from)
+                ),
                 None => format!(
                     "the oldest revision that etcd has is `@{oldest}`. For older keys, name a snapshot: {}",
                     plan_again("latest")
@@ -378,7 +387,7 @@ fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> 
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
     if limit::OLD_KEYS.admit(changes.old_bytes).is_err() {
         let reason = format!(
-            "the old keys take {}, and at most {} can be put back at once",
+            "the keys to restore total {}, but at most {} can be put back at once",
             Quantity::in_mebibytes(changes.old_bytes),
             limit::OLD_KEYS
         );
@@ -412,7 +421,8 @@ fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> 
         format!("the keys do not fit into the database: its quota is {}", Quantity::from_bytes(quota)),
         // `--maintain` compacts the history, which would delete the old values.
         format!(
-            "first set `etcd.quota` above {}, and apply without `--restore`; do not use `--maintain` yet",
+            "first set `etcd.quota` above {}, and apply without `--restore`. Do not use `--maintain` yet, \
+             because compaction would delete the old values",
             Quantity::in_mebibytes(needs.max(quota))
         ),
     )

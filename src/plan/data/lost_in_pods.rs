@@ -44,11 +44,11 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
     let fatal_losses = members - quorum(members) + 1;
     let is_guarded = given.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
-    let when = if is_guarded { "with the help of the guard" } else { "with the next `apply`" };
+    let when = if is_guarded { "when the guard repairs it" } else { "with the next `apply`" };
     (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
         format!(
-            "members keep their data in their pods: one that loses its pod gets the data back from the others \
-             {when}, and if {fatal_losses} of {members} are lost before that, all data is lost"
+            "members keep their data in their pods. A member that loses its pod copies the data from the other \
+             members {when}. If {fatal_losses} of {members} pods are lost before then, all data is lost"
         )
     })
 }
@@ -74,7 +74,10 @@ pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
         Blocked::with_last_resort(
             &format!("keep the pod of {name}, and bring the member back"),
             "it cannot be brought back",
-            &format!("give its data up with `kubectl -n {} delete pod {name}`", desired.names.namespace),
+            &format!(
+                "discard the member's data with `kubectl -n {} delete pod {name}`",
+                desired.names.namespace
+            ),
         ),
     ))
 }
@@ -86,7 +89,7 @@ pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> Stri
         unsaved(given).and_then(|reason| reason.help).or_else(|| way_back::help(desired, &observed.live));
     help.unwrap_or_else(|| {
         format!(
-            "{}. If you have one elsewhere, use {}. For an empty cluster, start over with {}",
+            "{}. If you have a snapshot elsewhere, use {}. For an empty cluster, start over with {}",
             observed.live.snapshots.describe_none(),
             Command::restore_any(),
             Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
@@ -129,8 +132,8 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::DataGone,
         format!(
-            "{} of {voters} members lost their data with their pods ({}); a quorum needs {needed} with data, so the \
-             cluster cannot recover",
+            "{} of {voters} members lost their data with their pods ({}). A quorum needs {needed} with data, so \
+             the cluster cannot recover by itself",
             lost.len(),
             names.join(", ")
         ),

@@ -51,8 +51,8 @@ impl Misdirected {
         ];
         Some(Misdirected {
             reason: format!(
-                "the members run on the folder {}, but `data-folder` in `{bootstrap}` names {}: a member \
-                 that restarts would come back with other data",
+                "the members are using the data directory {}, but `data-folder` in `{bootstrap}` names {}: a \
+                 member that restarts would load different data",
                 backquoted(running),
                 backquoted(named)
             ),

@@ -52,7 +52,8 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
 /// Warns if a plan lets clients connect without first restoring the missing keys.
 pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
     Some(format!(
-        "this plan lets clients into a new cluster that may lack keys of {}, because the run that was restoring them was interrupted. {} puts them back first",
+        "this plan lets clients into a new cluster that may be missing keys from {}, because the restore was \
+         interrupted. To restore those keys first, run {}",
         inert(&origin(desired, live)?),
         command(desired, live, intended)?
     ))

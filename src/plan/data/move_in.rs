@@ -77,14 +77,16 @@ fn cannot_move(reason: impl Into<String>, help: impl Into<String>) -> Blocked {
 
 /// Returns the source cluster's status, or an error that explains how to connect to it.
 fn require_source_status(live: &Live) -> Result<&SourceReading, Blocked> {
-    let help = "if `etcdctl endpoint status` fails too, start the source or correct the variables: ETCDCTL_ENDPOINTS with \
-                every member, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER with the role root";
+    let help = "if `etcdctl endpoint status` fails too, start the source cluster or correct these environment variables: \
+     ETCDCTL_ENDPOINTS (must list every member), ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY, and ETCDCTL_USER \
+     (must have the root role)";
     let read = live
         .source
         .as_ref()
         .ok_or_else(|| cannot_move("the source was not asked", "plan against the cluster"))?;
-    let otherwise = ". If it is gone for good, `--restore` the newest file of `moved/` in your snapshot folder into \
-                     a stack with another name; changes made after that file was saved are lost";
+    let otherwise = ". If the source cluster is permanently lost, find the newest file under `moved/` in your snapshot folder, \
+     and restore it into a stack with another name using `--restore`. Changes made after that file was saved are \
+     lost";
     let help = [help, if recorded_phase(live) > Phase::Open { otherwise } else { "" }].concat();
     read.as_ref().map_err(|why| cannot_move(format!("the source cannot be read: {why}"), help))
 }
@@ -110,7 +112,8 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     Some(match unfinished.stage {
         Stage::CopyLost(_) => Err(cannot_move(unfinished.describe(), unfinished.way_on())),
         Stage::Serves => Err(cannot_move(
-            "the move can no longer be given up: this stack accepts writes, which its source lacks",
+            "the move can no longer be abandoned: this stack already accepts writes, and the source cluster does \
+             not have those writes",
             unfinished.way_on(),
         )),
         Stage::Stopped | Stage::MayServe => Err(cannot_move(
@@ -152,8 +155,11 @@ fn require_ready_to_move(desired: &Desired, live: &Live) -> Result<(), Blocked> 
         return Err(cannot_move(reason, "move into a stack with another name, or leave out `--move-in`"));
     }
     if desired.names.data_in_pods {
-        return Err(cannot_move("members without volumes cannot keep revisions", "remove `storage.kind`")
-            .about("storage.kind"));
+        return Err(cannot_move(
+            "a move needs persistent volumes to preserve the source cluster's revisions",
+            "remove `storage.kind`",
+        )
+        .about("storage.kind"));
     }
     let source = require_source_status(live)?;
     let begun =
@@ -190,13 +196,14 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
         && (phase == Phase::Stopping || !has_unfinished_move_run(live))
     {
         return Err(cannot_move(
-            format!("whether the source still runs is unknown: {UNNAMED}"),
-            "set the ETCDCTL_ variables as when the move began, even if the source has stopped",
+            format!("cannot check whether the source cluster is still running: {UNNAMED}"),
+            "set the ETCDCTL_ variables to the values they had when the move began, even if the source has \
+             stopped",
         ));
     }
     if phase == Phase::Stopped && unfinished.source.is_some() {
-        let reason =
-            "the source answers again, and this stack must not serve the copied data while the source runs";
+        let reason = "the source cluster is back up, and this stack must not serve the copied data while the source is \
+             running";
         return Err(cannot_move(reason, format!("{}. {}", unfinished.way_on(), unfinished.way_back())));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
@@ -224,8 +231,9 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
     let revision = unfinished.copied_revision()?;
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
         format!(
-            "this plan starts the copy that an earlier move made of cluster {id} at revision {revision}. It leaves out \
-             whatever that source has accepted since. To compare the two, start the source, and plan again"
+            "this plan starts the members with data that an earlier move copied from cluster {id} at revision \
+             {revision}. Any later writes to that cluster will be missing. To check for such writes, start the \
+             source cluster and plan again"
         )
     })
 }
@@ -273,8 +281,9 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         (recorded_phase(&observed.live), &observed.live.source)
     {
         return vec![format!(
-            "the source cannot be compared with its copy: {why}. If anyone has disarmed its alarm, start it \
-             before you go on, or the writes since then are lost"
+            "the source cannot be compared with its copy: {why}. If anyone has disarmed the source cluster's \
+             CORRUPT alarm, start the source before you continue. Otherwise, any writes made after the alarm was \
+             disarmed will be lost"
         )];
     }
     let Some((id, source)) = intended.move_source_id().zip(require_source_status(&observed.live).ok()) else {
@@ -295,7 +304,8 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         ),
         "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),
     ];
-    let tokens = "afterwards, restart every client that logs in with a password: it hangs on its old token";
+    let tokens = "afterwards, restart every client that logs in with a password, or the client will hang because its auth \
+     token is no longer valid";
     let differences = differences::warnings(desired, &observed.live, source);
     general.into_iter().chain(source.has_auth.then(|| tokens.to_owned())).chain(differences).collect()
 }

@@ -40,7 +40,8 @@ pub fn reason(given: Given<'_>) -> Option<Blocked> {
         (
             Code::OtherDataFolder,
             format!(
-                "`data-folder` in `{bootstrap}` points the members at the folder {}, but their cluster is recorded in the folder {}",
+                "`data-folder` in `{bootstrap}` points the members at the folder {}, but the journal records \
+                 that their data is in the folder {}",
                 backquoted(&folder),
                 backquoted(recorded)
             ),

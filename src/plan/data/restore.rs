@@ -198,7 +198,8 @@ pub(super) fn check_snapshot_compatibility(desired: &Desired, contents: Contents
     }
     (contents.has_auth && !can_log_in(desired)).then(|| {
         cannot_restore(
-            "the snapshot has auth enabled, so members that check no certificates would refuse this tool",
+            "the snapshot has auth enabled, so this tool needs to log in with a client certificate, but the \
+             members are not configured to verify client certificates",
             "under `[tls.client]`, set `mode = \"mutual\"`",
         )
     })
@@ -234,8 +235,8 @@ pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Op
     };
     let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
     Some(format!(
-        "{reason}. No member can join until there is room, so `apply` may stop at one member. Raise the quota now if \
-         `storage.size` allows it; otherwise run {} afterwards",
+        "{reason}. No member can join while the database is full, so `apply` may stop after starting the first \
+         member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards",
         Command::maintain()
     ))
 }
@@ -284,9 +285,9 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             format!("This plan saves no snapshot, so first run {}. Then", blocked::saves(name))
         };
         return Some(format!(
-            "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
-             delete pod {name}, which deletes its data, and apply again. Writes that are not in the restored \
-             snapshot are lost"
+            "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, delete pod \
+             {name} (this deletes its data) and apply again. Writes that are not in the restored snapshot are \
+             lost"
         ));
     }
     Some(match &restored.source {
@@ -299,8 +300,9 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                 false => "any writes that reached only the lost members are gone",
             };
             let old = match deletes_claims {
-                true => "Once the small volumes are deleted, the saved snapshot is the only copy until the first member runs".to_owned(),
-                false => format!("What the remaining members have now stays on their volumes, in the folder {}", backquoted(folder)),
+                true => "Once the old, smaller volumes are deleted, the saved snapshot is the only copy of the data \
+                 until the first member runs".to_owned(),
+                false => format!("The remaining members' current data stays on their volumes, in the folder {}", backquoted(folder)),
             };
             format!(
                 "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a billion. {old}",
@@ -318,8 +320,8 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             if roster.members().any(|member| member.record.is_some() && member.cannot_start_again()) =>
         {
             format!(
-                "do not count on undoing this restore, because not every member still has its data. Whatever is left \
-             stays on the volumes, in the folder {}",
+                "you may not be able to undo this restore, because not every member still has its data. The \
+                 remaining data stays on the volumes, in the folder {}",
                 backquoted(folder)
             )
         }
@@ -329,12 +331,13 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             backquoted(folder)
         ),
         Source::Snapshot { .. } => format!(
-            "what the members have now stays on their volumes, in the folder {}: `--restore previous` returns to \
+            "the members' current data stays on their volumes, in the folder {}: `--restore previous` returns to \
              it. Until a member is replaced, its volume holds both databases",
             backquoted(folder)
         ),
         Source::Folder(_) => {
-            "revisions may go back too: restart every client that watches keys, or it will silently miss changes"
+            "the cluster's revision may decrease: restart every client that watches keys, or it will silently \
+             miss changes"
                 .to_owned()
         }
     })
@@ -355,7 +358,8 @@ fn check_conflicting_flags(intent: &Intent) -> Option<Blocked> {
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
-        let reason = "the members keep their data in their pods, so there are no volumes to return to";
+        let reason =
+            "the members keep their data in their pods, so there are no volumes with earlier data to restore";
         Some(cannot_restore(reason, "name a snapshot with `--restore`"))
     } else {
         adopt_cluster::half_adopted(desired, live)
@@ -364,7 +368,7 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let set = desired.names.stateful_set();
     let has_pods = live.pods.found().is_some_and(|pods| !pods.is_empty());
     if live.object(&set).is_none() && has_pods && (roster.has_quorum() || roster.serves_unseen()) {
-        let help = "first run `apply` without `--restore`, which creates it again";
+        let help = "first run `apply` without `--restore` to recreate the StatefulSet";
         blocked.push(cannot_restore(format!("`{set}` does not exist, but its pods are running"), help));
     }
     if desired.stack.hibernate {
@@ -426,7 +430,10 @@ fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
             "delete its PVC",
         )
     };
-    Some(cannot_restore(format!("{name} has no node, and the restore would wait for it"), help))
+    Some(cannot_restore(
+        format!("pod {name} is not scheduled on a node, so the restore would stall waiting for it"),
+        help,
+    ))
 }
 
 /// Returns true if the PVC has nothing in the active data directory, so a member can treat it as empty. This is the

@@ -108,7 +108,7 @@ pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
     if can_abandon(desired, live) && !restore::is_beyond_repair(desired, live, &roster) {
         let first = gap.unwrap_or_else(|| "a restore is unfinished".to_owned());
         return Some(format!(
-            "{first}. {} drops the restore, and starts the members with the data that they have",
+            "{first}. {} cancels the restore and starts the members with their existing data",
             Command::abandon()
         ));
     }
@@ -137,7 +137,9 @@ pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
         match (plan.intended.restore.as_ref().map(|restore| &restore.source), &plan.intended.put_back) {
             (Some(Source::Snapshot { .. }), _) => "any writes that the snapshot lacks".to_owned(),
             (Some(Source::Survivors), _) => "any writes that the recovered database lacks".to_owned(),
-            (Some(Source::Cluster(_)), _) => "any writes that the copy of the source lacks".to_owned(),
+            (Some(Source::Cluster(_)), _) => {
+                "any writes that were not copied from the source cluster".to_owned()
+            }
             (Some(Source::Folder(_)), _) => {
                 format!("any writes that are only in the folder {}", backquoted(&data_folder(desired, live)))
             }
@@ -173,7 +175,8 @@ fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str
         };
         format!("{}, which clients {verb} served", describe_folder_contents(journal, record, folder))
     });
-    let doubt = if since.contains(started) { ". Either may have the newest writes" } else { "" };
+    let doubt =
+        if since.contains(started) { ". Either data directory may have the newest writes" } else { "" };
     Some(descriptions.reduce(|joined, next| format!("{joined}, or {next}"))? + doubt)
 }
 

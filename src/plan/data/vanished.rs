@@ -43,10 +43,12 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     }
     Some(match snapshot(desired, live).and_then(|_| way_back::help(desired, live)) {
         Some(help) => format!(
-            "this plan creates an EMPTY cluster, but there are snapshots of an earlier one. To get that data back, {help}"
+            "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get that data \
+             back, {help}"
         ),
         None => format!(
-            "this plan creates an empty cluster. If this stack existed before: {}",
+            "this plan creates an empty cluster. If this stack existed before, it may have snapshots that were \
+             not found: {}",
             live.snapshots.unread.as_ref()?
         ),
     })

@@ -53,7 +53,10 @@ pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option
     Some(Blocked::because(
         Code::SnapshotIsNewer,
         format!("the members' remaining data is at revision {best}, but {what} is newer: {newest}"),
-        format!("{}. If it is damaged, move it away and plan again", help(desired, &observed.live)?),
+        format!(
+            "{}. If that backup is damaged, move it out of the backup location and plan again",
+            help(desired, &observed.live)?
+        ),
     ))
 }
 

@@ -112,7 +112,9 @@ fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     Some(Blocked::because(
         Code::Immutable,
         format!("`{key}` does not match where the members keep their data"),
-        format!("put the old `{key}` back; if the cluster is being adopted, finish that first"),
+        format!(
+            "set `{key}` back to its previous value. If the cluster is being adopted, finish the adoption first"
+        ),
     ))
 }
 
@@ -128,7 +130,8 @@ fn block_cascading_deletes(plan: &mut Plan, live: &Live) {
                  this stack owns {}",
                 owned.join(", ")
             ),
-            "remove this stack's object from their `metadata.ownerReferences`, or delete them first",
+            "edit `metadata.ownerReferences` on the listed objects to remove the owner from this stack, or \
+             delete the listed objects first",
         ));
     }
 }
@@ -208,7 +211,8 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
             Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::because(
                 Code::ForeignObject,
                 format!("`{key}` cannot be deleted, because {why}"),
-                "its pods need objects that would be deleted; `apply` shows how to adopt it",
+                "the StatefulSet's pods need objects that would be deleted. Run `apply` to see how to adopt the \
+                 StatefulSet",
             )),
             Some(why) => plan.warnings.push(format!("`{key}` is left alone, because {why}")),
         }
@@ -293,8 +297,10 @@ fn warn_of_what_stays(
         ));
     }
     if let Some(unread) = live.neighbours.describe_unread() {
-        plan.warnings
-            .push(format!("there may be more in `{}`: {unread} cannot be listed", desired.namespace.key));
+        plan.warnings.push(format!(
+            "there may be other objects in `{}`: {unread} cannot be listed",
+            desired.namespace.key
+        ));
     }
     let unrecorded = roster.members().filter(|known| known.has_started() && known.record.is_none());
     let unrecorded: Vec<&str> = unrecorded.map(|known| known.name.as_str()).collect();

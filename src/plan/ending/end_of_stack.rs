@@ -91,7 +91,10 @@ fn unfinished_run_reason(plan: &Plan, run: &Run, begun: Ending) -> Blocked {
             "stack `{}` {what}: the run started by {} stopped after {} of {} steps",
             plan.stack, run.who, run.steps.done, run.steps.all
         ),
-        format!("{command} resumes it; `--abandon` drops it and makes a new plan from the current state"),
+        format!(
+            "{command} resumes the run. Use `--abandon` to discard the run and make a new plan from the current \
+         state"
+        ),
     )
 }
 

@@ -39,8 +39,8 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let is_on_volume = live.claims.found().into_iter().flatten().any(|claim| claim.record.is_some());
     let will_be_on_volume = is_on_volume || served::gap(desired, observed).is_some();
     if live.journal.found().and_then(Journal::previous).is_some() && !will_be_on_volume {
-        let warning = "the journal is deleted, so `--restore previous` can never return to the data from before \
-                       the last restore";
+        let warning = "the journal will be deleted, so `--restore previous` will no longer be able to return to the data from \
+         before the last restore";
         plan.warnings.push(warning.to_owned());
     }
     if unfinished_adoption::has_foreign_pods(live) {
@@ -74,8 +74,8 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<String> {
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
     (is_open || should_be_annotated && !is_annotated).then(|| {
         format!(
-            "a run was interrupted while a member was joining, so `--adopt` could not take `{key}` back. To \
-             avoid that, first finish the run with {}",
+            "a run was interrupted while a member was joining, so `--adopt` would refuse `{key}` after the \
+             release. To avoid that, first finish the run with {}",
             Command::apply(Intent::default())
         )
     })

@@ -40,9 +40,10 @@ pub fn undo(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         }
     } else {
         plan.warnings.push(
-            "the peer URLs that the adoption may have changed are not restored, because that needs a quorum and a pod \
-             for every member. A second `release` cannot restore them either. To return the cluster to its chart, \
-             do not approve this plan, and run `release` when the members are back"
+            "the adoption may have changed the peer URLs, and this plan cannot restore them without a quorum and \
+             a pod for every member. Once the stack is released, running `release` again will not restore them. \
+             To return the cluster to its chart, do not approve this plan, and run `release` when the members are \
+             back"
                 .to_owned(),
         );
     }
@@ -51,8 +52,9 @@ pub fn undo(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         Vec::from_iter(roster.members().filter_map(|member| rearm_command(names, member, replicas)));
     if !commands.is_empty() {
         plan.warnings.push(format!(
-            "the `preStop` hooks stay disarmed. An armed hook removes its member when the pod stops, so first upgrade \
-             the chart and wait until it has finished restarting the members. Only then, re-arm the hooks:\n{}",
+            "the `preStop` hooks stay disarmed. An armed hook removes the member from etcd when the pod stops, \
+             so first upgrade the chart and wait until it has finished restarting the members. Only then, re-arm \
+             the hooks:\n{}",
             commands.join("\n")
         ));
     }

@@ -93,7 +93,7 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
         };
         new.iter().find(is_alike)?;
         let last = journal.guard.within(HOUR, now).filter(is_alike).map(|entry| entry.at).max()?;
-        wait_after(last, HOUR, "the guard does that at most once an hour")
+        wait_after(last, HOUR, "the guard makes this kind of repair at most once an hour")
     };
     exceeded_limit(context, repair, &new).map(Limited::Exceeded).or_else(too_soon).or_else(after_failure)
 }

@@ -72,7 +72,7 @@ impl Notice {
     /// Reports that the guard could not make `repair`, because it may not list the resources in `lacks`.
     pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
         let message = format!(
-            "it cannot be made, because the guard may not list {}. {}",
+            "the repair is blocked, because the guard has no permission to list {}. {}",
             lacks.join(", "),
             how_to_grant(names)
         );
@@ -90,9 +90,12 @@ impl Notice {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
         let who = match (may_repair, need.wait.as_secs()) {
             (false, _) if context.lists_repair(need.repair) => {
-                "The guard only reports it, because of `guard.mode`".to_owned()
+                "The guard will not repair this fault, because `guard.mode` does not allow repairs".to_owned()
             }
-            (false, _) => "The guard only reports it, because `guard.repairs` does not name it".to_owned(),
+            (false, _) => {
+                "The guard will not repair this fault, because the repair is not listed in `guard.repairs`"
+                    .to_owned()
+            }
             (true, 0) => "The guard repairs it".to_owned(),
             (true, seconds) => format!("The guard repairs the fault if it persists for {seconds} s"),
         };
@@ -112,7 +115,7 @@ impl Notice {
             bucket_help(names)
         );
         let notice =
-            Notice::about(Reason::RepairBlocked, repair, &format!("it cannot be made, because {text}"));
+            Notice::about(Reason::RepairBlocked, repair, &format!("the repair is blocked, because {text}"));
         Notice { obstacle: Some(Obstacle { text, is_of_access: true, unreached: Vec::new() }), ..notice }
     }
 
@@ -148,8 +151,10 @@ impl Notice {
 
     /// Reports that the breaker of `repair` is open, and how to close it.
     pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {
-        let message =
-            format!("stopped, because {}. `etcdctl-stack guard resume FILE` allows it again", breaker.reason);
+        let message = format!(
+            "stopped, because {}. Run `etcdctl-stack guard resume FILE` to re-enable this repair",
+            breaker.reason
+        );
         Notice::about(Reason::BreakerOpened, repair, &message)
     }
 }

@@ -29,8 +29,8 @@ pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<S
     warnings
 }
 
-const UNVERIFIED_TLS_WARNING: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so whoever can intercept the connection to the source \
-                          can read its password, and choose the data that is moved in";
+const UNVERIFIED_TLS_WARNING: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, so anyone who intercepts the connection to the source cluster can read \
+ the etcd password and tamper with the data being moved";
 
 /// Warns if the stack would reject clients that the source accepts. `shows` is the least secure kind of connection
 /// that the source accepted from this tool. `has_auth` is true if the source has auth enabled.
@@ -51,7 +51,7 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
         if desired.checks_certificates() { "a certificate, which `[[tls.users]]` can issue" } else { "TLS" };
     // With auth enabled, this tool logs in with a certificate, so we cannot suggest a weaker TLS mode.
     let otherwise = if has_auth || desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled) {
-        ". With auth, that also holds for clients with a password".to_owned()
+        ". Auth is enabled, but clients that log in with a password must meet this requirement too".to_owned()
     } else {
         format!(". Or set `tls.client.mode = \"{mode}\"`")
     };
@@ -75,8 +75,8 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
         Some(lost_authority::what_clients_need(desired) + fix)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
-            "the CA of this stack is not in ETCDCTL_CACERT. Unless one of those has signed it, the source's clients \
-             will not trust it: check `[tls.ca]` or `[tls.existing]`"
+            "the CA of this stack is not in ETCDCTL_CACERT. Unless it was signed by a CA in that file, the \
+             source's clients will not trust this stack: check `[tls.ca]` or `[tls.existing]`"
                 .to_owned()
         })
     }
@@ -87,8 +87,8 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
 fn internal_addresses_warning(desired: &Desired) -> Option<String> {
     let service = &desired.stack.service;
     (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {
-        "the member list will only have names inside Kubernetes. If clients outside take their endpoints from that \
-         list, as Patroni does, set `service.advertised_address`"
+        "the member list will contain host names that resolve only inside Kubernetes. If external clients take \
+         their endpoints from that list, as Patroni does, set `service.advertised_address`"
             .to_owned()
     })
 }
@@ -98,10 +98,12 @@ fn v2_keys_warning(habits: &Habits) -> Option<&'static str> {
     match habits.has_v2_keys {
         Some(false) => None,
         Some(true) => Some(
-            "the source has keys in the v2 API, which stay behind: this stack has no such API. Switch their clients \
-             to the v3 API before the move",
+            "the source has keys in the v2 API. They will not be moved, because this stack does not serve that \
+             API. Switch the clients that use them to the v3 API before the move",
         ),
-        None => Some("the source did not say whether it has keys in the v2 API. Any such keys stay behind"),
+        None => Some(
+            "could not determine whether the source has keys in the v2 API. Any v2 keys will not be moved",
+        ),
     }
 }
 
@@ -129,14 +131,14 @@ fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
     let warnings = compared.into_iter().filter_map(|(allows, what, key)| match allows {
         Some(false) => None,
         Some(true) => Some(format!("the source allows {what}, but this stack will not: raise `{key}`")),
-        None => {
-            Some(format!("the source did not say whether it allows {what}. This stack will not: see `{key}`"))
-        }
+        None => Some(format!(
+            "could not determine whether the source allows {what}. If your clients need that, raise `{key}`"
+        )),
     });
     let history = etcd.auto_compaction.describe();
     let other_options = format!(
-        "the source's other options cannot be read, and are not copied. This stack {history}: if the source does \
-         otherwise, set `etcd.auto_compaction`"
+        "the source's other options cannot be read, and are not copied. This stack {history}. If the source uses \
+         different compaction settings, set `etcd.auto_compaction`"
     );
     warnings.chain([other_options]).collect()
 }

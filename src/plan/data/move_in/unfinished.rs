@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-pub(super) const DISARM_ADVICE: &str = "`etcdctl alarm disarm` at the source lifts the fence";
+pub(super) const DISARM_ADVICE: &str = "run `etcdctl alarm disarm` against the source to allow writes again";
 
 /// An unfinished move that may have blocked writes to its source cluster.
 #[derive(Clone, Copy)]
@@ -64,7 +64,7 @@ impl CopyWrites {
         match self {
             CopyWrites::None => "no member was started on the lost copy, so the source has every write",
             CopyWrites::Possible => {
-                "the lost copy may have accepted writes of its own, which the source lacks"
+                "the lost copy may have accepted writes that the source cluster does not have"
             }
         }
     }
@@ -153,34 +153,37 @@ impl<'a> Unfinished<'a> {
                 format!("both this stack and the source of its move, cluster {id}, accept writes")
             }
             Stage::MayServe if self.has_source_changed() => format!(
-                "the move from cluster {id} is unfinished. Its source became writable after it was copied, and the copy here \
-                 may have accepted writes too"
+                "the move from cluster {id} is unfinished. The source cluster became writable after its data was \
+                 copied, and this stack may have accepted writes too"
             ),
             Stage::Serves => {
                 format!("the move from cluster {id} is unfinished, but this stack accepts writes")
             }
             Stage::MayServe => format!(
-                "the move from cluster {id} is unfinished. Its source was stopped, and its copy here may have \
-                 accepted writes"
+                "the move from cluster {id} is unfinished. The source cluster was stopped, and this stack may \
+                 have accepted writes"
             ),
             _ if self.is_source_open() => {
                 format!(
-                    "the move from cluster {id} is unfinished. Its source has no fence now, and accepts writes"
+                    "the move from cluster {id} is unfinished. The source cluster is not fenced, so it accepts \
+                     writes"
                 )
             }
             Stage::CopyLost(_) => format!(
-                "the move from cluster {id} cannot be finished, because the PVC with its copy was deleted or replaced"
+                "the move from cluster {id} cannot be finished, because the PVC that held the copied data was \
+                 deleted or replaced"
             ),
             Stage::Stopped => format!(
-                "a move has fenced its source, cluster {id}, which was then stopped: writes stay down until the move is \
-                 finished"
+                "a move has fenced its source, cluster {id}, and the source has since been stopped: clients \
+                 cannot write until the move is finished"
             ),
             Stage::BeforeTheStop if self.source.is_some() => format!(
-                "a move has fenced its source, cluster {id}: writes stay down until the move is finished or abandoned"
+                "a move has fenced its source, cluster {id}: clients cannot write until the move is finished or \
+                 abandoned"
             ),
             Stage::BeforeTheStop => format!(
-                "a move has fenced its source, cluster {id}, or was about to. While the source has the alarm CORRUPT, writes \
-                 stay down until the move is finished or abandoned"
+                "a move has fenced its source, cluster {id}, or was about to. If the source has a CORRUPT alarm, \
+                 clients cannot write until the move is finished or abandoned"
             ),
         }
     }
@@ -200,7 +203,7 @@ impl<'a> Unfinished<'a> {
     pub fn way_on(self) -> String {
         match self.stage {
             Stage::BeforeTheStop => format!(
-                "set the source's ETCDCTL_ variables. Then finish the move with {} and the flags that began it, \
+                "set the source's ETCDCTL_ variables. Then finish the move with {} and the same flags as before, \
                  or let the source accept writes again with {}",
                 move_in_command(),
                 Command::abandon()
@@ -209,15 +212,15 @@ impl<'a> Unfinished<'a> {
             Stage::CopyLost(writes) => back_to_source(writes),
             Stage::Stopped if self.has_source_changed() => {
                 format!(
-                    "the copy is outdated. {} gives it up, and then {} starts over",
+                    "the copy is outdated. Run {} to discard it, then run {} to start the move again",
                     destroy_command(),
                     move_in_command()
                 )
             }
             Stage::MayServe | Stage::Serves if self.has_source_changed() => format!(
-                "choose, because each side may have writes that the other lacks. To keep this stack's, stop the source \
-                 for good, and finish the move with {}. To keep the source's, run {} with `--delete` for every PVC, \
-                 and move again",
+                "choose which cluster to keep, because each may have writes that the other lacks. To keep this \
+                 stack's data, stop the source for good, and finish the move with {}. To keep the source's data, \
+                 run {} with `--delete` for every PVC, and move again",
                 move_in_command(),
                 destroy_command()
             ),
@@ -256,7 +259,7 @@ impl<'a> Unfinished<'a> {
         }
         let revision = self.copied_revision().unwrap_or_default();
         format!(
-            "Going back to the source would give up every write after revision {revision}. To do that anyway, first \
+            "Going back to the source would lose every write after revision {revision}. To do that anyway, first \
              destroy this stack with `--delete` for every PVC"
         )
     }
@@ -267,28 +270,33 @@ impl<'a> Unfinished<'a> {
         let id = self.moving.fence.cluster_id;
         match (self.stage, ending) {
             (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
-                "this gives up the move from cluster {id}. Its copy will never be served, and another `--move-in` starts \
-                 over. The source has all data, and stays fenced: once it runs, {DISARM_ADVICE}"
+                "this gives up the move from cluster {id}. The copied data will never be used, and another \
+                 `--move-in` starts over. The source has all the data, but stays fenced. Once it is running, \
+                 {DISARM_ADVICE}"
             ),
             (Stage::CopyLost(writes), _) if !self.is_copy_dispensable() => format!(
-                "the move from cluster {id} is only given up once no PVC is left, because {}",
+                "the move from cluster {id} stays unfinished until all of this stack's PVCs are deleted, because \
+                 {}",
                 writes.describe_loss()
             ),
             (Stage::CopyLost(writes), _) => format!(
-                "this gives up the move from cluster {id}: {}. The source stays fenced: once it runs, {DISARM_ADVICE}",
+                "this gives up the move from cluster {id}: {}. The source stays fenced. Once it is running, \
+                 {DISARM_ADVICE}",
                 writes.describe_loss()
             ),
             (Stage::BeforeTheStop, Ending::Release) => {
                 format!(
-                    "the source of the unfinished move, cluster {id}, has all data, and stays fenced: {DISARM_ADVICE}"
+                    "the source of the unfinished move, cluster {id}, has all the data, but stays fenced: \
+                     {DISARM_ADVICE}"
                 )
             }
             (Stage::Stopped, Ending::Release) => format!(
-                "the move from cluster {id} stays unfinished. Its source and its copy both have the alarm CORRUPT, and \
-                 accept no writes. Disarm only one of them, and keep the other stopped"
+                "the move from cluster {id} stays unfinished. The source cluster and its copy both have a \
+                 CORRUPT alarm, so neither accepts writes. Disarm the alarm on just one cluster, and keep the \
+                 other cluster stopped"
             ),
             (Stage::MayServe | Stage::Serves, _) => format!(
-                "the data that was moved here may have writes that its source, cluster {id}, lacks: keep the source \
+                "this stack may have writes that are missing from the source cluster {id}, so keep the source \
                  stopped. {}",
                 self.way_back()
             ),

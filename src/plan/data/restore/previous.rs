@@ -33,7 +33,7 @@ pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Res
         return refuse(
             "the unfinished restore has not changed the members' data yet, so there is nothing to undo"
                 .to_owned(),
-            &format!("{} starts the members again with the data that they have", Command::abandon()),
+            &format!("run {} to restart the members with their existing data", Command::abandon()),
         );
     }
     let Some((folder, previous)) = journal.and_then(Journal::previous) else {
@@ -119,7 +119,7 @@ impl Voters {
 pub fn obstacle(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
     if previous.cluster_id.is_none() && previous.founding.is_none() {
         return Some(
-            "nothing records which cluster is in the folder that the members used before".to_owned(),
+            "the journal does not record which cluster the previous data directory belongs to".to_owned(),
         );
     }
     let Voters { all, lost } = Voters::of(desired, live, previous);

@@ -96,7 +96,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
     let is_needed =
         stranded.iter().any(|member| member.ordinal == 0) || answering.is_empty() && volumes.is_empty();
     if is_needed && let Some(help) = unreachable_volume_help(&stranded) {
-        let reason = format!("the volume of {} is out of reach", join_names(&stranded));
+        let reason = format!("the volume of {} cannot be mounted on any node", join_names(&stranded));
         return Err(Blocked::because(Code::CannotRecover, reason, help));
     }
     // Stopping a member whose PVC is terminating would delete its data before anything has been saved.
@@ -135,14 +135,14 @@ fn check_recovery_is_needed(
     let not_yet = |reason: String, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     let run = live.journal.found().and_then(Journal::unfinished);
     if !live.has_read_pvcs_pods_and_journal() {
-        let reason = "its PVCs, pods or journal could not be read, so nothing is known to be lost";
+        let reason = "the stack's PVCs, pods or journal could not be read, so this tool cannot tell whether any data is lost";
         return not_yet(reason.to_owned(), "plan again once they can be read".to_owned());
     }
     if roster.has_quorum() {
         let help = if run.is_some_and(|run| run.intended.restore.is_some()) {
             "`--abandon` drops the unfinished recovery"
         } else {
-            "`status` shows each member, and `--replace` rebuilds a single one from the others"
+            "run `status` to check each member, and use `--replace` to rebuild a broken member"
         };
         return not_yet(
             "the cluster has a quorum, so there is nothing to recover".to_owned(),
@@ -168,7 +168,7 @@ fn check_recovery_is_needed(
             saves(member),
             Command::restore_any()
         );
-        return not_yet("the journal does not record enough of the members".to_owned(), help);
+        return not_yet("the journal does not record enough members to form a quorum".to_owned(), help);
     }
     // Stopped members have no logs to show that they cannot start.
     let begun = run.and_then(|run| pending(desired, live, &run.intended));
@@ -215,18 +215,22 @@ fn check_terminating_pvcs(
     if kept.is_empty() {
         return None;
     }
-    let mut help = "keep its pod, because the data is deleted with it. Follow \"Copying a member's database\" in docs/runbooks.md".to_owned();
+    let mut help =
+        "keep the member's pod, because deleting the pod also deletes the data. Follow \"Copying a member's \
+     database\" in docs/runbooks.md"
+            .to_owned();
     if !other_volumes.is_empty() {
         let pods: Vec<&str> = kept.iter().map(|member| member.name.as_str()).collect();
         let give_up = format!(
-            "give that data up with `kubectl -n {} delete pod {}`, and recover from the other volumes",
+            "discard that data with `kubectl -n {} delete pod {}`, and recover from the other volumes",
             given.desired.names.namespace,
             pods.join(" ")
         );
         help = Blocked::with_last_resort(&help, "the database cannot be copied", &give_up);
     }
     let reason = format!(
-        "no member answers, and the PVC of {} is being deleted, so no other pod can read it",
+        "no member answers, and the PVC of {} is being deleted, so no other pod can mount the volume to read its \
+         data",
         join_names(&kept)
     );
     Some(Blocked::because(Code::ClaimLost, reason, help))
@@ -245,7 +249,7 @@ fn data_gone_error(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
     };
     let help = saved_snapshot_help(given).or_else(|| way_back::help(desired, live)).unwrap_or_else(|| {
         format!(
-            "{}. If you have one elsewhere, go back to it with {}",
+            "{}. If you have a snapshot elsewhere, restore it with {}",
             live.snapshots.describe_none(),
             Command::restore_any()
         )
@@ -334,7 +338,7 @@ pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
         format!(
             "{} newest database ends at Raft entry {database}, and the write-ahead logs reach entry {log} or more. Logs are not replayed, \
              so the writes in at least {} entries are lost. The logs stay in the old folders on the volumes",
-            if has_others { "Unless another volume has a better one, the" } else { "The" },
+            if has_others { "Unless another volume has more recent data, the" } else { "The" },
             log - database
         )
     })
@@ -365,8 +369,8 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
         let names: Vec<String> = ordinals.iter().map(|ordinal| desired.names.member(*ordinal)).collect();
         Some(names.join(separator)).filter(|names| !names.is_empty())
     };
-    let stay =
-        list(&answering, " or ").map(|names| format!("do not restart {names}, which would stop answering"));
+    let stay = list(&answering, " or ")
+        .map(|names| format!("do not restart {names}, because a restarted member would stop responding"));
     let keep = list(&volumes, ", ").map(|names| {
         format!("keep the PVC of {names}: the database there may be intact, and newer than any snapshot")
     });
@@ -374,6 +378,10 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::NoQuorum,
         format!("the cluster has no quorum, because {} {what}", join_names(&lost)),
-        format!("{}. {} saves what is left, and restores it", first.join("; "), Command::recover()),
+        format!(
+            "{}. {} saves the remaining data and restores the cluster from it",
+            first.join("; "),
+            Command::recover()
+        ),
     ))
 }

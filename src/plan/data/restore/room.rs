@@ -30,7 +30,8 @@ pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<B
         Blocked::because(
             Code::NoRoom,
             format!(
-                "the snapshot does not fit next to the data that {} has now: its volume has only {capacity}",
+                "the snapshot does not fit alongside the existing data of {}: the volume's capacity is only \
+                 {capacity}",
                 first.name
             ),
             "first set a larger `storage.size`, and apply",
@@ -54,7 +55,8 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
         member.claim?.name,
         describe_required_space(intent)
     );
-    let help = "free space there, or first apply a larger `storage.size`; the kubelet measures it every 1 to 2 minutes";
+    let help = "free up space on that volume, or first apply a larger `storage.size`. The kubelet measures free space every \
+     1 to 2 minutes";
     Some(Blocked::because(Code::NoRoom, reason, help))
 }
 
@@ -87,11 +89,14 @@ pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
     ) {
         (Some((member, free)), _) => {
             format!(
-                "The volume of {} has only {free} free, plus what its member frees by stopping",
+                "The volume of {} has only {free} free, not counting the space that is freed when the member \
+                 stops",
                 member.name
             )
         }
-        (None, Some(why)) => format!("Check that yourself, because it was not measured{why}{earlier}"),
+        (None, Some(why)) => {
+            format!("Check the free space yourself, because it was not measured{why}{earlier}")
+        }
         (None, None) => "The kubelets report enough free space".to_owned(),
     };
     Some(format!("on each member's volume, the restore needs {}. {verdict}", describe_required_space(intent)))

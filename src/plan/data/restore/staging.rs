@@ -76,7 +76,8 @@ impl Delivery {
     pub fn unverified(&self, given: Given<'_>) -> Option<String> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
-            format!("the snapshot is only read and verified after the members have stopped: to be sure of it, first run `etcdctl-stack drill FILE {}`", quoted(path))
+            format!("the snapshot will not be downloaded and verified until the members have stopped. To verify it \
+             before any downtime, run `etcdctl-stack drill FILE {}`", quoted(path))
         })
     }
 
@@ -120,17 +121,17 @@ impl Delivery {
         let what = if admission_help::is_quota_exceeded(message) { "quota" } else { "LimitRange" };
         if message.contains("storage") && self.bytes > 0 {
             format!(
-                "ask for a {what} that allows this much disk: the snapshot has {}",
+                "ask for a {what} that allows the requested storage: the snapshot's size is {}",
                 Quantity::in_mebibytes(self.bytes)
             )
         } else {
-            format!("ask for a {what} that allows this pod beside the members")
+            format!("ask for a {what} that allows this pod in addition to the member pods")
         }
     }
 }
 
-const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk space and runs no pod beside the members, but \
-                               keeps the cluster down while the snapshot is sent";
+const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk space and runs no extra pod while the members are up, but \
+ keeps the cluster down while the snapshot is sent";
 
 /// Returns the objects to dry-run: the pods that restore snapshots or run on a schedule, and the staging pod's PVC.
 /// Each requests as much disk space as it would in a real run.

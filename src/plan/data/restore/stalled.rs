@@ -43,7 +43,8 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
                 time(from - MIN_DOWNTIME_BEFORE_RECOVERY)
             ),
             format!(
-                "`status` shows what keeps them down. If that lasts until {}, `--recover` is allowed",
+                "run `status` to see why the members are down. If they are still down at {}, you can use \
+                 `--recover`",
                 time(from)
             ),
         ),
@@ -54,8 +55,11 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
                 false => "neither its node nor its log can be read",
             };
             let help = match member.answer() {
-                Some(_) => "without a quorum, its probe soon fails: run `status` again in a minute",
-                None => "first fix what keeps this tool from asking the members: `status` shows it",
+                Some(_) => {
+                    "if the member has no quorum, its readiness probe will soon fail: run `status` again in a \
+                 minute"
+                }
+                None => "run `status` to see why this tool cannot query the members, and fix that first",
             };
             (format!("{} may be serving clients: {why}", member.name), help.to_owned())
         }

@@ -46,7 +46,8 @@ fn retention_policy_reason(desired: &Desired, live: &Live, deletions: &Deletions
         Blocked::because(
             Code::ClaimsNotKept,
             format!("deleting `{set}` would delete its PVCs and their data (`spec.{POLICY}`)"),
-            "run `apply`, which sets the policy back to `Retain` or says how to, then plan again",
+            "run `apply` to set the policy back to `Retain` (it prints instructions if it cannot), then plan \
+             again",
         )
     })
 }
@@ -61,8 +62,9 @@ fn owned_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -
         Blocked::because(
             Code::ClaimsNotKept,
             format!("deleting the owners of PVCs would delete the PVCs and their data: {}", owned.join("; ")),
-            "a StatefulSet stops owning its PVCs soon after its policy is set back to `Retain`; remove any \
-             other owner, or delete the PVCs and their data as well by naming them with `--delete`",
+            "if the owner is a StatefulSet, set its PVC retention policy back to `Retain` and wait for \
+             Kubernetes to remove the owner reference. Remove any other owner reference yourself. To delete the \
+             PVCs and their data instead, name them with `--delete`",
         )
     })
 }

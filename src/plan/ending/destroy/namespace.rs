@@ -30,7 +30,8 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &De
         block(
             Code::NamespaceNotEmpty,
             reason,
-            "name these with `--delete` as well where possible, or leave the namespace out of `--delete`",
+            "name these objects with `--delete` as well where possible, or leave the namespace out of \
+             `--delete`",
         );
     }
     if let Some(others) = live.neighbours.describe() {
@@ -38,8 +39,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &De
         block(
             Code::NamespaceNotEmpty,
             reason,
-            "leave it out of `--delete`, or delete those objects \
-                                                   first",
+            "leave the namespace out of `--delete`, or delete those objects first",
         );
     }
     if let Some(unread) = live.neighbours.describe_unread() {
@@ -47,7 +47,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &De
         block(
             Code::NamespaceNotRead,
             reason,
-            "ask for permission to list these, or leave the namespace out of `--delete`",
+            "ask for permission to list these resources, or leave the namespace out of `--delete`",
         );
     }
     Some(Target::of(found))

@@ -17,9 +17,9 @@ pub fn unrecoverable_part(desired: &Desired, live: &Live, object: &Object) -> Op
         return Some("it cannot be created again, because it is not in the stack file".to_owned());
     }
     if let Some(more) = certificates::other_keys(key, live) {
-        return Some(format!("{more} in it cannot be created again"));
+        return Some(format!("the Secret's data under {more} cannot be created again"));
     }
     let others = set_by_others(object);
     (!others.is_empty())
-        .then(|| format!("the values that {} set in it cannot be created again", others.join(", ")))
+        .then(|| format!("the values that {} set in the Secret cannot be created again", others.join(", ")))
 }

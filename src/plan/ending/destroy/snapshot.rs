@@ -104,7 +104,7 @@ fn obstacle_to_disconnecting(
     } else if has_untested_template(desired, observed) {
         cannot_restart(
             "no responding member runs the current pod template",
-            "first run `apply`; if the last rollout failed, revert that change in the stack file before you do",
+            "first run `apply` (after reverting the last change to the stack file, if its rollout failed)",
         )
     } else if !can_be_disconnected(desired, &observed.live) {
         // Without a StatefulSet, nothing can tell the members to listen elsewhere.
@@ -120,8 +120,8 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
         let pod = &known.name;
 let node = known.silent_node()?;
         Some(format!(
-            "{pod} cannot be stopped while {node} does not answer, so the run will stall before the snapshot: first bring \
-             {node} back, or delete it if it is gone for good"
+            "{pod} cannot be stopped while {node} does not answer, so the run will stall before the snapshot: \
+             first bring {node} back, or delete the node if it is gone for good"
         ))
     })
 }
@@ -213,8 +213,8 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Strin
         ))
     } else {
         Err(format!(
-            "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this where \
-             the file is, {restart_advice}, or delete the data without checking that snapshot: \
+            "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this command on \
+             the machine that has the file, {restart_advice}, or delete the data without checking that snapshot: \
              `--skip-snapshot`"
         ))
     }
