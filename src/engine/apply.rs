@@ -282,7 +282,8 @@ where
             Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
             None if is_slow && planned.desired.stack.hibernate => {
                 events(note(
-                    "a pod can use the bucket; no member was tested, because the stack is hibernating",
+                    "a pod can access the bucket, but the connection to etcd was not tested because the \
+                     stack is hibernating",
                 ));
             }
             None if is_slow => events(note("the backup has passed its test")),

@@ -68,7 +68,7 @@ pub enum Unreadable {
     #[error("it is not a saved plan: {0}")]
     NotAPlan(String),
     /// The file has a newer format version than this release can read.
-    #[error("it is a saved plan of format {0}, but this version only reads formats up to {FORMAT_VERSION}")]
+    #[error("the plan was saved in format {0}, but this version only reads formats up to {FORMAT_VERSION}")]
     Newer(String),
     /// The file was truncated or edited.
     #[error("it is damaged: {0}")]

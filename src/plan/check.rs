@@ -34,10 +34,12 @@ mod room;
 
 pub use permissions::permissions;
 
-const NO_DEFAULT_CLASS: &str = "the cluster has no default StorageClass, and the stack file names none";
+const NO_DEFAULT_CLASS: &str =
+    "the cluster has no default StorageClass, and the stack file does not specify a class";
 
-const SHARE_NODES_HELP: &str = "unless nodes are added, `apply` stops at the first member without one. With `nodes = \
-                           \"preferred\"` under `[placement]`, members can share a node";
+const SHARE_NODES_HELP: &str = "unless nodes are added, `apply` will stop at the first member that cannot \
+     be scheduled. To let members share a node, set `nodes = \"preferred\"` \
+     under `[placement]`";
 
 /// A check's result and, if it blocks the plan, the reason.
 type Checked = (Check, Option<Blocked>);
@@ -194,13 +196,13 @@ fn check_node_count(given: Given<'_>) -> Check {
     if desired.needs_a_node_each() && usable < members {
         let detail = match members {
             1 => detail,
-            _ => format!("{detail}, but {members} members need one each"),
+            _ => format!("{detail}, but {members} members each need their own node"),
         };
         return if desired.stack.placement.autoscaler {
             Check::new(
                 Check::NODES,
                 Outcome::Unchecked,
-                format!("{detail}; the autoscaler has to add the rest"),
+                format!("{detail}; the autoscaler has to add the missing nodes"),
             )
         } else {
             Check::new(Check::NODES, Outcome::Fail, detail)

@@ -312,8 +312,9 @@ impl Comparison {
             }
             Some(found) => self.template = Template::after(change, found, after, given.removals),
             None if given.bootstrapped => {
-                change.notes =
-                    vec!["for the recorded members; their data and any running pods are kept".to_owned()];
+                change.notes = vec![
+                    "recreated for the existing members; their data and any running pods are kept".to_owned(),
+                ];
             }
             None => {}
         }
@@ -421,7 +422,10 @@ impl Comparison {
         } else if let Some(url) = given.recorded_urls().find(moves) {
             self.block(
                 Code::Immutable,
-                format!("the members' addresses would change, but their data still has the old ones, such as {url}"),
+                format!(
+                    "the members' addresses would change, but etcd's stored member list still has the old \
+                     addresses, such as {url}"
+                ),
                 "undo the change to `[inherited]`: its `peer_service` is part of every member's address",
             );
         }
@@ -436,7 +440,8 @@ impl Comparison {
             self.block(
                 Code::OtherDataFolder,
                 format!(
-                    "`inherited.data_dir` would change from `{live}` to `{wanted}`, where no member has data"
+                    "`inherited.data_dir` would change from `{live}` to `{wanted}`, so members would not \
+                     find their data"
                 ),
                 &format!("set `inherited.data_dir` to \"{live}\""),
             );

@@ -57,7 +57,10 @@ pub(super) async fn check(
         }
         if is_last {
             if let Some(unknown) = describe_matching(None) {
-                note(format!("make sure that this is not the source: {unknown}"));
+                note(format!(
+                    "an unidentified server responds at a source endpoint. Check that it is not the \
+                     source cluster: {unknown}"
+                ));
             }
             return;
         }
@@ -67,11 +70,12 @@ pub(super) async fn check(
 
 fn report_running_source(report: &mut Report, old: &str) {
     let reason = format!(
-        "the source runs again: {old}. Its clients read stale data, and still hold locks that have expired \
-         in this stack"
+        "the source cluster is running again: {old}. Its clients read stale data, and still hold locks \
+         that have expired in this stack"
     );
-    let help = "stop the source permanently, and whatever restarts it. The move is finished, and this stack has the \
-                newest data: do not go back, and do not disarm the source's alarm";
+    let help = "stop the source permanently, and disable whatever restarts it. The move is finished, and \
+         this stack has the newest data. Do not switch clients back to the source, and do not \
+         disarm the source's alarm";
     if let Outcome::Stopped { details, .. } = &mut report.outcome {
         return details.extend([reason, help.to_owned()]);
     }

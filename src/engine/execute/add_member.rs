@@ -137,7 +137,7 @@ impl<W: World> Run<'_, W> {
         });
         let Err(leader_index) = caught_up.await? else { return Ok(()) };
         let reason = format!(
-            "{name} has made no progress for {} s: entry {highest_applied} of {leader_index}",
+            "{name} has made no progress for {} s: it is stuck at Raft entry {highest_applied} of {leader_index}",
             STALL_TIMEOUT.as_secs()
         );
         Err(self.gave_up(ordinal, reason).await)
@@ -169,7 +169,7 @@ impl<W: World> Run<'_, W> {
                 Some(format!("it reports a different member ID: {}", status.member_id))
             }
             Ok(status) if status.raft_applied_index >= index => None,
-            Ok(_) => Some(format!("entry {index} did not reach it within {} s", KEEPS_UP.as_secs())),
+            Ok(_) => Some(format!("it did not apply Raft entry {index} within {} s", KEEPS_UP.as_secs())),
             Err(failure) => Some(failure.to_string()),
         })
     }

@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
                 Ok(self.world.run_in(ordinal, container, script).await?)
             }
             Some(Armed::Unknown { command }) => Err(Halt::because(format!(
-                "`{}` runs {} before it stops, which may take its member out of the cluster",
+                "`{}` has a preStop hook ({}) that may remove the member from etcd",
                 pod.name,
                 backquoted(command)
             ))),

@@ -237,7 +237,7 @@ impl<W: World> Run<'_, W> {
         };
         if status.member_id != member.id {
             return Err(Halt::because(format!(
-                "{name} came back as member {}, but etcd lists {}: its data is not the same as before",
+                "{name} restarted with member ID {}, but etcd lists it as {}, so it no longer has its original data",
                 status.member_id, member.id
             )));
         }

@@ -239,7 +239,8 @@ fn restart_risk_without_quorum(
     let name = &pod.name;
     if pod.ready || is_responsive {
         return Some(format!(
-            "`{name}` answers now, but without a quorum it would not answer after a restart"
+            "`{name}` is still responding, but would stop responding if it restarted while the cluster \
+             has no quorum"
         ));
     }
     match (node?, &pod.node) {

@@ -121,7 +121,8 @@ impl<W: World> Run<'_, W> {
             ));
         }
         let reason = format!(
-            "the other members may not carry on without {name}: {straggler} did not follow the new leader within {} s",
+            "the other members may lose quorum without {name}: {straggler} did not follow the new leader \
+             within {} s",
             FOLLOW_TIMEOUT.as_secs()
         );
         Err(Halt::Stopped { reason, details })

@@ -48,7 +48,7 @@ impl<W: World> Run<'_, W> {
                 names.join(", ")
             ),
             details: vec![
-                "no member has been upgraded, and the mark does no harm on 3.5".to_owned(),
+                "no member has been upgraded, and the affected members keep working on etcd 3.5".to_owned(),
                 format!("set `cluster.version` back to its 3.5 release and {next}, then upgrade again"),
                 "see \"Before etcd 3.6\" in docs/migrating.md".to_owned(),
             ],

@@ -99,7 +99,10 @@ impl<W: World> Run<'_, W> {
         let began = self.world.now();
         let pod = self.moving(async |world| world.try_source(cluster_id, pod).await).await??;
         let seconds = self.world.now().duration_since(began).as_secs();
-        self.note(format!("the trial restore took {seconds} s. Writes should pause for less than that, plus the time to stop the source"));
+        self.note(format!(
+            "the trial restore took {seconds} s. Expect writes to be blocked for up to that long, plus \
+             the time it takes to stop the source cluster"
+        ));
         self.ensure_first_pvc(claim).await?;
         self.start_receiver(&pod).await
     }
@@ -190,14 +193,16 @@ impl<W: World> Run<'_, W> {
             // way to find out.
             self.record_move(self.recorded_move()?.fence, Phase::Fenced, None).await?;
             self.note(
-                "the copy is outdated or missing; the source must be running so that it can be copied again"
+                "the copied data is outdated or missing. The source cluster must be running so that its \
+                 data can be copied again"
                     .to_owned(),
             );
             self.block_source_writes().await?;
             self.copy_source(claim, pod).await?;
         }
         Err(Halt::because(
-            "the source keeps changing: suspend whatever disarms its alarms or changes its users",
+            "the source keeps changing: suspend any job or operator that disarms its alarms or changes \
+             its etcd users",
         ))
     }
 

@@ -114,7 +114,7 @@ impl<W: World> Run<'_, W> {
         if self.names.data_in_pods && newest > saved {
             return stopped(
                 "clients have written since the snapshot was saved",
-                "`etcdctl-stack status FILE` says what to do now",
+                "run `etcdctl-stack status FILE` to see what to do next",
             );
         }
         Ok(())
@@ -132,7 +132,7 @@ impl<W: World> Run<'_, W> {
         // After a restore, the StatefulSet still has the previous cluster's ID. Ignore that ID.
         let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.is_dormant(id)));
         let Some(id) = self.journal.cluster_id.map(|id| id.to_string()).or(annotation) else { return Ok(()) };
-        Err(Halt::because(format!("cluster {id} is recorded, so it can never be bootstrapped again")))
+        Err(Halt::because(format!("this stack already has cluster {id}, so it cannot be bootstrapped again")))
     }
 
     /// Fails unless the StatefulSet's replica count is in `one_of`. A missing StatefulSet counts as zero replicas.

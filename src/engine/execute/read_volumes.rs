@@ -107,7 +107,8 @@ impl<W: World> Run<'_, W> {
         Halt::Stopped {
             reason: format!("the volume of {name} could not be read: {reason}"),
             details: vec![format!(
-                "that volume may have the newest data; only if it is permanently lost, delete PVC {claim} and pod {name}, and apply again"
+                "that volume may have the newest data, so try to recover it first. If the volume is \
+                 permanently lost, delete PVC {claim} and pod {name}, and apply again"
             )],
         }
     }

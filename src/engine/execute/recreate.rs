@@ -102,7 +102,7 @@ impl<W: World> Run<'_, W> {
                 let name = self.names.member(ordinal);
                 let how = if ordinal < members { "does not list it" } else { "lists it" };
                 Err(Halt::because(format!(
-                    "the step was planned for {}, but {name} does not match: etcd {how}",
+                    "the step was planned for {}, but the membership of {name} has changed: etcd {how}",
                     count(members, "member")
                 )))
             }
@@ -167,8 +167,8 @@ impl<W: World> Run<'_, W> {
         let has = claim.capacity.map_or("unknown".to_owned(), |capacity| capacity.to_string());
         Ok(Some(match claim.waits_for_restart() {
             true => format!(
-                "the file system of PVC {name} to grow from {has} to {size}: some drivers do that only \
-                 when the pod restarts, so the next plan includes a restart"
+                "the file system of PVC {name} to grow from {has} to {size}: some storage drivers do not \
+                 resize it until the pod restarts, so the next plan includes a restart"
             ),
             false => format!("the volume of PVC {name} to grow from {has} to {size}"),
         }))

@@ -96,7 +96,7 @@ impl<W: World> Run<'_, W> {
         match (wanted..current).find(listed) {
             None => Ok(()),
             Some(ordinal) => Err(Halt::because(format!(
-                "`{}` now has {} and the step would set {wanted}, but etcd still lists {}",
+                "`{}` now has {} and cannot be scaled down to {wanted}, because etcd still lists {} as a member",
                 self.names.stateful_set(),
                 count(current, "replica"),
                 self.names.member(ordinal)
@@ -127,7 +127,7 @@ impl<W: World> Run<'_, W> {
             // A pod that has outlived its StatefulSet is only adopted, not started.
             if current > 0 || self.pod(ordinal).await?.is_none_or(|pod| pod.terminating) {
                 return Err(Halt::because(format!(
-                    "`{}` would have {}, but etcd does not list {}",
+                    "`{}` cannot be scaled up to {}, because etcd does not list {} as a member",
                     self.names.stateful_set(),
                     count(wanted, "replica"),
                     self.names.member(ordinal)

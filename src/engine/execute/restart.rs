@@ -241,7 +241,7 @@ impl<W: World> Run<'_, W> {
             // status says that it exited. Deleting the pod would lose the entries that the process has acknowledged.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
             Some(pod) if has_exited(&pod) || self.lacks_its_volume(&pod) => {
-                self.say(format!("{name} to start again, now that it may join"));
+                self.say(format!("{name} to restart, now that it has been added to etcd"));
                 self.disarm_stop_hook(ordinal).await?;
                 self.delete(&self.names.pod(ordinal), &pod.uid).await
             }

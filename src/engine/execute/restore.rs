@@ -94,7 +94,7 @@ impl<W: World> Run<'_, W> {
         match self.deliver(for_snapshot(pod.clone(), &file.sha256), file, Task::Hold).await {
             Err(Halt::Stopped { reason, mut details }) => {
                 let hint = if self.is_waiting_to_start(&pod.key).await {
-                    "; if that pod cannot run beside the members, add `--stop-first`"
+                    "; if that pod cannot start while the members are running, add `--stop-first`"
                 } else {
                     ""
                 };

@@ -34,9 +34,10 @@ impl<W: World> Run<'_, W> {
                 let name = self.names.member(*voter);
                 let other_name = self.names.member(*other_voter);
                 return Err(Halt::because(format!(
-                    "{name} and {other_name} hold different data up to revision {revision}, and a snapshot covers \
-                     only one member: save both with `etcdctl-stack connect FILE --member {name} -- etcdctl snapshot save \
-                     {name}.db` and the same for {other_name}, then continue with `--skip-snapshot`"
+                    "{name} and {other_name} hold different data up to revision {revision}, and a \
+                     snapshot covers only one member. Save a snapshot with `etcdctl-stack connect FILE \
+                     --member {name} -- etcdctl snapshot save {name}.db`, repeat that command for \
+                     {other_name}, then continue with `--skip-snapshot`"
                 )));
             }
         }

@@ -9,7 +9,7 @@ use crate::value::policy_delay::may_be_filtered;
 /// Returns the words that follow "waiting for".
 pub(super) fn describe(member: &str, failure: &Failure) -> String {
     let error = failure.to_string();
-    let hint = "if this runs in a pod, a NetworkPolicy may be the cause";
+    let hint = "if this tool is running in a pod, a NetworkPolicy may be the cause";
     match error.split_once("from the API server: ") {
         Some((_, cause)) if may_be_filtered(cause) => {
             format!("the API server to accept a new connection ({cause}; {hint}), in order to reach {member}")

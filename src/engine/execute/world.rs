@@ -300,5 +300,5 @@ pub trait World {
 }
 
 fn no_source<T>() -> Result<T, Failure> {
-    Err(Failure::Refused("there is no source to move in".to_owned()))
+    Err(Failure::Refused("there is no source cluster to move data from".to_owned()))
 }

@@ -49,8 +49,8 @@ impl Ended {
     /// Adds a warning that the bootstrap list may still be open. Any outcome but `Failed` becomes
     /// `Disturbed`.
     fn unsealed(self) -> Self {
-        const UNSEALED_WARNING: &str =
-            "the bootstrap list could not be sealed, and may stay open until the next run";
+        const UNSEALED_WARNING: &str = "the bootstrap list could not be sealed, so members without data \
+             may be able to start until the next run";
         match self {
             Ended::Failed(why) => Ended::Failed(format!("{why}; {UNSEALED_WARNING}")),
             Ended::Disturbed(why) => Ended::Disturbed(format!("{why}; {UNSEALED_WARNING}")),

@@ -178,7 +178,11 @@ impl Guard<'_> {
         if lacking.is_empty() {
             return Ok(());
         }
-        Err(Error::Forbidden(format!("a repair is due, but the guard may not {}", lacking.join(", "))).into())
+        Err(Error::Forbidden(format!(
+            "a repair is due, but the guard has no permission to {}",
+            lacking.join(", ")
+        ))
+        .into())
     }
 
     /// Decides again now that no other run can change the stack, and runs the resulting task.
@@ -198,7 +202,7 @@ impl Guard<'_> {
         let only_closes = matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.published.completed);
         if !only_closes {
             for (repair, proof) in &proofs {
-                let message = format!("{proof}. `etcdctl-stack guard pause FILE` stops the repair");
+                let message = format!("{proof}. To stop the repair, run `etcdctl-stack guard pause FILE`");
                 self.publish(&Notice::about(Reason::RepairStarted, *repair, &message)).await;
             }
         }
@@ -218,7 +222,8 @@ impl Guard<'_> {
         }
         self.status.get().count(proofs.into_keys(), ended.label());
         if let (Task::OpenBreaker(repair, reason), Ended::Failed(why)) = (&task, &ended) {
-            let message = format!("{reason}, but its breaker was not opened: {why}");
+            let message =
+                format!("{reason}, but the circuit breaker for this repair could not be opened: {why}");
             self.publish_problem(Notice::about(Reason::RepairBlocked, *repair, &message)).await;
         }
         Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::Immediately })

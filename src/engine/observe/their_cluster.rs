@@ -29,7 +29,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let TheirCluster { stateful_set, services, pods, claims } = found;
     let pod_labels = &stateful_set.body["spec"]["template"]["metadata"]["labels"];
     if pod_labels.get(STACK_LABEL).is_some() {
-        return Err("this tool created it, so there is a stack file for it already".to_owned());
+        return Err("the cluster was created by this tool, so it already has a stack file".to_owned());
     }
     let starts = reader.their_options(&stateful_set).await.map_err(|error| error.to_string())?;
     let stateful_set = as_started(stateful_set, &starts)?;

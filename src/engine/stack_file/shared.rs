@@ -58,7 +58,8 @@ fn root(folder: &Path) -> (PathBuf, Unusable) {
         return (repository.to_owned(), outside);
     }
     let here = fs::canonicalize(".").ok().filter(|here| folder.starts_with(here));
-    let help = "without a Git repository, run the command in a folder that contains both files";
+    let help =
+        "if the files are not in a Git repository, run the command in a folder that contains both files";
     (here.unwrap_or_else(|| folder.to_owned()), Unusable::new("it is outside the current folder", help))
 }
 

@@ -25,7 +25,7 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
         return text + "No drift: the stack was destroyed. `apply` creates it again.\n";
     }
     if drift.is_none() {
-        return text + "No drift: its objects and members are as the last apply left them.\n";
+        return text + "No drift: no objects or members have changed since the last apply.\n";
     }
     text.push('\n');
     text.push_str(&drifted_objects(drift, style));

@@ -95,7 +95,7 @@ pub(crate) fn report_with(
         }
         Outcome::Completed => {
             let first = style.good(&format!("{}: {}, as approved. ", wording.done, count(*done, "step")));
-            (style.wrap(&first, 2, "What is left needs a new plan."), Some(wording.resume))
+            (style.wrap(&first, 2, "The remaining changes need a new plan."), Some(wording.resume))
         }
         Outcome::Interrupted => {
             let first = style.mind("Interrupted between two steps: ");
@@ -153,7 +153,7 @@ pub(super) fn recovery_options(way_back: Option<WayBack>, resume: &str) -> Vec<(
         None => None,
         Some(WayBack::Abandon) => Some(("To start the members with their previous data", " --abandon")),
         Some(WayBack::Previous) => Some((
-            "To return to the previous data, which gives up any writes since the restore",
+            "To return to the previous data and discard all writes made since the restore",
             " --restore previous --allow-downtime --allow-rollback",
         )),
         Some(WayBack::Revert) => {

@@ -90,7 +90,7 @@ fn backup_pod_facts(what: &str, pod: &Value) -> Vec<Fact> {
         secret.map(|name| format!("takes its environment variables from Secret `{name}`")),
         pod["serviceAccountName"].as_str().map(|name| format!("runs as ServiceAccount `{name}`")),
         flag("--keep=").map(|keep| format!("deletes older snapshots, keeping {keep}")),
-        flag("--continuous=").map(|_| "verifies the change log, and deletes its old parts".to_owned()),
+        flag("--continuous=").map(|_| "verifies the change log, and deletes its old segments".to_owned()),
     ];
     facts.into_iter().flatten().map(|text| fact("", text)).collect()
 }

@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// Explains why an incomplete plan must be followed by another plan.
-const REPLAN_REASON: &str = "any remaining changes can only be planned once these steps are done.";
+const REPLAN_REASON: &str = "any remaining changes cannot be planned until these steps are done.";
 
 /// The context needed to render a plan, as text or as JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

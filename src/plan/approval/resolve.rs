@@ -238,7 +238,7 @@ fn check_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Resul
         Some(member) if member.peer_urls.iter().all(|url| desired.names.ordinal_of(url).is_none()) => Ok(()),
         Some(member) => refuse(
             format!("member {id} is {}, which belongs to this stack", member.name),
-            "lower `members` to remove the last one, or use `--replace` with its name",
+            "lower `members` to remove the highest-numbered member, or pass this member's name to `--replace`",
         ),
         None => refuse(format!("etcd lists no member {id}"), "`etcdctl member list` shows the member IDs"),
     }

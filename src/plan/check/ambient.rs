@@ -28,10 +28,10 @@ pub fn warning(desired: &Desired, live: &Live) -> Option<String> {
         .any(|policy| isolates(policy, "Ingress", labels) && !keep_out(&[policy], TUNNEL_PORT, member));
     (has_policy_in_ambient_mode(desired, live) && !is_open).then(|| {
         format!(
-            "the members are in Istio's ambient mode, where traffic from peers and clients in the mesh arrives on \
-             port {TUNNEL_PORT}, and `network.policy` does not allow that port. Set `\"{MODE}\" = \"none\"` under \
-             `[pod.labels]`, or add a NetworkPolicy that allows port {TUNNEL_PORT}, through which all of the \
-             members' ports can be reached"
+            "the members are in Istio's ambient mode, so mesh traffic from peers and clients arrives on \
+             port {TUNNEL_PORT}, but `network.policy` does not allow that port. Set `\"{MODE}\" = \
+             \"none\"` under `[pod.labels]`, or add a NetworkPolicy that allows port {TUNNEL_PORT}. That \
+             port is a tunnel, so allowing it exposes all of the members' ports"
         )
     })
 }

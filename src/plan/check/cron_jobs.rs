@@ -37,9 +37,12 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Stri
         } else if let Lookup::Failed(why) = &observed.live.limit_ranges
             && limit_range::can_fit(message)
         {
-            warnings.push(format!("{reason}. Their resources could not be raised to fit: {why}"));
+            warnings.push(format!(
+                "{reason}. The pods' resources were not adjusted, because the namespace's LimitRanges \
+                 could not be read: {why}"
+            ));
         } else {
-            warnings.push(format!("{reason}. Its Jobs will not run until the namespace admits them"));
+            warnings.push(format!("{reason}. The CronJob will not run until its pods pass admission"));
         }
     }
     blocked

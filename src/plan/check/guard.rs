@@ -30,7 +30,7 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     let resume = "`etcdctl-stack guard resume FILE`";
     let pause = live.paused(now).map(|pause| {
         format!(
-            "the guard is paused until {}, by {}: {resume} ends the pause",
+            "the guard is paused until {}, by {}. To end the pause now, run {resume}",
             time(pause.until),
             inert(&pause.by)
         )
@@ -39,7 +39,7 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     let breakers = breakers.map(|(repair, breaker)| {
         let at = time(breaker.at);
         let reason = inert(&breaker.reason);
-        format!("the guard has stopped `{repair}` at {at}, because {reason}; {resume} allows it again")
+        format!("the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run {resume}")
     });
     pause
         .into_iter()
@@ -65,11 +65,14 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
         return None;
     }
     let consequence = if live.volumes.found().is_some_and(|volumes| are_statically_provisioned(volumes)) {
-        "This stack's volumes have no provisioner, so the guard will never repair an empty one"
+        "This stack's volumes have no provisioner, so the guard will never repair an empty volume"
     } else {
-        "The guard only reports any other empty volume"
+        "The guard reports other empty volumes but does not repair them"
     };
-    Some(format!("{EMPTY_VOLUME_RULE}. {consequence}; `status` then shows how to replace the member"))
+    Some(format!(
+        "{EMPTY_VOLUME_RULE}. {consequence}. If a volume is not repaired, run `status` to see how to \
+         replace the member"
+    ))
 }
 
 /// Warns if the guard lacks the cluster-wide list permissions that its repairs will need.
@@ -80,13 +83,14 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String>
     let grant = how_to_grant(&desired.names);
     match &live.guard_view {
         ClusterView::Lacks(lacks) => Some(format!(
-            "the guard cannot repair {repairs}, because it may not list {}. {grant}",
+            "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
             lacks.join(", ")
         )),
         // Only warn when the repair is first enabled. Otherwise, a user who may not check the guard's permissions
         // would see this in every plan.
         ClusterView::Unknown(why) if is_newly_allowed(desired, live) => Some(format!(
-            "the guard only repairs {repairs} if it may list nodes and volumes, which was not checked ({why}). {grant}"
+            "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
+             could not be checked ({why}). {grant}"
         )),
         _ => None,
     }
@@ -116,8 +120,8 @@ fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<S
         let namespace = &desired.names.namespace;
         let name = &key.name;
         format!(
-            "the guard repairs nothing: its pod does not run, or it has stood down. \
-             `kubectl -n {namespace} logs deployment/{name}` says why"
+            "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
+             {namespace} logs deployment/{name}` to see why"
         )
     })
 }

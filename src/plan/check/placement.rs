@@ -156,7 +156,7 @@ fn violates_topology_spread(
     let mut rules = items(&spec["topologySpreadConstraints"]).filter(|rule| {
         rule["whenUnsatisfiable"] != "ScheduleAnyway" && selects_members(desired, &rule["labelSelector"])
     });
-    rules.any(exceeds_max_skew).then_some("where members would be spread unevenly")
+    rules.any(exceeds_max_skew).then_some("excluded by a topology spread constraint")
 }
 
 fn lacks_free_volume(

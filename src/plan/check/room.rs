@@ -38,11 +38,13 @@ pub fn for_replacement(
     };
     if placement::room(desired, live, ordinal, replicas, true).is_ok() {
         let detail = format!(
-            "the only free volume for {member} is its own, and the data on it has to be deleted first"
+            "the only free volume for {member} is the volume it uses now, so the data on that volume has \
+             to be deleted first"
         );
         return unchecked(Check::NODES, detail);
     }
-    let help = "the old member cannot come back once it is removed, so first bring a node back, add one, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
+    let help = "removing the old member cannot be undone, so its replacement needs a node. First bring a \
+         node back, add a node, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
     report_no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
 }
 
@@ -93,7 +95,8 @@ fn report_no_node(
     let why = why.join("; ");
     if new_node_helps && given.desired.stack.placement.autoscaler {
         warnings.push(format!(
-            "no node can run {subject} now ({why}): it stays down until the autoscaler adds one, and `apply` waits for that"
+            "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
+             autoscaler to add a node"
         ));
         return unchecked(Check::NODES, autoscaler_detail(subject));
     }

@@ -60,7 +60,8 @@ impl Comparison {
             fields.iter().flat_map(|field| keys(key.kind, field)).map(|key| format!("`{key}`")).collect();
         let what = if named.is_empty() { "the stack file".to_owned() } else { named.join(" or ") };
         let help = &format!(
-            "change {what} so that the server accepts it, or use kubectl to undo what someone else set"
+            "change {what} so that the API server accepts the object. If someone else's change caused the \
+             error, revert that change with kubectl"
         );
         let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
         let reason = format!("the API server rejects `{key}`{fields}: {message}");

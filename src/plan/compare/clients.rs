@@ -42,7 +42,9 @@ impl Comparison {
         self.blocked.extend(tool_lockout_reason(given));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
             self.warnings.push(
-                "clients will need no certificate: anyone who can reach the members can connect".to_owned(),
+                "client certificates will no longer be required: anyone who can reach the members can \
+                 connect"
+                    .to_owned(),
             );
         }
         if let Some(port) = live_port(given.desired, &given.observed.live, "client")
@@ -58,19 +60,22 @@ impl Comparison {
             // etcd 3.4 and older cannot reliably serve TLS and plaintext on one port.
             let upgrade =
                 if given.desired.stack.version.is_on_the_way() { "upgrade to etcd 3.5. Then " } else { "" };
-            return self.blocked.push(Blocked::because(
+            return self.blocked.push(
+                Blocked::because(
                     Code::ClientsCutOff,
-                    "`[tls.client]` would cut off every client: there is no way to connect both before and \
-                     after the change",
+                    "`[tls.client]` would cut off every client: no client configuration works with both \
+                     the old and the new setting",
                     format!(
-                        "first {upgrade}apply a TLS mode with `accept_plain = true`, move the clients, and then apply \
-                         the mode that you want"
+                        "first {upgrade}apply a TLS mode with `accept_plain = true`, reconfigure the \
+                         clients, and then apply the mode that you want"
                     ),
-                ).about("tls.client"));
+                )
+                .about("tls.client"),
+            );
         }
         let how: Vec<String> = refused.into_iter().map(ToString::to_string).collect();
         self.warnings.push(format!(
-            "members will refuse clients that connect {}: check that none are left",
+            "members will refuse clients that connect {}: check that no client still connects that way",
             how.join(" or ")
         ));
     }
@@ -84,7 +89,8 @@ impl Comparison {
         let is_same = |found: &Object| found.body["spec"]["ingress"] == policy.body["spec"]["ingress"];
         if serves && !live.object(&policy.key).is_some_and(is_same) {
             self.warnings.push(
-                "only clients in `network.allow_clients` will be able to connect: check that none are missing"
+                "only clients in `network.allow_clients` will be able to connect: check that all of your \
+                 clients are listed"
                     .to_owned(),
             );
         }
@@ -99,11 +105,11 @@ fn dropped_ca_reason(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
         Blocked::because(
             Code::ClientsCutOff,
             format!(
-                "the members accept client certificates from {}, but would not after the adoption",
+                "the members accept client certificates from {}, but would reject them after the adoption",
                 backquoted(lost)
             ),
-            "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` has that CA, and \
-             the one that signed the members' certificate",
+            "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` contains both that \
+             CA and the CA that signed the members' certificate",
         )
         .about("tls.existing")
     })
@@ -120,7 +126,8 @@ fn tool_lockout_reason(given: Given<'_>) -> Option<Blocked> {
     (stays_on && !can_log_in(given.desired)).then(|| {
         Blocked::because(
             Code::ClientsCutOff,
-            "auth is enabled, so members that check no certificates would refuse this tool",
+            "this tool would be locked out: auth is enabled and the tool logs in with a client \
+             certificate, but members would not check client certificates",
             format!("keep `tls.client.mode = \"mutual\"`, {help}"),
         )
         .about("tls.client")

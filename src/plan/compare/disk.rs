@@ -41,8 +41,8 @@ impl Comparison {
 fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
     let key = format!("resources.limits.{DISK}");
     let limit = desired.stack.evicting_disk_limit()?;
-    let help = format!("remove it, or raise it to {}", desired.stack.lowest_disk_limit());
-    let reason = eviction_reason(&format!("`{key}` limits the disk of each member to {limit}"), help);
+    let help = format!("remove the limit, or raise it to {}", desired.stack.lowest_disk_limit());
+    let reason = eviction_reason(&format!("`{key}` limits each member's ephemeral storage to {limit}"), help);
     Some(reason.about(&key))
 }
 
@@ -52,26 +52,30 @@ fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Bl
     let lowest = desired.stack.lowest_disk_limit();
     // Some platforms replace the limit with the request.
     let table = if stack.resources.limits.contains_key(DISK) { "requests" } else { "limits" };
-    let help =
-        format!("set `{table}.{DISK} = \"{lowest}\"` under `[resources]`, or keep the data on volumes");
+    let help = format!("set `{table}.{DISK} = \"{lowest}\"` under `[resources]`, or store the data on PVCs");
     let spec = match response {
         Proposal::Accepted { object, .. } => &object.body["spec"],
         Proposal::Rejected { message, .. } if message.contains(&format!("equal to {DISK} limit")) => {
             return Some(eviction_reason(
-                "admission limits the disk of each member to less than it requests",
+                "a LimitRange or admission webhook sets each member's ephemeral-storage limit below its request",
                 help,
             ));
         }
         _ => return None,
     };
     if let Some(limit) = pod_limit(spec).filter(|limit| *limit < lowest) {
-        return Some(eviction_reason(&format!("admission limits the disk of each member to {limit}"), help));
+        return Some(eviction_reason(
+            &format!(
+                "a LimitRange or admission webhook sets each member's ephemeral-storage limit to {limit}"
+            ),
+            help,
+        ));
     }
     let is_added = data_folder_limit(stack, &desired.pod.body["spec"]).is_none();
     let limit = data_folder_limit(stack, spec).filter(|limit| is_added && *limit < lowest)?;
     Some(eviction_reason(
-        &format!("admission gives the members' data a `sizeLimit` of {limit}"),
-        "exempt their pods from the policy that adds it, or keep the data on volumes".to_owned(),
+        &format!("an admission webhook or policy gives each member's data volume a `sizeLimit` of {limit}"),
+        "exempt the members' pods from the policy that adds the limit, or store the data on PVCs".to_owned(),
     ))
 }
 

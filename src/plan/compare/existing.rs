@@ -77,7 +77,8 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
         return unusable(format!("the certificate {}", end(left)), "renew it");
     }
     if signer_left < 0 {
-        let help = "add the renewed CA to the trusted ones; with cert-manager, renew the CA first, then this certificate";
+        let help = "add the renewed CA to the trusted CA bundle. If you use cert-manager, renew the CA \
+             first and then this certificate";
         return unusable(format!("its CA {}", end(signer_left)), help);
     }
     require_suitable_usage(given, key, facts, sides)?;
@@ -87,8 +88,8 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
         && let Some(host) = uncovered_address(given, facts)
     {
         warnings.push(format!(
-            "the certificate in `{key}` is not for {host}, so clients that use `service.advertised_address` \
-             will reject it: add that name"
+            "the certificate in `{key}` is not valid for {host}, so clients that use \
+             `service.advertised_address` will reject it: add that host to the certificate's SANs"
         ));
     }
     if signer_left < left.min(RENEWAL_OVERDUE_DAYS) {
@@ -97,7 +98,7 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
     if left < RENEWAL_OVERDUE_DAYS
         && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
     {
-        warnings.push(format!("the certificate in `{key}` {}, and nobody has renewed it", end(left)));
+        warnings.push(format!("the certificate in `{key}` {}, and has not been renewed", end(left)));
     }
     Ok(warnings)
 }
@@ -116,15 +117,19 @@ fn require_suitable_usage(
             "issue it with the usages `server auth` and `client auth`",
         ),
         Usage::Server if is_ours && given.desired.checks_certificates() => unusable(
-            "this tool uses the certificate as a client, but it is only for servers",
+            "this tool connects to etcd with the certificate, but the certificate does not allow client \
+             authentication",
             "add the usage `client auth`, or name a client certificate in `operator_secret`",
         ),
         Usage::Client if sides.contains(&Side::Client) => unusable(
-            "members present the certificate to clients, but it is not for servers",
+            "members present the certificate to clients, but the certificate does not allow server authentication",
             "add the usage `server auth`",
         ),
         _ if is_ours && facts.subject != ROOT && uses_auth(given) => unusable(
-            format!("its common name must be `{ROOT}`, because this tool uses it and auth is enabled"),
+            format!(
+                "the certificate's common name must be `{ROOT}`, because auth is enabled and this tool \
+                 logs in with the certificate"
+            ),
             format!("issue a client certificate for `{ROOT}`, and name its Secret in `operator_secret`"),
         ),
         _ => Ok(()),
@@ -164,8 +169,9 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
     };
     (desired.accepts_other_peers() && desired.stack.network.is_none()).then(|| {
         format!(
-            "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also signs for \
-             other workloads, they can pose as members: to keep them out, {advice}",
+            "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
+             certificates to other workloads, those workloads can pose as members. To prevent that, \
+             {advice}",
             provided.secret
         )
     })

@@ -26,8 +26,9 @@ pub fn lower_memory_limit(desired: &Desired) -> Option<String> {
     let lower = stack.limit_without_tiny_values(stack.etcd.quota)?;
     (lower < *limit).then(|| {
         format!(
-            "the memory limit of {limit} is a default. `limits.memory = \"{lower}\"` under `[resources]` is enough \
-             for values of 200 bytes or more"
+            "the memory limit of {limit} is a default, sized for a database of very small values. If your \
+             etcd values are 200 bytes or larger, you can set `limits.memory = \"{lower}\"` under \
+             `[resources]`"
         )
     })
 }

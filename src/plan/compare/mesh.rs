@@ -28,8 +28,8 @@ impl Comparison {
             return;
         }
         let reason = format!(
-            "members would reject each other: {}'s sidecar passes connections on from {}, which is not in \
-             their peer certificate",
+            "members would reject each other: {}'s sidecar makes connections appear to come from {}, and \
+             that address is not in the peer certificate",
             mesh.name, SIDECAR_ADDRESSES[0]
         );
         match injected {
@@ -37,7 +37,8 @@ impl Comparison {
                 .blocked
                 .push(Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).about("tls.peer")),
             None => self.warnings.push(format!(
-                "labels request a sidecar for each new pod. If it is injected, {reason}. To prevent that, {}",
+                "namespace or pod labels enable sidecar injection. If a sidecar is injected, {reason}. To \
+                 prevent that, {}",
                 sidecar_help(given, mesh)
             )),
         }
@@ -47,8 +48,9 @@ impl Comparison {
         let is_job = |change: &Change| change.key.kind == Kind::CronJob && desired.has(&change.key);
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
             self.warnings.push(format!(
-                "the pods of CronJobs run outside the mesh: if {} requires its own mutual TLS, exempt port {} of \
-                 the members, or set `pod.sidecars_in_jobs = true` if the mesh uses native sidecars",
+                "CronJob pods run outside the mesh, so they cannot reach etcd if {} enforces mutual TLS. \
+                 In that case, exempt port {} of the members, or set `pod.sidecars_in_jobs = true` if the \
+                 mesh uses native sidecars",
                 mesh.name, desired.stack.ports.client
             ));
         }
@@ -73,10 +75,9 @@ fn sidecar_help(Given { desired, .. }: Given<'_>, mesh: &Mesh) -> String {
     let [v4, v6] = SIDECAR_ADDRESSES;
     let add = match &desired.stack.tls.existing.peer {
         None => format!("set `extra_ip_addresses = [\"{v4}\", \"{v6}\"]` under `[tls.peer]`"),
-        Some(provided) => format!(
-            "have the addresses {v4} and {v6} added to the certificate in `Secret/{}`",
-            provided.secret
-        ),
+        Some(provided) => {
+            format!("add the addresses {v4} and {v6} to the certificate in `Secret/{}`", provided.secret)
+        }
     };
     let off = if desired.stack.version.is_before_3_5() {
         ""

@@ -22,8 +22,9 @@ impl Comparison {
         let is_ours = running.is_some_and(|set| set.label(STACK_LABEL).is_some());
         if is_ours && before == Some(0) && wanted.run_as_user != 0 && desired.claim.is_some() {
             self.warnings.push(
-                "members will no longer run as root. If their volumes ignore `fsGroup`, as `hostPath` and most \
-                 NFS volumes do, they cannot read their data: keep `pod.run_as_user = 0` there"
+                "members will no longer run as root. They will be unable to read their data on volumes \
+                 that ignore `fsGroup`, such as `hostPath` and most NFS volumes. If you use such volumes, \
+                 keep `pod.run_as_user = 0`"
                     .to_owned(),
             );
         }
@@ -37,8 +38,9 @@ impl Comparison {
         {
             // OpenShift admits the dry run using the caller's permissions, which the StatefulSet's pods will not have.
             self.warnings.push(format!(
-                "OpenShift rejects pods that run as user {}, unless their service account may use that ID: \
-                 set `platform_ids = true` under `[pod]`, without `run_as_user` and `fs_group`",
+                "OpenShift rejects pods that run as user {}, unless their service account is allowed to \
+                 use that UID: set `platform_ids = true` under `[pod]`, and remove `run_as_user` and \
+                 `fs_group`",
                 wanted.run_as_user
             ));
         }
@@ -54,7 +56,7 @@ fn has_run_as_user(pod: &Object) -> bool {
 fn unassigned_user_reason() -> Blocked {
     Blocked::because(
         Code::PodRefused,
-        "members would not start: `pod.platform_ids` is set, but this cluster assigns no user to their pods",
+        "members would not start: `pod.platform_ids` is set, but this cluster does not assign a UID to their pods",
         "remove `pod.platform_ids`",
     )
     .about("pod.platform_ids")

@@ -103,7 +103,8 @@ impl LiveWorld {
             if why.is_none() {
                 drop(self.writer.record_backup_test(&self.names, None).await);
                 return Some(format!(
-                    "the backup was not fully tested, because {OLDER_IMAGE}: push an image of this release"
+                    "the backup was not fully tested, because {OLDER_IMAGE}: push an image that matches \
+                     this version of etcdctl-stack"
                 ));
             }
         } else if let Some(why) = &mut why
@@ -152,7 +153,8 @@ impl LiveWorld {
         {
             if Instant::now() > end {
                 return Err(refused(format!(
-                    "snapshots work, but the streamer is not Ready: `kubectl -n {} logs deployment/{} --all-pods` says why",
+                    "snapshots work, but the streamer is not Ready: run `kubectl -n {} logs deployment/{} \
+                     --all-pods` to see why",
                     names.namespace, key.name
                 )));
             }

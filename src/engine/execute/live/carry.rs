@@ -110,7 +110,7 @@ impl LiveWorld {
             match stored {
                 Ok(location) => {
                     report(Update::Note(format!(
-                        "the snapshot had to go through this machine, which keeps a copy: {local_path}"
+                        "the snapshot was uploaded from this machine, and a local copy remains: {local_path}"
                     )));
                     return Ok(location);
                 }
@@ -122,7 +122,7 @@ impl LiveWorld {
         }
         detour.leave_here(&local_path);
         report(Update::Note(
-            "the snapshot cannot get into the bucket, so it stays on this machine".to_owned(),
+            "the snapshot cannot be uploaded to the bucket, so it stays on this machine".to_owned(),
         ));
         Ok(Location::Local(saved.path.clone()))
     }

@@ -92,7 +92,7 @@ impl LiveWorld {
         match pki::facts(certificate.as_bytes(), None, None) {
             Ok(facts) if facts.subject == ROOT => Ok(()),
             Ok(facts) => Err(Failure::Refused(format!(
-                "`{}` is for the user {}, not for `{ROOT}`",
+                "the certificate in `{}` is for the user {}, but must be for `{ROOT}`",
                 self.names.operator_secret(),
                 backquoted(&facts.subject)
             ))),

@@ -110,7 +110,9 @@ impl LiveWorld {
     /// called.
     pub(super) fn pods(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
-        let desired = desired.ok_or_else(|| refused("this run was not given its stack"))?;
+        let desired = desired.ok_or_else(|| {
+            refused("cannot run snapshot pods, because this run was started without a stack configuration")
+        })?;
         Ok(Source { reader: self.reader.clone(), writer: self.writer.clone(), desired })
     }
 

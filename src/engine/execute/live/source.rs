@@ -36,7 +36,7 @@ use crate::{
 pub(crate) type Person = Box<dyn Fn(Question) -> BoxFuture<'static, Result<(), String>> + Send + Sync>;
 
 const DIFFERENT_DATA: &str =
-    "the members of the source have different data: `etcdctl endpoint hashkv` shows which";
+    "the members of the source cluster have different data: run `etcdctl endpoint hashkv` to compare them";
 
 impl LiveWorld {
     /// Returns the source cluster, as configured by `ETCDCTL_ENDPOINTS` and the related variables.
@@ -138,7 +138,9 @@ impl LiveWorld {
         question: Question,
         fence: Fence,
     ) -> Result<Vec<Position>, Failure> {
-        let person = self.person.as_ref().ok_or_else(|| refused("nobody is there to stop the source"))?;
+        let person = self.person.as_ref().ok_or_else(|| {
+            refused("cannot stop the source cluster: this run has no interactive prompt and no stop command")
+        })?;
         let source = self.move_source()?;
         let mut seen = Vec::new();
         let has_changed =
@@ -149,7 +151,8 @@ impl LiveWorld {
                     seen.extend(source.position(fence.cluster_id).await);
                     seen.dedup();
                     if has_changed(&seen) {
-                        let what = "the source has changed since the copy: do not stop it yet. At a prompt, press Enter";
+                        let what = "the source cluster has changed since it was copied, so do not stop it \
+                             yet. If a prompt is waiting, press Enter to copy it again";
                         report(Update::Note(what.to_owned()));
                     }
                 }
