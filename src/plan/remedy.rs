@@ -162,8 +162,7 @@ fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
     let desired = given.desired;
     let live = &given.observed.live;
     let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
-    let purpose =
-        "takes the stack back from the backup tool that has restored it, with the data that it has now";
+    let purpose = "adopts the objects that a backup tool has restored, and keeps the cluster's current data";
     (is_due && given.roster.has_quorum()).then(|| {
         let replace = given.roster.members().filter(|known| known.is_voter() && known.cannot_start_again());
         let replace = replace.map(|known| known.name.clone()).collect();
@@ -204,8 +203,9 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     }
     if is_blocked_by(Code::DataGone) || is_blocked_by(Code::SnapshotIsNewer) {
         let none = live.snapshots.describe_none();
-        let what =
-            || format!("no member or its PVC has any data, and {none}{}", caveats::unread_volumes(given));
+        let what = || {
+            format!("no data was found on any member or PVC, and {none}{}", caveats::unread_volumes(given))
+        };
         let remedy = match choices::restore_backup(given) {
             Some(remedy) => remedy,
             None if live.snapshots.unread.is_some() => {
@@ -216,7 +216,9 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
                 let caveats = caveats::unread_volumes(given);
                 let what = match desired.stack.backup {
                     Some(_) => {
-                        format!("find a snapshot with {look}: no member or its PVC has any data{caveats}")
+                        format!(
+                            "find a snapshot with {look}: no data was found on any member or PVC{caveats}"
+                        )
                     }
                     None => format!("find a snapshot: {}", what()),
                 };
@@ -232,7 +234,7 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     Some(choices::or_backups(
         given,
         planned,
-        &format!("continues with the newest database that a member or a volume still has{lost}"),
+        &format!("recovers the cluster from the newest database left on any member or volume{lost}"),
     ))
 }
 
@@ -381,8 +383,10 @@ impl PlannedAdvice {
         if full_members.is_empty() {
             return Remedy::Apply { flags, purpose }.into();
         }
-        let free_space =
-            format!("free space on the volume of {}, which keeps the data", full_members.join(" and of "));
+        let free_space = format!(
+            "free space on the volume of {}, so that no data has to be deleted",
+            full_members.join(" and of ")
+        );
         Advice::by_hand_or(free_space, "you cannot free space", Remedy::Apply { flags, purpose })
     }
 }

@@ -181,7 +181,7 @@ pub(super) fn check(
     }
 
     if roster.is_out_of_reach() {
-        let detail = "too few members answer this tool".to_owned();
+        let detail = "this tool cannot reach enough members".to_owned();
         plan.checks.push(Check { name: Check::QUORUM.to_owned(), outcome: Outcome::Unchecked, detail });
     } else if serving.iter().any(|stop| stop.others_serve) {
         plan.checks.extend(peer_connectivity_check(roster));
@@ -313,7 +313,10 @@ fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
         .map(|member| {
             Blocked::because(
                 Code::Unhealthy,
-                format!("{} still votes, but no kubelet would stop it or start it again", member.name),
+                format!(
+                    "{} still votes, but cannot be stopped or restarted because no working kubelet manages it",
+                    member.name
+                ),
                 "first get the kubelet on its node running again, or switch that machine off",
             )
         })

@@ -103,7 +103,7 @@ pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Li
         format!("plan {approved} in `tool.expect` has already run, and further changes need a second plan")
     } else {
         format!(
-            "the plan has changed: `tool.expect` approves {approved}, but it is now {}",
+            "the plan has changed: `tool.expect` approves {approved}, but the current plan is {}",
             plan.digest.as_ref()?.short()
         )
     };
@@ -121,8 +121,8 @@ pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String
         .map(|text| format!(": {text}"))
         .unwrap_or_default();
     format!(
-        "a release never rolls data back, so you have to choose the data{restore_advice}. To continue with the planned \
-         data instead, run {}. Then upgrade again",
+        "a Helm release never rolls data back, so you have to choose which data to keep{restore_advice}. \
+         To continue with the planned data instead, run {}. Then upgrade again",
         Command::apply(Intent::default())
     )
 }
@@ -135,7 +135,11 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Strin
     }
     let changed = last_release(live).filter(|release| !matches_stack_file(stack, &release.text()));
     Vec::from_iter(changed.map(|release| {
-        format!("Helm release {} manages this stack, and its next upgrade will undo what this file changes: put the change into its values", inert(&release.name))
+        format!(
+            "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
+             file. To keep them, add them to the release's values",
+            inert(&release.name)
+        )
     }))
 }
 

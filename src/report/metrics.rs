@@ -42,7 +42,7 @@ macro_rules! metrics {
 metrics! {
     READABLE: "readable", "Whether this stack file and the state of its cluster could be read.";
     EXISTS: "exists", "Whether the cluster has been created, and is still there.";
-    HAS_QUORUM: "has_quorum", "Whether a quorum of the voters answers.";
+    HAS_QUORUM: "has_quorum", "Whether a quorum of voters is responding.";
     VOTERS: "voters", "How many members vote.";
     VOTERS_HEALTHY: "voters_healthy", "How many voters are healthy.";
     CAN_LOSE: "can_lose", "How many more voters can fail without losing the quorum.";
@@ -51,17 +51,17 @@ metrics! {
     QUOTA: "quota_bytes", "The smallest quota that a member runs with.";
     ALARM: "alarm", "Whether etcd has raised this alarm.";
     CERTIFICATE: "certificate_expiry_timestamp_seconds", "When the certificate in this Secret expires.";
-    BOUND: "application_secret_current", "Whether this Secret of an application is current, and can be renewed.";
+    BOUND: "application_secret_current", "Whether this application Secret is up to date and can be renewed.";
     BACKUP: "backup_success_timestamp_seconds", "When a scheduled backup last succeeded.";
-    CHANGES_STORED: "changes_stored_timestamp_seconds", "The time up to which the bucket can restore every write.";
+    CHANGES_STORED: "changes_stored_timestamp_seconds", "The latest point in time that can be restored from the bucket with no writes missing.";
     CHANGES_TIMELINES: "changes_timelines_total", "How many timelines the streamer has begun.";
-    DRIFTED: "drifted_objects", "How many objects others have changed or deleted since the last apply.";
-    RUN_UNFINISHED: "run_unfinished", "Whether the last run has not finished its plan.";
+    DRIFTED: "drifted_objects", "How many objects were changed or deleted outside this tool since the last apply.";
+    RUN_UNFINISHED: "run_unfinished", "1 if the last run is unfinished, otherwise 0.";
     GUARD_INFO: "guard_info", "The version and the mode of the guard.";
     GUARD_ACTIVE: "guard_active", "Whether the guard is active. If not, the reason label says why.";
     GUARD_OBSERVED: "guard_observed_timestamp_seconds", "When the guard last read the whole stack.";
-    GUARD_NEEDED: "guard_repair_needed", "Whether this repair is proven to be needed, or unfinished.";
-    GUARD_BLOCKED: "guard_repair_blocked", "Whether this repair is blocked. The label value unproven means a fault with no proven repair.";
+    GUARD_NEEDED: "guard_repair_needed", "1 if the guard has confirmed that this repair is needed, or if the repair is unfinished.";
+    GUARD_BLOCKED: "guard_repair_blocked", "Whether this repair is blocked. The label value 'unproven' means that the guard found a fault but could not confirm which repair it needs.";
     GUARD_REPAIRS: "guard_repairs_total", "How many runs of this repair have finished with this result.";
     GUARD_BREAKER: "guard_breaker_open", "Whether this repair is stopped until a user resumes it.";
 }

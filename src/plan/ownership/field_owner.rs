@@ -130,17 +130,17 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
 
 fn conflict_help(take: &Owned) -> String {
     let Some(why) = take.needed() else {
-        return "put their value into the stack file, take the field back, or leave it to them under \
-                `[[ownership.tolerate]]`"
+        return "copy the live value into the stack file, take the field back, or list it under \
+             `[[ownership.tolerate]]`"
             .to_owned();
     };
     // Replicas follow etcd's member list, whatever `cluster.members` says.
     let how = if take.kind == Kind::StatefulSet && take.field == REPLICAS {
         "take the field back, then change `cluster.members` if you want another size"
     } else {
-        "put their value into the stack file, or take the field back"
+        "copy the live value into the stack file, or take the field back"
     };
-    format!("{how}; it cannot be left to them: {why}")
+    format!("{how}. This field cannot be tolerated: {why}")
 }
 
 /// Returns true for environment variables, whose values may be secret.
@@ -160,19 +160,18 @@ fn describe_value(value: &Value, field: &str) -> String {
 fn meaning(kind: Kind, field: &str) -> Option<&'static str> {
     match kind {
         Kind::StatefulSet if field == REPLICAS => {
-            Some("the StatefulSet was scaled by hand; etcd was not told, and still lists its old members")
+            Some("the StatefulSet was scaled by hand, but etcd's member list was not updated")
         }
         Kind::StatefulSet if field.starts_with("spec.template.") => {
-            Some("their value reaches each member at its next restart")
+            Some("the live value takes effect when each member next restarts")
         }
         Kind::ConfigMap => Some(
-            "it decides which members may start without data; running members do not \
-                                 read it",
+            "this ConfigMap controls which members may start without data. Running members do not read it",
         ),
-        Kind::PodDisruptionBudget => Some("it decides how many members a drain may evict at once"),
-        Kind::CronJob => Some("it decides what runs on a schedule"),
-        Kind::NetworkPolicy => Some("it decides who can connect to the members"),
-        Kind::Service => Some("it decides how members and clients find each other"),
+        Kind::PodDisruptionBudget => Some("this budget controls how many members a drain may evict at once"),
+        Kind::CronJob => Some("this field affects a scheduled job"),
+        Kind::NetworkPolicy => Some("this policy controls who can connect to the members"),
+        Kind::Service => Some("this Service controls how members and clients find each other"),
         _ => None,
     }
 }

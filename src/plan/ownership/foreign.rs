@@ -221,10 +221,10 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let help = match owned.needed() {
         _ if !removable => {
-            "leave it to them under `[[ownership.tolerate]]`, or remove it with kubectl".to_owned()
+            "list the field under `[[ownership.tolerate]]` to keep it, or remove it with kubectl".to_owned()
         }
-        None => "remove the field, or leave it to them under `[[ownership.tolerate]]`".to_owned(),
-        Some(why) => format!("remove the field; it cannot be left to them: {why}"),
+        None => "remove the field, or list it under `[[ownership.tolerate]]` to keep it".to_owned(),
+        Some(why) => format!("remove the field. It cannot be tolerated: {why}"),
     };
     let reason = format!("{} of `{key}` was set by {}, not by this stack", backquoted(field), inert(manager));
     Some(Blocked::because(Code::DangerousField, reason, help).with_facts(facts))

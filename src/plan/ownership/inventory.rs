@@ -69,8 +69,8 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
         Code::ForeignJournal,
         format!("`{}` was copied from namespace `{from}`: it lists `{first}`{more}", names.journal()),
         format!(
-            "to change what is in `{from}`, use its stack file. If this namespace is a copy with the \
-             members' volumes, {} starts a cluster here with their data. Otherwise delete this \
+            "to change the original stack in `{from}`, use its stack file. If the members' volumes were \
+             copied to this namespace too, {} starts a cluster here with their data. Otherwise delete this \
              journal with kubectl: the objects here are then recognized by their labels",
             Command::recover()
         ),

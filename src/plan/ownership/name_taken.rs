@@ -47,7 +47,8 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
         return Some(Blocked::because(
             Code::AdoptCluster,
             "the members use self-signed peer certificates, which a new pod would reject",
-            "set `mode = \"off\"` under `[tls.peer]`, and remove it once the adoption has finished",
+            "set `mode = \"off\"` under `[tls.peer]`, and remove that setting once the adoption has \
+             finished",
         ));
     }
     let roster = Roster::of(&desired.names, observed);
@@ -78,8 +79,8 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
             format!("`--adopt {}/{}` adopts it", found.key.kind, found.key.name)
         }
         _ => format!(
-            "leave it alone, and choose another stack name or namespace; or adopt it: `init --from {}/{}` \
-             writes its stack file",
+            "choose another stack name or namespace. To adopt the existing cluster instead, generate its \
+             stack file with `init --from {}/{}`",
             desired.names.namespace, desired.names.stack
         ),
     };

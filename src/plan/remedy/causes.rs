@@ -37,7 +37,7 @@ pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
         given,
         "pvc",
         &claims_of(stranded.iter().copied()),
-        "deletes that data, which may be the newest",
+        "deletes the data on that volume, even though it may have the latest writes",
     )?;
     Some(unless_reachable(&stranded, step.into()))
 }
@@ -97,9 +97,10 @@ pub fn all_pvcs_terminating(given: Given<'_>) -> Option<Advice> {
     if pods.len() < given.roster.voters() {
         return None;
     }
-    let save = "every PVC is being deleted, so the data is lost with the pods. Stop the clients, and run `etcdctl-stack \
-                backup FILE --no-drill`";
-    let step = delete(given, "pod", &pods, "deletes the data. `status` then offers that snapshot")?;
+    let save = "every PVC is being deleted, so the data will be lost as soon as the pods are deleted. Stop the \
+         clients, and run `etcdctl-stack backup FILE --no-drill`";
+    let step =
+        delete(given, "pod", &pods, "deletes the data. `status` then shows how to restore the backup")?;
     Some(Advice::by_hand_or(save.to_owned(), "that backup has succeeded", step))
 }
 
@@ -120,7 +121,7 @@ pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Opti
 pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
     let name = known.name.as_str();
-    let reader = "end the program that reads it, such as a suspended `backup`";
+    let reader = "stop the process that is downloading the snapshot, such as a suspended `backup`";
     let can_be_spared =
         roster.voters() > 2 && roster.members().all(|member| roster.ailment(member).is_none());
     if can_be_spared
@@ -133,13 +134,15 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
             "pod",
             &[name],
             &format!(
-                "restarts {name}, which ends the snapshot that it is sending. Or {reader}. Then run `status` again"
+                "restarts {name} to abort the snapshot that it is sending. Alternatively, {reader}. Then \
+                 run `status` again"
             ),
         );
     }
     Some(Remedy::ByHand {
         what: format!(
-            "{name} cannot free space while it sends a snapshot: wait for that, or {reader}. Then run `status` again"
+            "{name} cannot free space while it sends a snapshot. Wait for the transfer to finish, or \
+             {reader}. Then run `status` again"
         ),
     })
 }
@@ -150,14 +153,19 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
 /// block writes to its source, and disarming that would let both clusters accept writes. So the user must decide.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
-    let look = "find out whether this stack has been moved into another one. The CORRUPT alarm names none of \
-                its members, and a move raises such an alarm to block writes. After a move, this is the old \
-                cluster: destroy it, and do not disarm the alarm. An unfinished move has to be finished or abandoned";
+    let look = "find out whether this stack has been moved into another stack. The CORRUPT alarm is for a member \
+         ID that is not in this cluster, and a move raises such an alarm to block writes to its source. If \
+         the move has finished, destroy this old cluster, and do not disarm the alarm. If the move is \
+         unfinished, finish or abandon it";
     let disarm = "run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
     let step = Remedy::ByHand { what: disarm.to_owned() };
     let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);
     has_inherited_alarm.then(|| {
-        Advice::by_hand_or(look.to_owned(), "you trust the data and no other copy of it serves", step)
+        Advice::by_hand_or(
+            look.to_owned(),
+            "you trust the data and no other cluster is serving a copy of it",
+            step,
+        )
     })
 }
 

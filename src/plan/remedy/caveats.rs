@@ -47,7 +47,8 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
         return String::new();
     }
     format!(
-        ". Check that cluster {} was this stack, and not one with the same names in another context",
+        ". Check that cluster {} belonged to this stack, and not to a stack with the same name and \
+         namespace in another Kubernetes cluster",
         snapshot.cluster_id
     )
 }
@@ -64,7 +65,7 @@ pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
     if losses.is_empty() {
         return String::new();
     }
-    format!(". Other changes in the stack file also make it delete {}", losses.join(", "))
+    format!(". Because of other changes in the stack file, this command also deletes {}", losses.join(", "))
 }
 
 /// Says which writes the plan discards, if it needs `--allow-rollback`.
@@ -77,6 +78,6 @@ pub fn authority(intent: &Intent) -> &'static str {
     if !intent.allow_new_certificates {
         return "";
     }
-    ". Clients keep their certificates if you can restore the Secret of the lost CA first, or if the stack \
-     file only lacks its `[tls.existing]`"
+    ". To let clients keep their certificates, first restore the Secret of the lost CA. If \
+     `[tls.existing]` was removed from the stack file by mistake, add it back instead"
 }

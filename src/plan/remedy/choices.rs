@@ -37,10 +37,14 @@ pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
     let gap = served::gap(given.desired, given.observed)?;
     let back =
         gap.way_back.and_then(|intent| if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
-    let onward =
-        if_applicable(given, plain_plan, Intent::default(), "starts the data that the members point at");
+    let onward = if_applicable(
+        given,
+        plain_plan,
+        Intent::default(),
+        "starts the members from the currently selected data directory",
+    );
     let what = format!(
-        "`data-folder` in `{}` points the members at data that may not be the newest",
+        "`data-folder` in `{}` selects a data directory that may not have the latest writes",
         given.desired.names.bootstrap()
     );
     let choices: Vec<Remedy> = back.into_iter().chain(onward).collect();
@@ -76,9 +80,9 @@ pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str
         return planned.into_advice(purpose);
     }
     let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
-    let backups = beyond
-        .iter()
-        .map(|backup| restore(given, backup, ". Writes that only the members have are left out"));
+    let backups = beyond.iter().map(|backup| {
+        restore(given, backup, ". Writes that are on the members but not in this backup are not restored")
+    });
     Remedy::Choose {
         what: format!(
             "a backup may have writes that the members lack{unread}{}",

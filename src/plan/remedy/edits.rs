@@ -133,8 +133,8 @@ fn take_all(
     take.extend(added_since_last_apply(given, plain_plan).into_iter().filter(&is_suspect));
     let Owned { manager, kind, name, .. } = take.iter().find(|owned| is_suspect(owned))?;
     let purpose = format!(
-        "undoes what {} has changed in {kind}/{name}, which may {effect}. Stop that program first, or it may do \
-         so again",
+        "undoes what {} has changed in {kind}/{name}, because that change may {effect}. Stop that program \
+         first, or it may repeat the change",
         inert(manager)
     );
     let planned =

@@ -53,12 +53,13 @@ fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Op
     let image = format!("{CONTAINER}={}", first.mixup()?.stopping(first.pod?.image.as_deref()?)?);
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
     let is_needed = !first.is_foreign() && roster.relies_on_silent_voters();
-    let downtime = ". The cluster needs such members for its quorum, so expect it to be unavailable until they have their own volumes back";
+    let downtime = ". The quorum depends on members that have the wrong volume, so expect downtime until they have \
+         their own volumes back";
     Some(Remedy::Kubectl {
         arguments: command.iter().chain(&pods).map(|word| (*word).to_owned()).chain([image]).collect(),
         purpose: format!(
-            "stops etcd on {}, because that image does not exist. That takes it out of the Service, and keeps the data{}. \
-             Then run `status` again",
+            "stops etcd on {} by setting an image that does not exist. This removes each stopped pod from \
+             the Service and keeps its data{}. Then run `status` again",
             pods.join(" and "),
             if is_needed { downtime } else { "" }
         ),
@@ -81,7 +82,7 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
         (Intent { replace, maintain, ..Intent::default() }, what)
     } else {
         let what = format!(
-            "continues with the data that members still have on their own volumes{}",
+            "recovers the cluster from the data that members still have on their own volumes{}",
             choices::missing_writes_caveat(given)
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)

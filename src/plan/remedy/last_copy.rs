@@ -45,10 +45,9 @@ fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy>
     Some(Remedy::Kubectl {
         arguments: ["patch", "pv"].into_iter().chain(volumes).chain(keep).map(str::to_owned).collect(),
         purpose: format!(
-            "keeps the volumes of {}. They still have the data, but are being deleted, and only the finalizer `{}` \
-             prevents that. Run this command before you remove the finalizer, then see \
-             \"A finalizer holds a pod or a PVC\" in \
-             docs/runbooks.md",
+            "keeps the volumes of {}. These PVCs still have the data, but they are terminating and will be \
+             deleted as soon as the finalizer `{}` is removed. Run this command before you remove the \
+             finalizer, then see \"A finalizer holds a pod or a PVC\" in docs/runbooks.md",
             held.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().join(", "),
             held[0].finalizers.join("`, `"),
         ),
@@ -80,7 +79,8 @@ fn in_pods(given: Given<'_>) -> Option<Advice> {
         }),
         Some(Known { name, .. }) => {
             let purpose = format!(
-                "saves the data of {name}, which is lost with its pod, and starts a new cluster with the keys"
+                "saves the data of {name} before it is lost with the pod, and starts a new cluster with \
+                 the saved keys"
             );
             return Some(choices::or_backups(given, recover, &purpose));
         }
@@ -105,8 +105,8 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
     Some(Remedy::Edit {
         set: [("storage.size".to_owned(), size.to_string())].into(),
         purpose: format!(
-            "the volumes of {} are full and cannot grow. First try to free space on them, which needs no other change. \
-             Otherwise `--recover` has to move the data to new ones",
+            "the volumes of {} are full and cannot grow. First try to free space on them. If that works, \
+             you do not need this change. Otherwise `--recover` has to move the data to new volumes",
             full.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
         ),
     })

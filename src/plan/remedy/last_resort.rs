@@ -25,7 +25,8 @@ pub fn last_resort(plain_plan: &Plan, rollback_caveat: &str, holder: Option<&str
         (_, Some(reason)) => format!("{}. Then {again}", describe(reason)),
         _ if plain_plan.is_empty() || !plain_plan.is_applicable() => {
             format!(
-                "{again}: members may only be starting or catching up. If nothing has changed by then, fix what is shown above"
+                "{again}: members may still be starting or catching up. If nothing has changed by then, \
+                 fix what is shown above"
             )
         }
         _ if needed.data_loss.is_empty() && needed.delete.is_empty() => {

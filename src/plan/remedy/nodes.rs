@@ -43,7 +43,8 @@ pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
             known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
         };
         format!(
-            "restart the kubelet on {}, or reconnect it to the API server. etcd still runs there, so delete neither nodes nor pods",
+            "restart the kubelet on {}, or reconnect it to the API server. etcd still runs there, so do \
+             not delete any nodes or pods",
             voting.iter().map(node).collect::<Vec<_>>().join(" and ")
         )
     } else if nodes.is_empty() || roster.has_answers() && !may_serve {
@@ -51,7 +52,8 @@ pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
         return Some(Advice::conditional(start, &format!("{node_list} will never come back"), delete_nodes?));
     } else if roster.has_quorum() {
         format!(
-            "bring the kubelet on {node_list} back. Delete no node: the cluster has a quorum, so members that do not answer still vote"
+            "bring the kubelet on {node_list} back. Do not delete any node. The cluster has a quorum, so \
+             members that this tool cannot reach must still be voting"
         )
     } else {
         let start =
@@ -88,9 +90,12 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
         && let Some(other) =
             roster.members().find(|other| other.pod.is_some_and(|pod| pod.node.as_ref() == Some(&node.name)))
     {
-        let add =
-            format!("add a node for {name}: {} runs on {}, the node with its volume", other.name, node.name);
-        return Some(Advice::by_hand_or(add, "a node is free, and cannot reach that volume", replace));
+        let add = format!(
+            "add a node for {name}. Anti-affinity keeps it from running next to {} on {}, the node \
+                 with its volume",
+            other.name, node.name
+        );
+        return Some(Advice::by_hand_or(add, "a node is available but cannot access that volume", replace));
     }
     let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
     let what = format!(
@@ -106,7 +111,12 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
             return Some(Remedy::ByHand { what: what + &new_pods_offer(given) }.into());
         }
         _ if roster.has_quorum() => replace,
-        _ => delete(given, "pvc", &[&known.claim?.name], "deletes that data, which may be the newest")?,
+        _ => delete(
+            given,
+            "pvc",
+            &[&known.claim?.name],
+            "deletes the data on that volume, even though it may have the latest writes",
+        )?,
     };
     Some(Advice::by_hand_or(what, "that node is gone for good", step))
 }
@@ -119,7 +129,7 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> String {
         None if message.contains("were unschedulable") => ", for example with `kubectl uncordon`".to_owned(),
         Some(Node { ready: false, .. }) => ", by bringing it back".to_owned(),
         _ if trouble.is_anti_affinity_conflict() => {
-            ", by moving the pods that it may not share that node with".to_owned()
+            ", by moving away the pods that cause the anti-affinity conflict".to_owned()
         }
         _ if message.contains("Insufficient") || message.contains("Too many pods") => {
             ", by making room there, or with a higher `placement.priority_class`".to_owned()

@@ -106,8 +106,10 @@ fn misdirected_members(given: Given<'_>, _: &Plan) -> Option<Remedy> {
 
 fn cluster_without_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let command = missing_keys::command(given.desired, &given.observed.live, given.intended)?;
-    let what =
-        format!("{command} puts back the keys that the new cluster may still lack, and then lets clients in");
+    let what = format!(
+        "{command} puts back any keys that are still missing from the new cluster, and then lets \
+             clients connect"
+    );
     plain_plan.is_applicable().then_some(Remedy::ByHand { what })
 }
 

@@ -26,7 +26,8 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
             &["-n", &desired.names.namespace, "label", "pod", &pod.name, "--overwrite"],
             &Vec::from_iter(pod.missing_labels.iter().map(String::as_str)),
             format!(
-                "gives {} back to the Services and the StatefulSet, with its data and without a restart",
+                "restores the labels of {}, so that the Services and the StatefulSet select it again. The \
+                 pod keeps its data and does not restart",
                 pod.name
             ),
         )
@@ -52,22 +53,22 @@ fn remove_stray_endpoint(
 ) -> Option<Advice> {
     let names = &desired.names;
     if !endpoint.is_selected() {
-        let purpose = "keeps clients away from its addresses";
+        let purpose = "stops routing clients to the addresses in that EndpointSlice";
         let slice = endpoint.slice?["metadata"]["name"].as_str()?;
         let step =
             kubectl(&["-n", &names.namespace, "delete", "endpointslice"], &[slice], purpose.to_owned())?;
         let ask = format!(
             "find out who has added EndpointSlice {slice}, and stop any controller that maintains it"
         );
-        return Some(Advice::conditional(ask, "nobody meant to add that EndpointSlice", step));
+        return Some(Advice::conditional(ask, "that EndpointSlice was added by mistake", step));
     }
     // A pod without this stack's labels is only selected after an edit of the Service, and may be another stack's member.
     let poses_as_member =
         |name: &&str| observed.live.pod(name).is_some_and(|pod| pod.missing_labels.is_empty());
     let pod = endpoint.pod.filter(|pod| names.ordinal_named(pod).is_none()).filter(poses_as_member)?;
     let label = names.inherited.labels.keys().next().map_or(crate::desired::STACK_LABEL, String::as_str);
-    let purpose = "keeps new connections away from that pod. Existing connections stay open until the pod \
-                stops, and anything that clients wrote to it exists only there";
+    let purpose = "stops routing new connections to that pod. Existing connections stay open until the pod stops, \
+         and anything that clients wrote to it exists only there";
     kubectl(&["-n", &names.namespace, "label", "pod", pod], &[&format!("{label}-")], purpose.to_owned())
         .map(Advice::from)
 }
@@ -96,7 +97,7 @@ pub fn outside_the_stack(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> 
                 .unwrap_or_default()
         )
     } else if roster.mismatches(&desired.names, &observed.live, now).iter().any(is_outdated) {
-        "check kube-controller-manager, which should keep the EndpointSlices equal to the Ready pods"
+        "check kube-controller-manager, which should keep the EndpointSlices in sync with the Ready pods"
             .to_owned()
     } else {
         return None;

@@ -32,8 +32,8 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
         arguments: hold.removal(&desired.names.namespace),
         purpose: "removes the finalizer".to_owned(),
     };
-    let check = format!("check the program that owns the finalizer, which may only be down: {hold}");
-    Some(Advice::conditional(check, "that program will never remove the finalizer", step))
+    let check = format!("check whether the controller that owns the finalizer is temporarily down: {hold}");
+    Some(Advice::conditional(check, "that controller will never remove the finalizer", step))
 }
 
 /// Advises fixing whatever makes the API server refuse a member's pod. Returns `None` if no pod is refused, or if
@@ -42,7 +42,9 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
 pub fn refused_pod(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_refused())?.name;
-    let what =
-        format!("fix what refuses the pod of {name}. The StatefulSet keeps trying, at growing intervals");
+    let what = format!(
+        "fix the error that makes the API server reject the pod of {name}. The StatefulSet controller \
+             keeps retrying, with exponential backoff"
+    );
     edits::template_taken_back(given, plain_plan).or((!is_changed).then_some(Remedy::ByHand { what }))
 }

@@ -40,8 +40,8 @@ pub fn revert_if_dialing_fails(
     }
     Some(Remedy::ByHand {
         what: format!(
-            "compare the pod of {names} with those that work: it differs in {fields}. Unless what is shown above has another \
-             cause, revert that in the stack file, and run `status` again"
+            "compare the pod of {names} with the healthy pods: it differs in {fields}. Unless the problem \
+             above has another cause, revert that difference in the stack file, and run `status` again"
         ),
     })
 }
@@ -52,7 +52,7 @@ pub fn revert_if_dialing_fails(
 /// template even if its fault is unrelated.
 pub fn describe_difference(observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let (names, fields) = template_difference(observed, roster, |known| roster.ailment(known).is_some())?;
-    Some(format!("the pod of {names} differs from the others in {fields}"))
+    Some(format!("the pod of {names} differs from the healthy pods in {fields}"))
 }
 
 /// Returns the names of the voters that match the predicate, and up to five fields in which their pod template

@@ -101,7 +101,10 @@ fn advice_with_quorum(
         let silent =
             down().filter(|known| known.evidence().is_some_and(|evidence| evidence.log_ends.is_some()));
         let runtime = silent.filter_map(|known| known.pod?.node.as_ref()).next().map(|node| {
-            format!(". If the pod does not terminate, check the container runtime of {node}: etcd hangs when nobody reads its log")
+            format!(
+                ". If the pod does not terminate, check the container runtime of {node}: etcd hangs when \
+                 the runtime stops reading its log output"
+            )
         });
         return Some(
             Remedy::Kubectl {
@@ -111,7 +114,7 @@ fn advice_with_quorum(
                     .map(|word| (*word).to_owned())
                     .collect(),
                 purpose: format!(
-                    "starts {} again, with the data. If that does not help, {GENERIC_FIX}{}",
+                    "restarts {} without deleting any data. If that does not help, {GENERIC_FIX}{}",
                     pods.join(" and "),
                     runtime.unwrap_or_default()
                 ),
@@ -201,7 +204,7 @@ fn with_recovery(
     let recovery = plan_at(given.now);
     if recovery.plan.is_applicable() && repaired_by.is_none() {
         let purpose = format!(
-            "continues with the newest database that the members have, as a new cluster{}",
+            "starts a new cluster from the newest database that the members have{}",
             choices::missing_writes_caveat(given)
         );
         return combine(fix, UNFIXABLE, recovery.advise(&purpose));

@@ -134,7 +134,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstra
             let revokes = edits.iter().any(|(_, edits)| edits.revokes_access());
             if revokes && current.enabled && (enables || !made.enabled) {
                 changes.warnings.push(format!(
-                    "watches that are already open keep their access: to end them, run {} afterwards",
+                    "watches that are already open keep their access: to close them, run {} afterwards",
                     Command::restart()
                 ));
             }
@@ -198,8 +198,9 @@ fn http_warning(desired: &Desired) -> Option<String> {
         .reduce(|list, name| format!("{list}, {name}"))
         .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;
     Some(format!(
-        "with auth, etcd's HTTP API refuses every certificate that has a common name. If {named} uses that API, as Patroni \
-         and APISIX do, it is locked out: first give it a password, and a certificate with `login = \"password\"`"
+        "with auth enabled, etcd's HTTP API refuses every certificate that has a common name. If {named} \
+         uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
+         password, and a certificate with `login = \"password\"`"
     ))
 }
 
@@ -223,8 +224,9 @@ fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<Strin
     let names: Vec<String> = kept.map(|name| backquoted(name)).collect();
     (!names.is_empty()).then(|| {
         format!(
-            "while auth is disabled, any client can set a password for {}, and it would stay valid: if you \
-             can't rule that out, run `etcdctl user delete NAME` for each first",
+            "while auth is disabled, any client can set a password for {}, and that password stays valid \
+             after auth is enabled. If this may have happened, first run `etcdctl user delete NAME` for \
+             each of these users",
             names.join(", ")
         )
     })
@@ -451,7 +453,7 @@ fn compare_user(
         if let Some(existing) = existing {
             edits.gives.push(auth_action(Change::DeleteUser { user: user() }));
             let how = if secret.is_some() { "with a password" } else { "without a password" };
-            let why = if is_restored { ", because the snapshot may have a different one" } else { "" };
+            let why = if is_restored { ", because the snapshot may have a different password" } else { "" };
             edits.details.push(format!("recreated {how}{why}: its clients are briefly refused"));
             edits
                 .details
@@ -478,7 +480,10 @@ fn compare_user(
     {
         let change = Change::ChangePassword { user: user(), password_secret: secret.clone() };
         edits.details.push(if version.uid == PLACEHOLDER_UID {
-            format!("keeps the password of the Secret that it mounts; to change it, edit Secret/{secret} afterwards")
+            format!(
+                "keeps the password from the application's Secret. To change the password, edit \
+                 Secret/{secret} afterwards"
+            )
         } else {
             format!("new password, because Secret/{secret} has changed: the old one is refused at once")
         });
@@ -572,7 +577,8 @@ impl Changes {
 
     fn enable(&mut self, is_serving: bool) -> Step {
         self.restarts = is_serving;
-        let restarts = "; all members restart, because etcd never checks watches that are already open";
+        let restarts =
+            "; all members restart, because etcd does not enforce auth on watches that are already open";
         self.show_auth_change(
             Some(Verb::Update),
             &format!("off -> on{}", if is_serving { restarts } else { "" }),

@@ -30,8 +30,8 @@ pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Int
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);
     Some(format!(
-        "after this restore, restart every client that logs in with a password as {}: etcd neither accepts nor refuses \
-         their old tokens, so they hang",
+        "after this restore, restart every client that logs in with a password as {}. Otherwise their \
+         requests hang, because etcd neither accepts nor rejects auth tokens from before the restore",
         names.or(is_unmanaged.then(|| "any user".to_owned()))?
     ))
 }

@@ -30,7 +30,10 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
             warnings.extend(access::blockers_after_restore(desired, live, incoming).into_iter().map(
                 |blocker| {
                     let help = blocker.help.unwrap_or_default();
-                    format!("the run will stop before it sets the users, because {}: {help}", blocker.reason)
+                    format!(
+                        "the run will stop before it configures the etcd users, because {}: {help}",
+                        blocker.reason
+                    )
                 },
             ));
         }
@@ -38,8 +41,10 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
             let without_users = Auth { enabled: true, ..Auth::default() };
             warnings.extend(unknown(desired, &without_users).map(|name| {
                 format!(
-                    "the snapshot has auth enabled, and its users were not read. Unless it has the user {}, etcd \
-                     will refuse that certificate: {LIST_IT}", backquoted(name))
+                    "the snapshot has auth enabled, and its users were not read. Unless the snapshot has \
+                     the user {}, etcd will refuse that user's certificate: {LIST_IT}",
+                    backquoted(name)
+                )
             }));
         }
         _ => {}
@@ -63,7 +68,11 @@ pub fn unknown<'a>(desired: &'a Desired, incoming: &'a Auth) -> impl Iterator<It
 fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec<String> {
     let mut all: Vec<String> = unknown(desired, incoming)
         .map(|name| {
-            format!("the {origin} has auth enabled, but no user {}, so etcd will refuse that certificate: {LIST_IT}", backquoted(name))
+            format!(
+                "the {origin} has auth enabled, but no user {}, so etcd will refuse that user's \
+                 certificate: {LIST_IT}",
+                backquoted(name)
+            )
         })
         .collect();
     let Some(wanted) = &desired.stack.auth else { return all };

@@ -60,7 +60,7 @@ pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)
         let stale = |bound: Bound| {
             (!bound.is_current).then(|| {
                 format!(
-                    "`{}` was edited, deleted or not updated: `etcdctl-stack apply FILE` writes it",
+                    "`{}` was edited, deleted or not updated: run `etcdctl-stack apply FILE` to rewrite it",
                     binding.object.key
                 )
             })
@@ -318,7 +318,10 @@ fn premature_ca_retirement(
     (rotation::retires(desired, live, &plan.intended) && !has_new_ca).then(|| {
         Blocked::because(
             Code::ClientsHaveNotMoved,
-            format!("`--retire-ca client` could cut off the clients of `{key}`, which is not known to have the new CA"),
+            format!(
+                "`--retire-ca client` could cut off the clients of `{key}`, because that Secret may not \
+                 have the new CA yet"
+            ),
             "apply the stack without `--retire-ca` to update that Secret, restart its clients, \
              and then retire the old CA",
         )
@@ -333,13 +336,15 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
     let kubectl = format!("kubectl -n {namespace}");
     match live.bound.get(&binding.object.key) {
         Some(Ok(bound)) if bound.is_taken => format!(
-            "choose another `secret`, or let this stack overwrite its keys with `{kubectl} annotate secret {name} --overwrite {COPY_OF}={stack}`"
+            "choose another `secret`, or let this stack overwrite the existing Secret's keys by running \
+             `{kubectl} annotate secret {name} --overwrite {COPY_OF}={stack}`"
         ),
         Some(Ok(Bound { refusal: Some(why), .. })) if why.contains("not found") => {
             format!("create its namespace with `kubectl create namespace {namespace}`")
         }
         _ => format!(
-            "the owner of that namespace can allow just this Secret with `{kubectl} create secret generic {name}`, {}, where USER runs this tool",
+            "the owner of that namespace can grant access to just this Secret with `{kubectl} create \
+             secret generic {name}`, {}, where USER is the user who runs this tool",
             rbac_commands(desired, binding, " --user=USER")
         ),
     }

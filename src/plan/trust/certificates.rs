@@ -87,11 +87,15 @@ impl Judge<'_> {
         let live = self.live;
         let ours = usable_certificate(secret, live).ok();
         let refused = |why: &str| {
-            Verdict::Stop(Blocked::because(
+            Verdict::Stop(
+                Blocked::because(
                     Code::ImportedAuthority,
                     format!("`{source}` cannot be the CA for clients: {why}"),
-                    "`tls.crt` must hold a valid CA certificate, and `tls.key` its private key without a password",
-                ).about("tls.ca"))
+                    "`tls.crt` must hold a valid CA certificate, and `tls.key` must hold its unencrypted \
+                     private key",
+                )
+                .about("tls.ca"),
+            )
         };
         let Some(theirs) = live.secrets.get(source) else {
             // The source Secret is no longer needed once the CA has been copied.
@@ -124,7 +128,7 @@ impl Judge<'_> {
             Some(_) if next.is_some() => refused("the current CA is already being replaced"),
             Some(ours) if ours.subject == facts.subject => refused(
                 "it has the same name as the current CA, but a different key. Members report their CAs \
-                 only by name, so the two could not be told apart: issue it under another name",
+                 only by name, so the two could not be told apart. Issue the new CA under another name",
             ),
             Some(_) => Verdict::Issue(IssueReason::Rotation(name.clone())),
         }
@@ -321,9 +325,9 @@ fn lost_ca_reason(secret: &SecretRequest) -> Blocked {
     Blocked::because(
         Code::AuthorityLost,
         format!("`{}` is gone, but the cluster was bootstrapped with it", secret.object.key),
-        "restore the Secret from a backup. Without one, `--allow-new-certificates` creates another CA: \
-         running members restart together, and clients need new certificates. If another program issued the \
-         certificates, put `[tls.existing]` back",
+        "restore the Secret from a backup. If you have no backup, `--allow-new-certificates` creates a new \
+         CA: running members restart together, and clients need new certificates. If another program \
+         issued the certificates, add `[tls.existing]` back to the stack file",
     )
 }
 
@@ -334,10 +338,9 @@ fn replaced_ca_reason(leaf: &SecretRequest, authority: &SecretRequest) -> Blocke
         Code::AuthorityReplaced,
         format!("`{authority}` holds a different CA from the one that issued `{leaf}`"),
         format!(
-            "restore the previous CA in `{authority}`: running members trust only that one, and \
-             would reject certificates signed by another. If you are sure that the CA is correct and \
-             that `{leaf}` was replaced instead, delete `{leaf}` and plan again. If the previous one is lost, use \
-             `--allow-new-certificates`"
+            "restore the previous CA in `{authority}`: running members would reject certificates signed by \
+             any other CA. If you are sure that the CA is correct and that `{leaf}` was replaced instead, \
+             delete `{leaf}` and plan again. If the previous CA is lost, use `--allow-new-certificates`"
         ),
     )
 }
@@ -346,7 +349,8 @@ fn broken_ca_reason(secret: &SecretRequest, why: &str) -> Blocked {
     Blocked::because(
         Code::AuthorityBroken,
         format!("`{}` cannot sign certificates: {why}", secret.object.key),
-        "restore the Secret from a backup. Without one, delete it, and use `--allow-new-certificates`",
+        "restore the Secret from a backup. If you have no backup, delete the Secret and use \
+         `--allow-new-certificates`",
     )
 }
 

@@ -84,8 +84,8 @@ pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, Issue
 /// Returns the warning that existing clients need new certificates because the client CA is new.
 pub fn what_clients_need(desired: &Desired) -> String {
     format!(
-        "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new \
-         `ca.crt` and certificate to {}, and restart it: until then it cannot connect",
+        "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new `ca.crt` \
+         and certificate to {}. Clients cannot connect until you restart them with the new files",
         desired.names.client_authority(),
         rotation::describe_clients(desired)
     )

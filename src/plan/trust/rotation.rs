@@ -131,7 +131,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             Some(_) if *side == Side::Client && names.imported().is_some() => blocked.push(Blocked::because(
                 Code::NoAuthority,
                 format!("`{key}` is a copy of the CA that `[tls.ca]` names"),
-                "replace the CA there, and apply without `--rotate-ca client`",
+                "replace the CA in the source Secret, and apply without `--rotate-ca client`",
             )),
             Some(facts) => {
                 intended.rotate.entry(*side).or_insert_with(|| facts.key_sha256.clone());

@@ -57,8 +57,11 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     let misaddressed = misaddressed_members(desired, roster);
     let (known, member) = misaddressed.first()?;
     let names = &desired.names;
-    let why =
-        format!("etcd lists {} at {}, which is not its pod's name", known.name, member.peer_urls.join(", "));
+    let why = format!(
+        "etcd lists {} at {}, which is not its pod's DNS name",
+        known.name,
+        member.peer_urls.join(", ")
+    );
     let service = names.peer_service();
     let namespace = &names.namespace;
     let spec = observed.live.object(&service).map(|found| &found.body["spec"]);
@@ -77,7 +80,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
             json!([add("selector", json!(names.selector())), add("publishNotReadyAddresses", json!(true))]);
         return Some(Refusal {
             why: format!(
-                "{why}, and that name does not resolve without Service `{name}` for all of its pods"
+                "{why}. That DNS name does not resolve unless Service `{name}` selects all of the pods and \
+                 publishes their addresses even when they are not Ready"
             ),
             help: format!(
                 "run {}`kubectl --namespace {namespace} patch service {name} --type=json --patch {}`. That restarts nothing",
@@ -96,8 +100,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     misaddressed.iter().any(|(_, member)| has_tls(member)).then(|| Refusal {
         why: format!("{why}, and its certificate may not be valid for that name"),
         help: format!(
-            "give the members certificates that are valid for their pods' names, then run these commands one \
-             at a time: {}",
+            "give the members certificates that are valid for their pods' DNS names, then run these \
+             commands one at a time: {}",
             misaddressed.iter().map(update).collect::<Vec<_>>().join(", ")
         ),
     })
@@ -132,7 +136,7 @@ pub fn steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
         let before = live.former.found()?.listed_elsewhere.get(&known.name)?;
         let name = known.name.clone();
         let peer_urls = known.listed?.peer_urls.clone();
-        let title = format!("list {name} at the name of its pod instead of {before}");
+        let title = format!("change the peer URL of {name} from {before} to its pod's DNS name");
         Some(Step::new(title, vec![Action::SetPeerUrls { name, peer_urls }]))
     };
     roster.members().filter_map(step).collect()

@@ -28,7 +28,8 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
             help: match data_host_path(set, etcd) {
                 Some(_) => INTO_A_NEW_STACK.to_owned(),
                 None => format!(
-                    "do not delete or restart its pods, which may have the only copy. Instead, {INTO_A_NEW_STACK}"
+                    "do not delete or restart its pods, because they may hold the only copy of the \
+                     cluster's data. Instead, {INTO_A_NEW_STACK}"
                 ),
             },
         });
@@ -42,11 +43,13 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
     let container = set.etcd()?["name"].as_str().unwrap_or("etcd");
     Some(Refusal {
         why: format!(
-            "{pod} writes to `{path}` in a working folder that cannot be read, so its data may not be on its volume"
+            "{pod} writes to the relative path `{path}` and its working directory cannot be read, so its \
+             data may not be on its volume"
         ),
         help: format!(
-            "do not delete or restart its pods, which may have the only copy. To find out, add a shell without a \
-             restart, and plan again with the permissions in deploy/adopt.yaml: {}. Or {INTO_A_NEW_STACK}",
+            "do not delete or restart its pods, because they may hold the only copy of the cluster's data. \
+             To locate the data, add a debug container, which needs no restart: {}. Then plan again with \
+             the permissions in deploy/adopt.yaml. Alternatively, {INTO_A_NEW_STACK}",
             with_a_shell(&desired.names.namespace, container, &pods)
         ),
     })

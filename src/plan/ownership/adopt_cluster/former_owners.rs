@@ -60,8 +60,8 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
         format!(
-            "Helm release {} was not found in Secrets or ConfigMaps that you may list. If it is stored \
-             elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
+            "Helm release {} was not found in the Secrets and ConfigMaps that you have permission to list. \
+             If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
             backquoted(name)
         )
     });
@@ -74,8 +74,8 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
             Applier::Application | Applier::Kustomization => "",
         };
         format!(
-            "{mark} has applied this cluster. Never roll it back to a commit that includes etcd, because \
-            it would apply the old manifests again{takeover_note}"
+            "{mark} has applied this cluster. Never roll back to a commit that includes etcd, because the \
+             old manifests would be applied again{takeover_note}"
         )
     });
     missing_release
@@ -107,8 +107,9 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
     });
     let shared = (!part.shared.is_empty()).then(|| {
         format!(
-            "the members need objects that stay in Helm release `{name}`, so `helm uninstall` would delete those. To \
-             keep them through upgrades and rollbacks, run `kubectl --namespace {} annotate {} {}={}`",
+            "the members need objects that stay in Helm release `{name}`, so `helm uninstall` would delete \
+             them. To keep them through upgrades and rollbacks, run `kubectl --namespace {} annotate {} \
+             {}={}`",
             desired.names.namespace,
             Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
             KEPT_FROM_HELM.0,
@@ -117,9 +118,9 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
     });
     let hooks = (!part.other_hooks.is_empty()).then(|| {
         format!(
-            "Helm release `{name}` keeps hooks that `helm uninstall` or `helm rollback` runs: {}. If one of them \
-             deletes or changes an object that etcd uses, such as a Secret or a PVC, add `--no-hooks` to \
-             those commands",
+            "Helm release `{name}` still has hooks that run on `helm uninstall` or `helm rollback`: {}. If \
+             one of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
+             `--no-hooks` to those commands",
             join_names(&part.other_hooks)
         )
     });
@@ -148,15 +149,15 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
         Some(GitOps::Unknown(why)) => Some(why.as_str()),
         None => Some("it was not asked"),
         _ if mark.applier == Applier::HelmRelease && release(live).is_none() => {
-            Some("its Helm release is in no Secret that you may list")
+            Some("its Helm release is not in any Secret that you have permission to list")
         }
         Some(_) => None,
     };
     let mut steps = detach_instructions(desired, observed, set, &mark);
     steps.extend(unknown.map(|why| {
         let what = format!(
-            "this tool cannot see whether that is done, because {why}. To confirm that it is, remove the \
-             tracking metadata"
+            "this tool cannot verify the previous steps, because {why}. To confirm that you have completed \
+             them, remove the tracking metadata"
         );
         (what, untrack_commands(desired, set, &mark))
     }));
@@ -165,7 +166,7 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
         [Fact::new(&format!("step {number}"), text)].into_iter().chain(commands)
     });
     let risk = if is_detached {
-        "has applied it, and may still prune what it needs"
+        "has applied it, and may still prune objects that etcd needs"
     } else {
         "applies it, and would undo the plan"
     };
@@ -210,11 +211,14 @@ fn detach_instructions(
     );
     let policies = match live.former.found().and_then(|former| former.policies.as_ref()) {
         Some(_) => "",
-        None => " NetworkPolicies could not be listed, so add those that select the members.",
+        None => {
+            " NetworkPolicies could not be listed, so also annotate any NetworkPolicy that selects the \
+             members."
+        }
     };
     let first = format!(
-        "keep these objects from being pruned, and any other that etcd needs, such as a Certificate.{policies} If Git \
-         sets the same annotation, change it there"
+        "annotate these objects so that they are not pruned. Do the same for any other object that etcd \
+         needs, such as a Certificate.{policies} If Git sets the same annotation, change it there"
     );
     let without_commands = |text: &str| (text.to_owned(), Vec::new());
     let rest = match mark.applier {

@@ -181,8 +181,9 @@ pub fn with_helm(
 pub fn with_git_ops(desired: &Desired, observed: &Observed, switch: Option<&str>) -> String {
     match ParentValues::of(desired, observed) {
         Some(parent) => format!(
-            "switch etcd off and give the application its address, in one commit. Merge this into the values of chart \
-             {0} (under the key `{0}`, if your own chart wraps it): {1}",
+            "in a single commit, switch etcd off in the chart and give the application the cluster's \
+             address. Merge this into the values of chart {0} (under the key `{0}`, if your own chart \
+             wraps it): {1}",
             parent.chart,
             parent.document()
         ),
@@ -201,8 +202,9 @@ fn switch_in_brackets(switch: Option<&str>) -> String {
 
 fn address_warning(desired: &Desired, observed: &Observed) -> String {
     format!(
-        "On its own, that usually gives the chart's application a wrong address, without an error. In the same change, \
-         set the application's external etcd to {}, with the credentials that it uses today.",
+        "If you change nothing else, the chart usually gives its application the wrong etcd address and \
+         reports no error. In the same change, set the application's external etcd to {}, with the \
+         credentials that it uses today.",
         address(desired, observed)
     )
 }

@@ -26,8 +26,8 @@ use crate::{
     },
 };
 
-const RETRY_HELP: &str = "plan again in a moment; if the problem persists, repair the cluster with its old \
-    tool first";
+const RETRY_HELP: &str = "plan again in a moment; if the problem persists, first repair the cluster with the tool that deployed \
+     it";
 
 /// Returns the reasons that block the adoption, which may be empty. Returns `None` if no cluster is being
 /// adopted.
@@ -96,14 +96,15 @@ fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Ref
                 "Helm release `{}` also runs {runs}, and etcd cannot be taken out of its manifest",
                 release.name
             ),
-            "if this plan is against a recording, record again. Otherwise annotate etcd's objects with \
-             `helm.sh/resource-policy=keep`, and upgrade the release with etcd switched off",
+            "if you are planning against a recording, make a new recording. Otherwise annotate etcd's \
+             objects with `helm.sh/resource-policy=keep`, and upgrade the release with etcd switched off",
         )
     });
     let budgets = former.budgets.iter().map(|name| {
         refusal(
             format!("PodDisruptionBudget `{name}` also selects its pods, and Kubernetes refuses to evict a pod that has two budgets"),
-            format!("delete that budget: `kubectl --namespace {namespace} delete pdb {name}`. The stack has one of its own"),
+            format!("delete that budget: `kubectl --namespace {namespace} delete pdb {name}`. The stack \
+                 creates its own PodDisruptionBudget"),
         )
     });
     release.into_iter().chain(budgets).collect()
@@ -124,8 +125,8 @@ fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refu
         ("inherited.data_dir", "the folder with its data", folder, names.data_folder().to_owned()),
     ];
     let hidden = is_hidden.then(|| {
-        let help = "set `inherited.data_dir` to that folder, relative to the volume";
-        ("inherited.data_dir", refusal("it does not show which folder has its data", help))
+        let help = "set `inherited.data_dir` to the data directory, relative to the volume";
+        ("inherited.data_dir", refusal("its data directory cannot be determined", help))
     });
     let differs = |(key, what, actual, wanted): (&'static str, &str, Option<String>, String)| {
         let actual = actual.filter(|actual| *actual != wanted)?;
@@ -170,8 +171,8 @@ fn member_refusals(
         return vec![address_refusal];
     }
     if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
-        let why = "its members have no volumes, and a new member could not join them, because they use \
-                   self-signed peer certificates";
+        let why = "its members have no volumes, so each must rejoin as a new member, but their self-signed peer \
+             certificates prevent new members from joining";
         return vec![refusal(why, INTO_A_NEW_STACK)];
     }
     let mut why = Vec::new();
@@ -200,7 +201,7 @@ fn member_refusals(
     why.extend(others.map(|pod| {
         refusal(
             format!("pod {} also has the labels in `inherited.labels`, but is not a member", pod.name),
-            "add a label that only the members' pods have",
+            "extend `inherited.labels` with a label that only the members' pods have",
         )
     }));
     why.extend(member_problems(roster, replicas).into_iter().map(|why| refusal(why, RETRY_HELP)));
@@ -216,7 +217,11 @@ fn member_problems(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
         (name, Some(_)) => Some(format!("{name} {}", roster.complaint(known)?)),
     };
     let unknown = roster.unknown().map(|member| {
-        format!("etcd lists member {} at {}, which has no pod", member.id, member.peer_urls.join(", "))
+        format!(
+            "etcd lists member {} at {}, but that member has no pod",
+            member.id,
+            member.peer_urls.join(", ")
+        )
     });
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms).map(|alarm| alarm.describe());
     roster.members().take(replicas).filter_map(complaint).chain(unknown).chain(alarms).collect()
@@ -226,11 +231,11 @@ fn stop_hook_refusal(pod: &Pod) -> Option<Refusal> {
     let Armed::Unknown { command } = armed(pod)? else { return None };
     Some(refusal(
         format!(
-            "{} runs {} before it stops, and that may remove its member from the cluster",
+            "{} has a preStop hook ({}) that may remove the member from etcd",
             pod.name,
             backquoted(command)
         ),
-        "use its old tool to restart the pods without that `preStop` hook",
+        "use the tool that deployed the cluster to restart the pods without that `preStop` hook",
     ))
 }
 
@@ -252,8 +257,9 @@ fn no_quorum_refusal(observed: &Observed) -> Refusal {
     let uses_tls = pods.any(|pod| !pod.plain.contains(&Side::Client));
     let help = match observed.members {
         Members::Failed(_) if uses_tls => format!(
-            "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and one \
-                 that they accept in `operator_secret`; `--auto-tls` is not supported. Otherwise, {RETRY_HELP}"
+            "with TLS, `[tls.existing]` must name the members' certificate in `client_secret`, and a \
+             client certificate that the members accept in `operator_secret`. `--auto-tls` is not \
+             supported. If both settings are correct, {RETRY_HELP}"
         ),
         _ => RETRY_HELP.to_owned(),
     };
@@ -270,8 +276,9 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
         Lookup::Absent => return None,
         Lookup::Failed(reason) if has_certificate => (
             format!("its members do not accept this tool as `root`: {reason}"),
-            "with TLS, the tool uses no password: make the members check client certificates, and set \
-             `tls.existing.operator_secret` to a Secret with a certificate for `root`",
+            "with TLS, this tool logs in with a certificate instead of a password. Configure the members \
+             to verify client certificates, and set `tls.existing.operator_secret` to a Secret with a \
+             certificate for `root`",
         ),
         Lookup::Failed(reason) if has_password => (
             format!("its members refuse the password of `root`: {reason}"),
@@ -280,7 +287,7 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
         Lookup::Failed(reason)
             if !["user name", "permission", "auth"].iter().any(|word| reason.contains(word)) =>
         {
-            (format!("its members answer, but do not carry out requests: {reason}"), RETRY_HELP)
+            (format!("its members are reachable, but requests to them fail: {reason}"), RETRY_HELP)
         }
         _ => (
             "its members require a password, and this tool has none".to_owned(),
@@ -312,7 +319,10 @@ fn new_volumes_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>, set:
     let location = format!("its members keep their data {}", data_location::describe_without_pvc(set));
     if set.replicas().unwrap_or(1) < 3 {
         return Some(refusal(
-            format!("{location}, and with fewer than 3 there is no quorum while one gets a volume"),
+            format!(
+                "{location}. With fewer than 3 members, the cluster would lose its quorum while a member \
+                 moves to a new volume"
+            ),
             INTO_A_NEW_STACK,
         ));
     }
@@ -321,7 +331,8 @@ fn new_volumes_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>, set:
     if let Some(version) = versions.find(|version| version.minor < 4) {
         return Some(refusal(
             format!("{location} and must join again as learners, which etcd {version} does not support"),
-            "upgrade it to 3.4 with its old tool, or copy its keys to a new stack with `etcdctl make-mirror`",
+            "upgrade the cluster to 3.4 with the tool that deployed it, or copy its keys to a new stack \
+             with `etcdctl make-mirror`",
         ));
     }
     let claim = roster.members().find_map(|known| live.claim(&desired.names.claim(known.ordinal).name))?;
@@ -338,14 +349,19 @@ fn peer_tls_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Opti
         roster.members().find(|known| known.pod.is_some_and(|pod| !pod.plain.contains(&Side::Peer)))?;
     if known.listed?.peer_urls.iter().all(|url| url.starts_with("http://")) {
         return Some(refusal(
-            format!("{} is listed without TLS, but its pod does not show how it listens", known.name),
-            "use its old tool to set `--listen-peer-urls` in the container's arguments",
+            format!(
+                "{} has a peer URL without TLS, but its pod spec does not show whether it listens for \
+                 peers with TLS",
+                known.name
+            ),
+            "use the tool that deployed the cluster to set `--listen-peer-urls` in the container's \
+             arguments",
         ));
     }
     let has_ca = names.existing.peer.is_some() || live.object(&names.peer_secret()).is_some();
     (names.peer_tls && !has_ca).then(|| {
         refusal(
-            "its members use TLS among themselves, and would reject a new CA",
+            "its members use peer TLS, and would reject certificates from a new CA",
             "set `tls.existing.peer_secret` to a Secret with a certificate that they accept",
         )
     })

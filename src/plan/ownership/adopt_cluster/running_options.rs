@@ -31,7 +31,9 @@ pub fn unread(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
 fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
     let source = sources_elsewhere(set.etcd()?).into_iter().next()?;
     Some(Refusal {
-        why: format!("`{source}` may set options of etcd, and its members were not asked for them"),
+        why: format!(
+            "`{source}` may set etcd options, but the options that the members run with were not read"
+        ),
         help: "plan against the cluster, or against a new recording".to_owned(),
     })
 }
@@ -61,19 +63,21 @@ fn misplaced_wal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option
     let wanted = desired.names.inherited.wal_dir.as_ref();
     let Some(path) = separate_log(etcd) else {
         return wanted.map(|wanted| Refusal {
-            why: format!("a member has its write-ahead log in the usual place, and not in `{wanted}`"),
+            why: format!("a member has its write-ahead log in the default location instead of `{wanted}`"),
             help: "remove `inherited.wal_dir`, unless other members do keep their log there".to_owned(),
         });
     };
     let why = match path.as_str() {
-        NOT_SHOWN => "its write-ahead log is in a separate folder, which a Secret names".to_owned(),
+        NOT_SHOWN => "its write-ahead log is in a separate folder whose path is set in a Secret".to_owned(),
         path => format!("its write-ahead log is in a separate folder, `{path}`"),
     };
     match claim.and_then(|claim| log_folder(etcd, claim)) {
         Some(folder) if Some(&folder) == wanted => None,
         Some(folder) => Some(Refusal { why, help: format!("set `inherited.wal_dir` to \"{folder}\"") }),
         None => Some(Refusal {
-            why: format!("{why}, and a stack can only keep it beside the data, on the same volume"),
+            why: format!(
+                "{why}, but a stack requires the log to be next to the data directory, on the same volume"
+            ),
             help: format!(
                 "do not just remove `wal-dir`: a member cannot work without its log. Instead, {INTO_A_NEW_STACK}"
             ),

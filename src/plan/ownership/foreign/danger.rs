@@ -19,17 +19,18 @@ pub(super) fn danger(desired: &Desired, key: &ObjectKey, segments: &[String]) ->
             Some("members are renumbered: the first ones stop, and new ones start without data")
         }
         (Kind::ConfigMap, _) if *key != desired.names.bootstrap() => None,
-        (Kind::ConfigMap, ["data" | "binaryData", ..]) => {
-            Some("this is the list of members that may start without data; nothing else belongs here")
-        }
+        (Kind::ConfigMap, ["data" | "binaryData", ..]) => Some(
+            "this ConfigMap lists the members that may start without data, and must not contain other \
+                 keys",
+        ),
         (Kind::ConfigMap, ["immutable"]) => Some(
             "no member could ever join again, because the list of members that may start could not be \
                   changed",
         ),
         // An immutable CA Secret is only reported once its renewal is due.
         (Kind::Secret, ["immutable"]) if is_leaf_certificate(desired, key) => Some(
-            "the certificate in it could not be renewed, and members lose contact with each other when \
-                  it expires",
+            "the certificate in an immutable Secret cannot be renewed, and members lose contact with each \
+             other when the certificate expires",
         ),
         _ => None,
     }
@@ -41,16 +42,17 @@ fn is_leaf_certificate(desired: &Desired, key: &ObjectKey) -> bool {
 
 fn pod_field_danger(segments: &[&str]) -> Option<&'static str> {
     match segments {
-        ["initContainers", ..] => {
-            Some("it runs before each member and can access its volumes; while it fails, no member starts")
-        }
+        ["initContainers", ..] => Some(
+            "this init container can access each member's volumes. If it fails, the member cannot \
+                 start",
+        ),
         ["containers", "[etcd]", etcd @ ..] => etcd_container_field_danger(etcd),
         ["containers", ..] => Some(
-            "it runs next to each member; while this container is not Ready, neither is the member, which \
-             then gets no traffic",
+            "this sidecar runs in each member's pod. While the sidecar is not Ready, the member gets no \
+             traffic",
         ),
         ["volumes", "[tls-server]" | "[tls-peer]" | "[existing-server]" | "[existing-peer]", ..] => {
-            Some("members would find other files in place of their certificates")
+            Some("this volume would replace the members' certificates with other files")
         }
         _ => None,
     }
@@ -61,19 +63,21 @@ fn etcd_container_field_danger(segments: &[&str]) -> Option<&'static str> {
         ["env", "[ETCD_FORCE_NEW_CLUSTER]", ..] => {
             Some("at its next start each member removes the others and continues alone, permanently")
         }
-        ["env", name, ..] if name.starts_with("[ETCD_") => {
-            Some("etcd reads it as an option at its next start, although it is not in the stack file")
-        }
+        ["env", name, ..] if name.starts_with("[ETCD_") => Some(
+            "etcd reads this variable as an option at its next start, although it is not in the stack \
+                 file",
+        ),
         ["envFrom", ..] => {
-            Some("its contents become etcd options at the next start, and can change unnoticed")
+            Some("the imported variables become etcd options at the next start, and can change unnoticed")
         }
-        ["livenessProbe" | "readinessProbe" | "startupProbe", ..] => {
-            Some("it decides when members are killed: losing the quorum could turn into a restart storm")
-        }
-        ["lifecycle", ..] => Some("it runs when etcd starts and stops, and can delay both"),
-        ["args" | "command", ..] => Some("it decides which options etcd starts with"),
+        ["livenessProbe" | "readinessProbe" | "startupProbe", ..] => Some(
+            "probes control when members are killed, so losing the quorum could turn into a restart \
+                 storm",
+        ),
+        ["lifecycle", ..] => Some("lifecycle hooks run when etcd starts and stops, and can delay both"),
+        ["args" | "command", ..] => Some("this field controls which options etcd starts with"),
         ["volumeMounts", path, ..] if shadows_etcd_directory(path.trim_matches(['[', ']'])) => {
-            Some("members would find another directory in place of their data or certificates")
+            Some("this mount would hide the members' data or certificates")
         }
         _ => None,
     }
