@@ -55,7 +55,7 @@ pub fn waiting(desired: &Desired) -> Option<String> {
     let subjects: Vec<&str> = desired.waiting.iter().map(|new_default| new_default.subject()).collect();
     (!subjects.is_empty()).then(|| {
         format!(
-            "new defaults ({}) wait until all members restart, as with {}",
+            "new defaults ({}) are postponed until all members restart. To apply them now, run {}",
             subjects.join(", "),
             Command::restart()
         )
@@ -71,21 +71,24 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     let size = stack.storage.size;
     let restart = format!("{}, which replaces one member at a time", Command::restart());
     let cause = |new_default: &NewDefault| match new_default {
-        NewDefault::NodeDisk => Some(format!("the kubelet evicts them all once their log outgrows {size}")),
+        NewDefault::NodeDisk => {
+            Some(format!("the kubelet evicts all members once their write-ahead logs outgrow {size}"))
+        }
         NewDefault::LogSize if stack.storage.is_in_memory() && stack.log_can_fill_the_disk() => {
-            Some(format!("they all stop once their log has filled {size}"))
+            Some(format!("all members stop once their write-ahead logs have filled {size}"))
         }
         NewDefault::Memory | NewDefault::TinyValues
             if desired.names.data_in_pods && stack.has_less_than_default_memory() =>
         {
-            Some("many small keys can get them all killed for memory".to_owned())
+            Some("a large number of small keys can get all members OOM-killed".to_owned())
         }
         _ => None,
     };
     let causes: Vec<String> = desired.waiting.iter().filter_map(cause).collect();
     let defaults_warning = (!causes.is_empty()).then(|| {
         format!(
-            "all data can be lost, because the members have defaults of an earlier release: {}. Run {restart}",
+            "all data can be lost, because the members still use the defaults of an earlier release: {}. \
+             Run {restart}",
             causes.join(", and ")
         )
     });

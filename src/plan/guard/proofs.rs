@@ -231,7 +231,7 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
             concerns.push(cluster_concern("members", format!("no member answers the guard: {why}")))
         }
         _ if !roster.has_quorum() => {
-            let message = "there is no quorum, and the guard replaces no member without one";
+            let message = "there is no quorum, so the guard cannot replace any member";
             concerns.push(cluster_concern("quorum", message.to_owned()));
         }
         _ => concerns.extend(members::unproven(context).map(|(known, message)| Concern {
@@ -241,12 +241,15 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     }
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
-    concerns.extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} is left to a person"))));
+    concerns
+        .extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} must be resolved manually"))));
     for (key, trouble) in bindings::states(desired, live) {
         let Some(trouble) = trouble else { continue };
         concerns.push(match bindings::grant_for_guard(desired, &key) {
             Some(grant) if trouble.contains("forbidden") => {
-                let message = format!("the guard may not renew `{key}`. To allow that, run {grant}");
+                let message = format!(
+                    "the guard has no permission to renew `{key}`. To grant the permission, run {grant}"
+                );
                 Concern { is_of_access: true, ..concern(key.to_string(), message) }
             }
             _ => concern(key.to_string(), trouble),

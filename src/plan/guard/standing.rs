@@ -72,8 +72,8 @@ pub fn inactive_reason(
         let done = run.steps.done;
         let total = run.steps.all;
         let message = format!(
-            "a person's run has stopped after {done} of {total} steps, and nothing is repaired until it is finished. \
-             `etcdctl-stack apply FILE` resumes it"
+            "a run started by a user has stopped after {done} of {total} steps, and repairs are suspended \
+             until that run is finished. Resume it with `etcdctl-stack apply FILE`"
         );
         return Some((Inactive::RunUnfinished, Some(message)));
     }
@@ -83,7 +83,10 @@ pub fn inactive_reason(
     }
     let pause = live.paused(now)?;
     let until = pause.until.strftime("%Y-%m-%d %H:%M UTC");
-    let message =
-        format!("{} has paused it until {until}. `etcdctl-stack guard resume FILE` ends the pause", pause.by);
+    let message = format!(
+        "{} has paused the guard until {until}. To end the pause early, run `etcdctl-stack guard resume \
+         FILE`",
+        pause.by
+    );
     Some((Inactive::Paused, Some(message)))
 }

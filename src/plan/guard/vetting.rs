@@ -30,9 +30,7 @@ pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Optio
     let forbidden_step = || plan.steps.iter().find(|step| !is_allowed(step));
     (plan.blocked.first().map(|blocked| blocked.reason.clone()))
         .or_else(|| plan.unread.first().map(ToString::to_string))
-        .or_else(|| {
-            forbidden_step().map(|step| format!("only a person may approve this step: {}", step.title))
-        })
+        .or_else(|| forbidden_step().map(|step| format!("this step needs manual approval: {}", step.title)))
         .or_else(|| unchecked_placement(context, scope, plan))
         .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
 }
@@ -58,7 +56,8 @@ fn unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &Plan) ->
     };
     let unknown = plan.checks.iter().find(is_unknown)?;
     Some(format!(
-        "it is not known whether a node has room for a new member ({}); `deploy/guard.yaml` has the permissions",
+        "the guard cannot check whether a node has room for a new member ({}). See `deploy/guard.yaml` for \
+         the required permissions",
         unknown.detail
     ))
 }

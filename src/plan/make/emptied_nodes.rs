@@ -49,13 +49,12 @@ pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent
         plan.checks.push(volume_check(live, &local, &unknown));
     }
     if !unknown.is_empty() {
-        plan.warnings.push(format!(
-            "if the members' volumes are on the disks of their nodes, {}",
-            describe_risk(&unknown)
-        ));
+        plan.warnings
+            .push(format!("if the members' volumes are on node-local disks, {}", describe_risk(&unknown)));
     }
     if !local.is_empty() {
-        let snapshot = "A snapshot only helps if it is in a bucket, or in a folder that is kept";
+        let snapshot =
+            "A snapshot protects against this only if it is stored in a bucket or in a persistent directory";
         plan.warnings.push(format!(
             "the members' volumes are tied to their nodes, so {}. {snapshot}",
             describe_risk(&local)
@@ -140,8 +139,8 @@ fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -
 fn describe_risk(kept: &[&KeptPvc<'_>]) -> String {
     let nodes: BTreeSet<&str> = kept.iter().map(|claim| claim.node).collect();
     format!(
-        "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep them, \
-         first run `kubectl annotate --overwrite node {} {KEEP}`",
+        "the data is lost if the autoscaler removes those nodes while no member runs on them. To keep the \
+         nodes, first run `kubectl annotate --overwrite node {} {KEEP}`",
         Vec::from_iter(nodes).join(" ")
     )
 }

@@ -49,7 +49,10 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
     let finish = Command::apply(Intent::default());
     Some(Blocked::because(
         Code::UnfinishedRestore,
-        format!("`--abandon` cannot undo this restore, because the members already point at {}", gap.what),
+        format!(
+            "`--abandon` cannot undo this restore, because the members are already configured to use {}",
+            gap.what
+        ),
         format!("{way_back} returns to the data from before the restore, and {finish} finishes the restore"),
     ))
 }
@@ -120,8 +123,8 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
     plan.warnings.splice(..0, warnings);
 }
 
-const NOTHING_TO_ABANDON: &str = "`--abandon` has nothing to give up: no unfinished run is recorded here. It does not \
-                                  unblock writes to the source of a move, and has no effect on this plan";
+const NOTHING_TO_ABANDON: &str = "`--abandon` has no effect on this plan, because no unfinished run is \
+    recorded for this stack. Note that the flag does not unblock writes to the source cluster of a move";
 
 /// Describes each one-time operation that `run` was asked to perform.
 fn describe_operations(run: &Run) -> Vec<String> {
@@ -134,12 +137,13 @@ fn abandoned_run_warning(run: &Run) -> String {
     let total = run.steps.all;
     match describe_operations(run).join("; ") {
         requests if requests.is_empty() => format!(
-            "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them: this plan \
-             follows the stack file"
+            "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them. \
+             This plan goes from the current state to what the stack file describes"
         ),
         requests => {
             format!(
-                "this gives up the unfinished run after {done} of its {total} steps; it was asked to {requests}"
+                "this plan abandons the unfinished run after {done} of its {total} steps. That run was \
+                 asked to {requests}"
             )
         }
     }

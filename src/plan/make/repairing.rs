@@ -299,7 +299,10 @@ fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: 
 /// the guard is only testing whether it can start.
 fn recreate_pod_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
-    let title = format!("recreate the pod of {name} and keep its PVC: a failed mount looks empty too");
+    let title = format!(
+        "recreate the pod of {name} and keep its PVC, in case the volume looks empty because of a failed \
+         mount"
+    );
     let restart = restart_pod(inputs, ordinal, RestartReason::Asked, Vec::new());
     Step::new(title, vec![restart]).requires([Precondition::StillDown { ordinal }])
 }

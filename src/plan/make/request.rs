@@ -101,7 +101,7 @@ impl<'a> Request<'a> {
             comparison.blocked.extend(inventory::foreign(desired, live));
         }
         comparison.warnings.extend(inventory::ignored(desired, live));
-        let help = "install the Prometheus operator, and apply again to create it";
+        let help = "install the Prometheus operator, then apply again to create the object";
         let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");
         comparison.warnings.extend(live.unknown_kinds.iter().map(unknown));
         comparison.blocked.extend(foreign::dangerous(&foreign));

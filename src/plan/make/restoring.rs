@@ -187,7 +187,7 @@ fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'
     if roster.serves_unseen() {
         return Some(Blocked::because(
             Code::NoSnapshot,
-            "the members seem to be serving clients, but cannot be asked for a snapshot",
+            "the members seem to be serving clients, but this tool cannot reach them to save a snapshot",
             "first fix what `status` reports, or continue without a snapshot of the current data: `--skip-snapshot`",
         ));
     }
@@ -201,7 +201,8 @@ fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'
         Blocked::because(
             Code::NoSnapshot,
             format!(
-                "the members belong to cluster {serves}, and a run only saves the recorded cluster {recorded}"
+                "the members belong to cluster {serves}, but the automatic snapshot only works for the \
+                 recorded cluster {recorded}"
             ),
             "save their data with `etcdctl-stack backup FILE`, and add `--skip-snapshot`",
         )

@@ -115,8 +115,9 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     plan.sealed(desired, observed)
 }
 
-const KEYS_ONLY_WARNING: &str = "only keys are recovered, up to 256 MiB. Leases are lost, as are users that are not \
-                                 in the stack file. To keep those, restore the snapshot into a stack with volumes";
+const KEYS_ONLY_WARNING: &str = "only keys are recovered, up to 256 MiB. Leases are lost, as are users \
+    that are not in the stack file. To keep leases and users, restore the snapshot into a stack with \
+    volumes";
 
 /// Returns the objects to recreate. Deleting the client Service keeps clients out while the new cluster is empty.
 fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {
@@ -148,12 +149,14 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
 fn block_unsafe_recovery(given @ Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let cannot = |reason: &str, help: String| Some(Blocked::because(Code::CannotRecover, reason, help));
     if roster.has_quorum() {
-        let help = "`status` shows each member. `--abandon` drops a recovery that did not finish".to_owned();
+        let help =
+            "run `status` to check the members. To cancel an unfinished recovery, use `--abandon`".to_owned();
         return cannot("the cluster has a quorum, so there is nothing to recover", help);
     }
     if !may_discard_cluster(given) {
-        let help = "once they reach each other, the cluster recovers by itself".to_owned();
-        return stalled::too_early(given).or_else(|| cannot("enough members still have their data", help));
+        let help = "the cluster recovers by itself once the members can reach each other".to_owned();
+        return stalled::too_early(given)
+            .or_else(|| cannot("enough members still have their data to form a quorum", help));
     }
     lost_in_pods::unsaved(given)
 }
@@ -183,7 +186,8 @@ fn block_if_survivors_unsuitable(
     }
     let answers = roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter);
     let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
-        let reason = "no member answers, and the data in their pods cannot be read in any other way";
+        let reason =
+            "no member answers, and data that is stored in a pod can only be read through a running etcd";
         return Some(Blocked::because(Code::CannotRecover, reason, lost_in_pods::starting_over(given)));
     };
     if let Some(reason) = way_back::has_more(given, newest_revision) {
@@ -195,7 +199,8 @@ fn block_if_survivors_unsuitable(
             "the database of {} may not fit into a new cluster without volumes: {exceeded}",
             known.name
         );
-        let help = format!("save it with {}, and restore that into a stack with volumes", saves(&known.name));
+        let help =
+            format!("save a snapshot with {}, and restore it into a stack with volumes", saves(&known.name));
         Blocked::because(Code::CannotRecover, reason, help)
     })
 }

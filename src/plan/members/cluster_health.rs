@@ -34,7 +34,7 @@ use crate::{
 
 /// The advice for when the members appear to be running but this tool cannot reach them.
 pub(super) const TRY_AGAIN: &str =
-    "their pods are Ready, so the problem may only be this tool's connection to them; try again";
+    "the members' pods are Ready, so the cluster may be healthy but unreachable from this tool; try again";
 
 /// Summarizes the cluster for the plan's header. Returns `None` if no member could be queried.
 pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now: Timestamp) -> Option<Etcd> {
@@ -100,8 +100,8 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
     let quota_is = Quantity::from_bytes(quota);
     let reason = if raised {
         format!(
-            "etcd refuses every write: the database takes up {takes}, and `etcd.quota`, {quota_is}, leaves no room for \
-             another request"
+            "etcd refuses every write: the database takes up {takes}, which leaves no room for another \
+             request within `etcd.quota` ({quota_is})"
         )
     } else {
         format!(
@@ -112,7 +112,8 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
     let maintain = Command::maintain();
     let help = if used.bytes() < quota {
         format!(
-            "run {maintain}, because only {used} of the database is in use; or set `etcd.quota` above {more}"
+            "run {maintain} to free up space (only {used} of the database is in use), or set `etcd.quota` \
+             above {more}"
         )
     } else {
         format!("set `etcd.quota` above {more}, or delete keys and run {maintain}")
@@ -166,7 +167,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let full = (is_full || lowers_quota_too_early).then(|| {
         let (reason, help) = describe_full_database(given.desired, reading);
         let help = if lowers_quota_too_early {
-            format!("first run {} with the old quota, then lower it", Command::maintain())
+            format!("first run {} with the old quota, then lower the quota", Command::maintain())
         } else {
             help
         };
@@ -299,11 +300,11 @@ fn blocked_by_unhealthy_voters(
          `--maintain`"
             .to_owned()
     } else if pod_problems.is_empty() && sick.iter().all(|known| known.evidence().is_some()) {
-        "first fix the problems reported above, or revert the stack file if a change to it broke them"
+        "first fix the problems reported above, or revert the stack file if a recent edit caused them"
             .to_owned()
     } else if pod_problems.is_empty() {
-        "check the pods named here. Revert the stack file if a change to it broke them, or use `--replace` to \
-         replace a member that is lost"
+        "check the pods named here. Revert the stack file if a recent edit broke them, or use `--replace` \
+         to replace a member that is lost"
             .to_owned()
     } else if sick.iter().any(|known| known.trouble().is_some_and(Trouble::is_of_image)) {
         format!("if the stack file names the wrong image, correct or revert it ({})", pod_problems.join("; "))
@@ -382,8 +383,8 @@ fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> 
 /// <https://etcd.io/docs/v3.6/op-guide/data_corruption/>
 fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     if alarm.is_of_space() {
-        "clear the alarm with `etcdctl alarm disarm`, then plan again; if the members still run with a \
-         smaller quota, first stop all clients that write, or the alarm will return"
+        "clear the alarm with `etcdctl alarm disarm`, then plan again. If the members are still running \
+         with a smaller quota, stop all client writes first, or etcd will raise the alarm again"
             .to_owned()
     } else if alarm.is_of_corruption()
         && let Some(Known { name, .. }) = whose
@@ -420,7 +421,7 @@ fn blocked_by_version_skew(reading: &EtcdReading, size: usize) -> Option<Blocked
         Blocked::because(
             Code::VersionSkew,
             format!("the members run different minor versions of etcd: {}", all.join(", ")),
-            format!("first bring them to the same minor version, with `members = {size}`"),
+            format!("first bring all members to the same minor version while keeping `members = {size}`"),
         )
     })
 }

@@ -336,8 +336,8 @@ pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
     let is_deleted = founding.is_none_or(|founding| founding.claim_uid.is_none());
     (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
         format!(
-            "the journal, which records the members, was deleted: each member whose PVC is marked as \
-             holding this cluster's data will come back ({})",
+            "the journal, which records the members, was deleted. The members whose PVCs are annotated \
+             with this cluster's ID will be started ({})",
             names.join(", ")
         )
     })

@@ -208,11 +208,12 @@ impl<'a> DraftMoves<'a> {
     }
 }
 
-const CERTIFICATES_NEEDED_WARNING: &str = "the members cannot connect to each other or be checked \
-    until certificates are issued: plan again after that";
+const CERTIFICATES_NEEDED_WARNING: &str = "until certificates are issued, the members cannot connect to \
+    each other and this tool cannot check them. Plan again once the certificates are issued";
 
 const JOINS_POSTPONED_WARNING: &str = "members cannot join during a downgrade or a change of \
-    `tls.peer.mode`: this plan finishes the change. Apply again afterwards to let them join";
+    `tls.peer.mode`. This plan finishes that change first. Apply again afterwards to add the remaining \
+    members";
 
 fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Option<String> {
     let copy = if after == 1 { ", and one member has the only copy of the data" } else { "" };

@@ -33,12 +33,13 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
             ));
         } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
             plan.warnings
-                .push(format!("{what}. This plan deletes that PVC, and saves no snapshot of what is on it"));
+                .push(format!("{what}. This plan deletes that PVC without saving a snapshot of its data"));
         } else if intended.restore.as_ref().is_some_and(Restored::is_recovery)
             && known.mixup() == Some(&Mixup::Unseen)
         {
             plan.warnings.push(format!(
-                "{what}. If that volume holds another member's data, the recovery ignores it, even if it is newer"
+                "{what}. If that volume holds another member's data, the recovery ignores that data, even \
+                 if it is the most recent"
             ));
         }
     }

@@ -24,11 +24,14 @@ pub fn note<'a>(desired: &Desired, claims: impl IntoIterator<Item = (usize, &'a 
     let help = match described.len() {
         0 => return None,
         _ if desired.stack.members < 2 => {
-            "a single member has no peer to rejoin, so grow the cluster before you replace it".to_owned()
+            "the only member cannot be replaced, because no other member has a copy of its data. Grow the \
+             cluster first"
+                .to_owned()
         }
-        1 => format!("{command} deletes the PVC and its data, and lets the member rejoin on a new one"),
+        1 => format!("{command} deletes the PVC and its data, and lets the member rejoin on a new PVC"),
         _ => format!(
-            "{command} deletes these PVCs and their data one at a time, and lets each member rejoin on a new one"
+            "{command} deletes these PVCs and their data one at a time, and lets each member rejoin on a \
+             new PVC"
         ),
     };
     Some(format!("{}, but the stack file says `{wanted}`: {help}", described.join(", ")))

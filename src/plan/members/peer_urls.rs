@@ -37,7 +37,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
     let how = if tls { "with TLS" } else { "without TLS" };
     let wanted = |ordinal: usize| vec![names.peer_url(ordinal)];
     let single_url_step = || {
-        let title = format!("list each member only at its peer URL {how}");
+        let title = format!("register a single peer URL, {how}, for each member");
         let step = set_peer_urls_step(given, title, wanted, |member, urls| member.peer_urls != urls)?;
         // Do not require healthy voters during a replacement, or a lost member could never be replaced.
         let replaces = !given.intended.replace.is_empty();
@@ -54,8 +54,8 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
         };
     }
     let both = |ordinal: usize| names.both_peer_urls(ordinal).to_vec();
-    let title = "list each member at two peer URLs, with and without TLS, so that members reach each other \
-                 while they restart";
+    let title = "register two peer URLs for each member, with and without TLS, so that members can reach \
+        each other while they restart";
     let first = set_peer_urls_step(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
     let without_preconditions = |step: Step| Step { before: Vec::new(), ..step };
     let first =
@@ -69,7 +69,7 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
     }
     let final_move = if leaves_no_restarts(moves) { moves.last() } else { None };
     let last = final_move.and_then(|last| {
-        let title = format!("list each member only at its peer URL {how}");
+        let title = format!("register a single peer URL, {how}, for each member");
         let stays = |ordinal: usize| last.after.members.contains_key(&ordinal);
         set_peer_urls_step(given, title, wanted, |member, _| names.ordinal(member).is_some_and(stays))
     });
@@ -168,21 +168,21 @@ fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) 
             },
         ),
         () if names.data_in_pods => (
-            "the members keep their data in their pods, so a restart would delete it",
+            "the members keep their data in their pods, so a restart would delete the data",
             "restore the old mode, or create another stack and move the data",
         ),
         () if !is_under_way(given) && changes_members(moves) => (
-            "members join or leave in the same plan",
+            "this plan also adds or removes members",
             if names.peer_tls {
-                "first apply with `mode = \"off\"`, then change it"
+                "first apply with `mode = \"off\"`, then change the mode in a second apply"
             } else {
-                "first apply with the old mode, then change it"
+                "first apply with the old mode, then change the mode in a second apply"
             },
         ),
         () if begins_unhealthy && !is_adopting_self_signed(given) => (
             "a member is unhealthy",
-            "first apply with the old mode until every member is healthy; `status` shows what is wrong, and \
-             `--replace` rebuilds a member that has lost its data",
+            "first apply with the old mode until every member is healthy. Run `status` to see what is \
+             wrong, and use `--replace` to rebuild a member that has lost its data",
         ),
         () if moves.iter().any(|moved| moved.before.rollout.rotations.contains_key(&Side::Peer)) => {
             ("the peer CA is being replaced", "first apply the stack with the old mode")

@@ -198,7 +198,7 @@ pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
     if all.len() == MAX_MOVES {
         return Err(Blocked::because(
             Code::NotSupportedYet,
-            format!("the changes to the members do not end within {MAX_MOVES} steps"),
+            format!("the changes to the members could not be planned within the limit of {MAX_MOVES} steps"),
             "apply one change at a time, and report this as a bug",
         ));
     }

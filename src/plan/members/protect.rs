@@ -30,8 +30,9 @@ pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
         set.label(STACK_LABEL).is_some() && !missing_protection(&set.body["spec"]["template"]).is_empty();
     is_exposed.then(|| {
         format!(
-            "while the StatefulSet is recreated, an Argo CD application named `{}` could prune its pods, unless \
-             you have permission to `patch` pods. If that application exists, run {} before you make this change",
+            "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
+             recreated. This tool can prevent that only if you have permission to `patch` pods. If \
+             that application exists, run {} before you make this change",
             names.stack,
             Command::restart()
         )

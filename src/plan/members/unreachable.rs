@@ -43,8 +43,8 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
 pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
     let name = given.desired.names.member(*unresponsive_since_restart(given).difference(restarted).next()?);
     Some(format!(
-        "{name} has not answered since its pod changed. If a change to the stack file caused that, revert it \
-         and apply"
+        "{name} has not answered since its pod changed. If a change to the stack file caused that, revert \
+         the change and apply"
     ))
 }
 

@@ -304,9 +304,9 @@ fn major_minor(version: Version) -> String {
 }
 
 /// Before 3.5, only a write to a key records how much of the log is already in the database.
-const WRITE_A_KEY_WARNING: &str = "if no key has been written since the last member joined, write any key first. \
-                           Otherwise, etcd 3.5 can mark that member as removed, and you have to replace it \
-                           before an upgrade to 3.6";
+const WRITE_A_KEY_WARNING: &str = "if no key has been written since the last member joined, write any key \
+    first. Otherwise, etcd 3.5 can mark that member as removed, and you would have to replace the member \
+    before an upgrade to 3.6";
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
 fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> String {
@@ -343,8 +343,8 @@ fn unreachable_version(given: Given<'_>, running: &RunningVersions) -> Option<Bl
 /// Warns that a rollback may fail. We cannot check, because members before 3.6 do not report their data format.
 fn rollback_warning(runs: Version, wanted: Version) -> String {
     format!(
-        "going back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` stops at \
-         the first restart, and you have to set `cluster.version` to \"{runs}\" again",
+        "rolling back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` \
+         stops at the first restart, and you have to set `cluster.version` to \"{runs}\" again",
         major_minor(runs)
     )
 }
@@ -357,12 +357,12 @@ fn blocked_version_change(reason: String, help: impl Into<String>) -> Blocked {
 fn unsupported_downgrade(runs: Version, wanted: Version) -> Blocked {
     blocked_version_change(
         format!(
-            "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read its data",
+            "etcd cannot be downgraded from {runs} to {wanted}: {} cannot read the newer data format",
             major_minor(wanted)
         ),
         format!(
-            "set `cluster.version` to \"{runs}\". The only way back is the snapshot from before the upgrade, \
-                 restored into a cluster that you create without this tool"
+            "set `cluster.version` to \"{runs}\". The only way to roll back is to create a cluster without \
+             this tool, and restore the snapshot from before the upgrade into it"
         ),
     )
 }
@@ -394,13 +394,13 @@ fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Opt
         && !given.desired.names.data_in_pods
         && half_adopted(given.desired, &given.observed.live).is_none();
     let or = if is_removal_optional {
-        "; or go back first, without replacing or removing that member"
+        "; or roll back first, without replacing or removing that member"
     } else {
         ""
     };
     let reason = format!(
-        "etcd cannot go back to {wanted} now: {name} would leave the cluster, and the other members would \
-         then finish the upgrade to {}",
+        "etcd cannot roll back to {wanted} now: {name} would leave the cluster, and the other members \
+         would then finish the upgrade to {}",
         major_minor(runs)
     );
     Some(blocked_version_change(reason, format!("set `cluster.version` to \"{runs}\" and apply{or}")))
@@ -410,7 +410,7 @@ fn blocked_by_mixed_versions(running: &RunningVersions, wanted: Version) -> Bloc
     let minors: Vec<String> = running.minors.iter().map(|minor| format!("3.{minor}")).collect();
     let reason =
         format!("etcd cannot change to {wanted} now: some members run {}", minors.join(" and others "));
-    blocked_version_change(reason, "first set `cluster.version` to one of these and apply")
+    blocked_version_change(reason, "first set `cluster.version` to one of these versions and apply")
 }
 
 /// Returns the reason why a minor version change cannot begin now, if any. Unhealthy members are not reported again
@@ -442,10 +442,11 @@ fn version_change_blocker(
     let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
     if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
         return refuse(
-            "members that keep their data in their pods rejoin after each restart, and none can join during a \
-             downgrade",
+            "members without PVCs have to rejoin the cluster after each restart, and no member can join \
+             during a downgrade",
             &format!(
-                "keep \"{}\", or restore a snapshot into a stack with volumes and downgrade that",
+                "keep version \"{}\", or restore a snapshot into a stack with volumes and downgrade that \
+                 stack",
                 running.oldest
             ),
         );
@@ -469,7 +470,10 @@ fn version_change_blocker(
     if moves.first().is_none_or(|moved| moved.before.size() == moved.before.wanted) {
         return None;
     }
-    refuse("members join or leave in the same plan", "first apply one of the two changes, then the other")
+    refuse(
+        "this plan also adds or removes members",
+        "apply the version change and the membership change separately",
+    )
 }
 
 /// Cancels a downgrade that is no longer wanted or cannot finish. The step does not require healthy voters, because
@@ -481,7 +485,7 @@ fn cancel_downgrade() -> Step {
 /// Converts the data to the older version's format, without which that version cannot start.
 fn lower_data_format(wanted: Version) -> Step {
     let minor = major_minor(wanted);
-    let title = format!("change the format of the data to {minor}, which both versions read");
+    let title = format!("convert the data to the {minor} format, which both versions can read");
     Step::new(title, vec![Action::Downgrade { to: Some(minor.clone()) }])
         .requires([Precondition::VotersHealthy])
         .waits_for([Wait::DataOf { minor, settled: false }])

@@ -97,8 +97,8 @@ fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> 
         describe_sizes(stuck, |claim| claim.capacity.or(claim.requested)),
         classes.join("; ")
     );
-    let help = "set `allowVolumeExpansion` on the class, if its driver supports that; or restore the old \
-                size";
+    let help = "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or \
+        restore the old size";
     Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
         .about("storage.size")
 }
@@ -134,7 +134,7 @@ fn with_replace_advice(
     }
     let replace = claims.iter().map(|(ordinal, _)| desired.names.member(*ordinal)).collect();
     let command = Command::apply(Intent { replace, ..Intent::default() });
-    format!("{help}; or let each of these members rejoin on a new volume: {command}")
+    format!("{help}. Alternatively, replace these members so that each rejoins on a new volume: {command}")
 }
 
 /// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
@@ -143,7 +143,7 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
         format!(
-            "{} deletes the PVC and its data, and lets the member rejoin on a new one",
+            "{} deletes the PVC and its data, and lets the member rejoin on a new PVC",
             Command::replace(&desired.names.member(ordinal))
         )
     };
@@ -198,8 +198,9 @@ pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<String> {
     let kept: Vec<String> = kept.collect();
     (!kept.is_empty()).then(|| {
         format!(
-            "the volumes of removed members are kept ({}) but never reused: if you add members later, \
-             these volumes and their data are deleted first; `storage.on_scale_down = \"delete\"` deletes them now",
+            "the volumes of removed members are kept ({}) but never reused. If you add members later, \
+             these volumes and their data are deleted first. To delete them now, set \
+             `storage.on_scale_down = \"delete\"`",
             kept.join(", ")
         )
     })

@@ -66,19 +66,21 @@ pub fn is_missing_service_account(message: &str) -> bool {
 fn help_for_rejection(message: &str) -> &'static str {
     let mentions = |text: &str| message.contains(text);
     if mentions("violates PodSecurity") && mentions("runAsUser=0") {
-        return "the namespace's Pod Security standard (`pod-security.kubernetes.io/enforce`) forbids root: ask \
-                for `baseline`, or remove `pod.run_as_user` and have the volumes made writable for user 65532";
+        return "the namespace's Pod Security standard (`pod-security.kubernetes.io/enforce`) forbids \
+            running as root. Ask an administrator for the `baseline` standard, or remove \
+            `pod.run_as_user` and make the volumes writable by user 65532";
     }
     if mentions("violates PodSecurity") {
         return "the namespace enforces a Pod Security standard (`pod-security.kubernetes.io/enforce`): \
-                change the fields named in the message under `[pod]`, or ask for a less strict standard";
+            under `[pod]`, change the fields that the error names, or ask an administrator for a less \
+            strict standard";
     }
     if is_quota_exceeded(message) {
         return "ask for a larger quota, or lower `[resources]`, `storage.size` or `members`";
     }
     if mentions("failed quota: ") && mentions("must specify") {
-        return "set the resources named in the message under `[resources]`: a quota in the namespace counts \
-                them, so every pod has to specify them";
+        return "a ResourceQuota in the namespace requires every pod to specify the resources that the \
+            error names: set them under `[resources]`";
     }
     if mentions("per PersistentVolumeClaim") {
         return "a LimitRange in the namespace limits the size of PVCs: set `storage.size` within its \

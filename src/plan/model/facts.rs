@@ -60,7 +60,7 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
         [first, .., last] => Err(Blocked::because(
             Code::TwoClusters,
             format!("two clusters are recorded for `{}`: {first} and {last}", desired.stack.name),
-            "find out which one holds the data before doing anything else",
+            "find out which cluster holds the data before doing anything else",
         )),
     }
 }

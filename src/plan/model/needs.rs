@@ -212,7 +212,10 @@ impl Plan {
         }
         step.actions.iter().find_map(|action| match action {
             Action::StopMembers { .. } if !self.needs().rollback => Some("until you wake it"),
-            Action::MoveIn { .. } => Some("for writes from the fence until the first member runs here"),
+            Action::MoveIn { .. } => Some(
+                "for writes from the time the source cluster is made read-only until this stack's first \
+                 member is running",
+            ),
             Action::Defragment { .. } => Some("while a member is being defragmented"),
             _ => None,
         })

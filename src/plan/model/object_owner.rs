@@ -33,7 +33,9 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
 pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
     match known.uid(&object.key) {
         Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
-        None if !named => Some("an apply created it, but was killed before it could record that".to_owned()),
+        None if !named => {
+            Some("the apply that created it was killed before recording it in the journal".to_owned())
+        }
         _ => stays_because(object, stack),
     }
 }

@@ -140,7 +140,7 @@ pub const OPERATIONS: &[Operation] = &[
         },
         describe: |run| match restore_source(run) {
             Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
-            Some(Source::Folder(folder)) => vec![format!("use the data in folder {folder} again")],
+            Some(Source::Folder(folder)) => vec![format!("switch back to data directory {folder}")],
             Some(Source::Survivors | Source::Cluster(_)) | None => Vec::new(),
         },
     },

@@ -144,8 +144,10 @@ impl<'a> StepChanges<'a> {
 /// Describes a temporary change that the field diff does not show.
 fn temporary_change_note(kind: Kind) -> &'static str {
     match kind {
-        Kind::ConfigMap => "lets one member join at a time, and is sealed again after each",
-        Kind::PodDisruptionBudget => "allows fewer evictions until members have left",
+        Kind::ConfigMap => {
+            "changes temporarily to let one member join at a time, and is sealed again after each join"
+        }
+        Kind::PodDisruptionBudget => "allows fewer evictions while members are being removed",
         _ => "changes during the run, but ends up as it is now",
     }
 }

@@ -58,10 +58,7 @@ const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, WayOut); 4] = [
     ("podManagementPolicy", WayOut::AroundPods),
     (
         "serviceName",
-        WayOut::Refuse(
-            "its pods keep the addresses that etcd knows them by, and new pods would get \
-                        different ones",
-        ),
+        WayOut::Refuse("new pods would get DNS names that differ from the peer URLs registered in etcd"),
     ),
     ("selector", WayOut::Refuse("its pods do not match the new selector, and would be orphaned")),
 ];
@@ -158,8 +155,10 @@ fn stateful_set_field_changes(
 const STORAGE_CLASS_PATH: &str = ".spec.storageClassName";
 
 /// A PVC template cannot be renamed, because its name determines the names of the PVCs.
-const REFUSE_PVC_RENAME: WayOut =
-    WayOut::Refuse("its pods use the PVCs with these names, and could not be adopted with other names");
+const REFUSE_PVC_RENAME: WayOut = WayOut::Refuse(
+    "the template names determine the PVC names, so the existing pods and their PVCs would no longer match \
+     the StatefulSet",
+);
 
 /// A cluster cannot switch between storing its data on PVCs and storing it in the pods.
 const REFUSE_STORAGE_SWITCH: WayOut = WayOut::Refuse("the members would start without their data");

@@ -92,7 +92,8 @@ pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Ver
             "`{}` would have to be recreated, but it holds the private key of a CA: {what}",
             secret.object.key
         ),
-        "save its values, delete it, and create it again as `Opaque` with the same labels and values",
+        "save the Secret's data, delete the Secret, and create it again with type `Opaque` and the same \
+         labels and data",
     ))
 }
 
@@ -116,7 +117,7 @@ pub fn refused(
         Blocked::because(
             Code::ToleratedField,
             format!(
-                "`{key}` would be recreated ({what}) without {}, which is left to {}",
+                "`{key}` would be recreated ({what}) and lose {}, a tolerated field that is managed by {}",
                 backquoted(&field),
                 inert(&manager)
             ),
@@ -136,8 +137,10 @@ fn meaning(wanted: &Object) -> String {
              stay open"
         }
         Kind::Service => "recreated: clients cannot connect in the meantime, and its IP address changes",
-        Kind::Secret => "deleted and issued again: a pod that starts in the meantime waits for it",
-        _ => "no dry-run can check the fields that can never change",
+        Kind::Secret => {
+            "deleted and issued again: a pod that starts in the meantime waits for the new Secret"
+        }
+        _ => "changes to immutable fields cannot be checked with a dry run",
     }
     .to_owned()
 }

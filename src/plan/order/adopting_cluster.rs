@@ -38,7 +38,7 @@ fn disarm_stop_hooks_step(inputs: &Inputs<'_>) -> Option<Step> {
     let armed: Vec<(usize, String)> = armed.map(|member| (member.ordinal, member.name.clone())).collect();
     let names: Vec<&str> = armed.iter().map(|(_, name)| name.as_str()).collect();
     let title = format!(
-        "disarm the stop hooks of {}, so that stopping a pod does not remove its member",
+        "disable the preStop hooks of {}, so that stopping a pod does not remove its member from etcd",
         names.join(", ")
     );
     let disarm =

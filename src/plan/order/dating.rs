@@ -18,6 +18,6 @@ pub fn after(inputs: &Inputs<'_>, steps: &[Step]) -> Option<Step> {
         || steps.iter().flat_map(|step| &step.actions).any(|action| matches!(action, Action::Issue { .. }));
     let mut rule = dated_rule(inputs).filter(|rule| inputs.changed.contains(&rule.key) || issues())?.clone();
     expiry::set(&mut rule, None);
-    let title = format!("apply {}, with the day on which the first certificate expires", rule.key);
+    let title = format!("apply {} with the earliest certificate expiry date", rule.key);
     Some(Step::new(title, vec![apply(inputs, &rule, vec![Fill::Expiry])]))
 }

@@ -60,7 +60,7 @@ pub fn resolve(
             blocked.push(Blocked::because(
                 Code::NoSuchObject,
                 format!("`{named}` is not part of this stack"),
-                "the plan lists each object that another tool made",
+                "see the plan for the objects that were created by another tool",
             ));
             continue;
         };
@@ -195,10 +195,13 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
         Some(why) => (false, Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
     if can_adopt && is_policy_of_adopted_cluster(desired, &observed.live, found) {
-        let reason =
-            format!("`{key}` is left over from the adoption of this cluster, which kept it for the members");
-        let help = "if no chart applies it any more, list your clients in `network.allow_clients`, and adopt it to replace \
-                    its rules. To keep it as it is, remove `network.policy`";
+        let reason = format!(
+            "`{key}` was kept for the members when this cluster was adopted, but does not belong to this \
+             stack"
+        );
+        let help = "if no chart manages this NetworkPolicy any more, list your clients in \
+            `network.allow_clients`, and adopt the policy to replace its rules. To keep the existing \
+            rules, remove `network.policy`";
         return Blocked::because(Code::ForeignObject, reason, help).with_facts([adoption_fact]);
     }
     let reason = format!("`{key}` exists and does not belong to this stack: {whose}");
@@ -249,7 +252,7 @@ fn applier_fact(found: &Object) -> Option<Fact> {
 /// Explains why an object cannot be adopted, even on request. Returns `None` if it can be.
 fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
     if let Some(owner) = object_owner::owner(found) {
-        return Some(format!("it belongs to {owner}, which creates and deletes it"));
+        return Some(format!("it belongs to {owner}, which controls its lifecycle"));
     }
     if let Some(stack) = found.label(STACK_LABEL).filter(|stack| *stack != desired.stack.name) {
         return Some(format!("it belongs to stack `{stack}`"));
@@ -277,7 +280,9 @@ fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String
     let wanted = kind(wanted);
     let actual = kind(found);
     if wanted != actual {
-        return Some(format!("its `type` is `{actual}`, not `{wanted}`, and can never change"));
+        return Some(format!(
+            "its `type` is `{actual}`, not `{wanted}`, and the type of a Secret is immutable"
+        ));
     }
     let is_immutable = found.body["immutable"] == true;
     is_immutable.then(|| "it is `immutable`, so its certificate could not be renewed".to_owned())
@@ -286,7 +291,7 @@ fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String
 fn service_refusal(wanted: &Object, found: &Object) -> Option<String> {
     let headless = |object: &Object| object.body.pointer("/spec/clusterIP").is_some_and(|ip| ip == "None");
     match (headless(wanted), headless(found)) {
-        (true, false) => Some("it has an address (`spec.clusterIP`), which cannot be removed".to_owned()),
+        (true, false) => Some("it has a cluster IP (`spec.clusterIP`), which cannot be removed".to_owned()),
         (false, true) => {
             Some("it is headless (`spec.clusterIP` is None), which cannot be changed".to_owned())
         }
@@ -298,11 +303,16 @@ fn service_refusal(wanted: &Object, found: &Object) -> Option<String> {
 /// without data.
 fn bootstrap_list_refusal(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
     if !matches!(recorded_cluster(desired, live), Ok(Some(_))) && !live.is_restored() {
-        return Some("no cluster is recorded here, so it cannot be this stack's bootstrap list".to_owned());
+        return Some(
+            "no cluster is recorded for this stack, so it cannot be the stack's bootstrap ConfigMap"
+                .to_owned(),
+        );
     }
     let sealed = Window::read(&desired.names, found) == Some(Window::Sealed);
-    (!sealed || desired::token(found).is_none_or(str::is_empty))
-        .then(|| "it is not the sealed bootstrap list of this stack".to_owned())
+    (!sealed || desired::token(found).is_none_or(str::is_empty)).then(|| {
+        "it is not this stack's sealed bootstrap ConfigMap, so it could let a member start without data"
+            .to_owned()
+    })
 }
 
 /// Refuses a StatefulSet unless it runs the recorded cluster and its immutable fields match. If the stack
@@ -315,7 +325,7 @@ fn stateful_set_refusal(desired: &Desired, live: &Live, wanted: &Object, found: 
         return Some(why);
     }
     let path = immutable::unchangeable(wanted, found).into_iter().next()?.path;
-    Some(format!("its `{path}` differs, and can never change in a StatefulSet"))
+    Some(format!("its `{path}` differs, and that StatefulSet field is immutable"))
 }
 
 /// Explains why the StatefulSet may not belong to the cluster whose data is on the volumes.
@@ -335,7 +345,7 @@ fn cluster_id_mismatch(live: &Live, found: &Object) -> Option<String> {
         (None, _) => Some("no cluster is recorded here, and the stack file has no `[inherited]`".to_owned()),
         (Some(recorded), Some(Ok(id))) if recorded == id => None,
         (Some(recorded), Some(_)) => {
-            Some(format!("it belongs to another cluster, but cluster {recorded} is recorded here"))
+            Some(format!("it belongs to another cluster, not to the recorded cluster {recorded}"))
         }
         (Some(recorded), None) => {
             Some(format!("it has no `{CLUSTER_ID}` annotation to show that it belongs to cluster {recorded}"))

@@ -47,10 +47,10 @@ mod running_options;
 pub use refusals::refused;
 
 /// The advice for a cluster that cannot be adopted.
-const INTO_A_NEW_STACK: &str = "move it into a new stack with `--move-in`, which keeps every write and its revision, as \
-                                docs/moving.md describes. Before etcd 3.4, stop the clients, save a snapshot with \
-                                `etcdctl-stack backup FILE --no-drill`, and restore it into a new stack with \
-                                `--restore SNAPSHOT`";
+const INTO_A_NEW_STACK: &str = "move the cluster into a new stack with `--move-in`, which keeps every \
+    write and its revision (see docs/moving.md). If the cluster runs a version older than etcd 3.4, stop \
+    the clients instead, save a snapshot with `etcdctl-stack backup FILE --no-drill`, and restore it into \
+    a new stack with `--restore SNAPSHOT`";
 
 /// Returns the StatefulSet if it still belongs to another tool and is being adopted with `[inherited]`.
 pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
@@ -163,10 +163,11 @@ pub fn lost_with_pods(
         Code::AdoptCluster,
         "the cluster has no quorum, and its members have no volumes yet",
         format!(
-            "a member that still has its original pod can come back; one whose pod was deleted has lost its \
-             data. If fewer than {} are left: (1) {snapshot}; (2) run `kubectl --namespace {} delete \
-             statefulset {} --cascade=foreground`, which permanently deletes the data in the remaining \
-             pods; (3) apply with `--restore SNAPSHOT`, which needs a stack file with volumes",
+            "a member that still has its original pod can recover, but a member whose pod was deleted has \
+             lost its data. If fewer than {} members still have their data: (1) {snapshot}; (2) run \
+             `kubectl --namespace {} delete statefulset {} --cascade=foreground`, which permanently \
+             deletes the data in the remaining pods; (3) apply with `--restore SNAPSHOT`, which needs \
+             a stack file with volumes",
             quorum(desired.stack.members.into()),
             desired.stack.namespace,
             set.key.name
@@ -218,8 +219,9 @@ pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<String> {
     let found = &*given.observed.live.as_started(found);
     (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {
         format!(
-            "the StatefulSet does not show where its members keep their data. Check that the folder `{}` \
-             on each volume contains `member`: `inherited.data_dir` cannot be corrected afterwards",
+            "the members' data directory cannot be determined from the StatefulSet. Check now that the \
+             directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
+             cannot be corrected after the adoption",
             given.desired.names.data_folder()
         )
     })

@@ -97,7 +97,10 @@ pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Know
             _ if known.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
             _ => String::new(),
         };
-        Some((known, format!("{} {what}, but nothing proves that its data is lost{explanation}", known.name)))
+        Some((
+            known,
+            format!("{} {what}, but there is no proof that its data is lost{explanation}", known.name),
+        ))
     })
 }
 

@@ -29,9 +29,10 @@ pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
             Code::OtherCluster,
             format!("the pods belong to cluster {serves}, but the journal records cluster {id}"),
             format!(
-                "another cluster was bootstrapped in its place; do not write to it until you know where the \
-                 recorded cluster's data is. `etcdctl-stack backup FILE` saves the new cluster's data. After that, \
-                 {} with `--skip-snapshot` continues from a snapshot of either cluster",
+                "a new cluster was bootstrapped in place of the recorded cluster. Do not write to the new \
+                 cluster until you have located the recorded cluster's data. Save the new cluster's \
+                 data with `etcdctl-stack backup FILE`. You can then restore a snapshot of either \
+                 cluster by running {} with `--skip-snapshot`",
                 Command::restore_any()
             ),
         )
@@ -48,15 +49,14 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
-            format!("there is no PVC to start from: go back to a snapshot with {}", Command::restore_any())
+            format!("there is no PVC to start from: restore a snapshot with {}", Command::restore_any())
         }
-        [] => format!("keep the PVCs, and restore `{journal}` from a backup: it records the members"),
+        [] => format!("keep the PVCs, and restore `{journal}` from a backup to recover the member list"),
         // The journal may never have existed, or be lost for good.
         others => format!(
-            "keep the PVCs, and restore `{journal}` from a backup: it records the members. Without a \
-             backup, mark the PVCs that hold this cluster's data, and leave any others out of \
-             this command: `kubectl annotate pvc -n {} {} \
-             {CLUSTER_ID}={id}`",
+            "keep the PVCs, and restore `{journal}` from a backup to recover the member list. If you have \
+             no backup, annotate the PVCs that hold this cluster's data. Remove all other PVCs from \
+             this command before you run it: `kubectl annotate pvc -n {} {} {CLUSTER_ID}={id}`",
             desired.names.namespace,
             others.join(" ")
         ),
@@ -64,8 +64,8 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     Some(Blocked::because(
         Code::StatefulSetGone,
         format!(
-            "`{}` is gone, none of its pods exist, and the journal records no members of cluster {id}; {} of {} \
-             PVCs are marked as holding its data: {}",
+            "`{}` and its pods are gone, and the journal records no members of cluster {id}. {} of {} PVCs \
+             are annotated with that cluster ID: {}",
             desired.names.stateful_set(),
             annotated.len(),
             annotated.len() + others.len(),
@@ -128,7 +128,7 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
                         Command::apply(Intent { remove: [member.id].into(), ..Intent::default() })
                     )
                 } else {
-                    format!("it cannot be removed without a quorum: start the process at {urls}")
+                    format!("this member cannot be removed without a quorum: start its etcd process at {urls}")
                 },
             )
         })
@@ -168,7 +168,8 @@ pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<String> {
     let warning = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
         format!(
-            "{member} cannot restart with its data: once the other members are running, {} rebuilds it from them",
+            "{member} cannot restart with its data: once the other members are running, {} rebuilds it \
+             from their data",
             Command::replace(&member)
         )
     };
@@ -201,7 +202,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             match what {
                 Doubt::Recreated if are_all_recreated => {
                     let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
-                format!("if a backup tool has restored the PVCs, {adopt} accepts them")
+                format!("if a backup tool has restored the PVCs, run {adopt} to use them")
                 }
                 Doubt::Recreated if !state.has_pods => format!(
                     "if every PVC holds the data that its member had when it stopped, delete `{}` and apply. \
@@ -209,7 +210,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
                     names.journal()
                 ),
                 Doubt::Another if !state.has_pods => {
-                    "if the PVC is empty, delete it: the others then start without this member".to_owned()
+                    "if the PVC is empty, delete it so that the cluster can start without this member".to_owned()
                 }
                 _ => lost_data_advice(given.roster, state, member),
             },
@@ -233,8 +234,8 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
         && are_all_seen
     {
         return format!(
-            "too few members have their data to form a quorum again: save the data of {} with {}, then continue \
-             from that file with {}",
+            "too few members have their data to form a quorum again: save the data of {} with {}, then \
+             restore that snapshot with {}",
             survivor.name,
             saves(&survivor.name),
             Command::restore_any()
@@ -242,8 +243,8 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
     }
     match state.voters() {
         1 => format!(
-            "there is no copy of its data: if it is still running, save its data with {}; otherwise go \
-             back to a snapshot with {}",
+            "no other member has a copy of the data. If this member is still running, save a snapshot with \
+             {}. Otherwise, restore an earlier snapshot with {}",
             saves(member),
             Command::restore_any()
         ),
@@ -256,7 +257,7 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
             "bring the other members back first; this member cannot be replaced without a quorum".to_owned()
         }
         _ => format!(
-            "{} removes the member and lets it rejoin with a copy of the others' data",
+            "{} removes the member and lets it rejoin with a copy of the other members' data",
             Command::replace(member)
         ),
     }
@@ -273,12 +274,14 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
         return Some(Blocked::because(
             Code::ClaimLost,
             format!(
-                "{} must restart to load the CAs in use, but would lose the data on a PVC that is being deleted",
+                "{} must restart to load the current CAs, but a restart would lose the data on a PVC that \
+                 is being deleted",
                 names.join(", ")
             ),
             format!(
-                "keep their pods, and stop the clients. Save the data with {}, or else follow \"Copying a member's \
-                 database\" in docs/runbooks.md. Then delete the pods, and restore that file",
+                "do not delete the pods yet. Stop the clients, and save a snapshot with {}. If that fails, \
+                 follow \"Copying a member's database\" in docs/runbooks.md. Then delete the pods, and \
+                 restore the saved file",
                 saves(first)
             ),
         ));
@@ -286,10 +289,12 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
     Some(Blocked::because(
         Code::Refusing,
         format!(
-            "{} must restart to load the CAs in use, but members keep their data in their pods, and would lose it",
+            "{} must restart to load the current CAs, but the members have no PVCs, so recreating their \
+             pods would delete their data",
             names.join(", ")
         ),
-        "kill the etcd processes on their nodes: Kubernetes starts the containers again, and they keep the data",
+        "kill the etcd processes on their nodes. Kubernetes then restarts the containers in the same pods, \
+         so the data is kept",
     ))
 }
 
@@ -351,11 +356,13 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
             format!("{} removes it and lets it join as a learner", Command::replace(&member))
         } else {
             format!(
-                "adding it cost the cluster its quorum, and only starting it restores the quorum: {} starts its pod",
+                "the cluster lost its quorum when this voter was added, and cannot regain it until the \
+                 voter starts. Run {} to start the voter's pod",
                 Command::replace(&member)
             )
         };
-        let reason = format!("etcd lists voter {member} at {url}, which has never started: someone added it");
+        let reason =
+            format!("someone added {member} to etcd as a voter at {url}, but that member has never started");
         Blocked::because(Code::UnstartedVoter, reason, help)
     };
     state.members.iter().filter(is_blocking).map(voter).collect()
@@ -367,7 +374,8 @@ fn replacing_only_member(desired: &Desired, state: &State) -> Option<Blocked> {
         Code::OnlyMember,
         format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
         format!(
-            "add members first, then replace it; if its volume is lost, go back to a snapshot with {}",
+            "add more members before you replace this member. If its volume is lost, restore a snapshot \
+             with {}",
             Command::restore_any()
         ),
     ))
@@ -385,7 +393,8 @@ fn replacing_departing_members(desired: &Desired, state: &State) -> Vec<Blocked>
                 desired.names.member(*ordinal),
                 state.wanted
             ),
-            "leave out `--replace`; if it comes from an interrupted apply, drop it with `--abandon`",
+            "leave out `--replace`. If an interrupted apply requested the replacement, cancel it with \
+             `--abandon`",
         )
     };
     state.replace.iter().filter(leaves).map(blocked).collect()
@@ -405,8 +414,8 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
         blocked.push(Blocked::because(
             Code::BootstrapClaim,
             format!(
-                "PVC `{first}` is not the one that the bootstrap began with, and the original volume may \
-                 have held the cluster's data"
+                "PVC `{first}` was deleted or recreated after the bootstrap began, and the original volume \
+                 may have held the cluster's data"
             ),
             Blocked::with_last_resort(
                 "look for the original volume with `kubectl get pv`",
@@ -418,13 +427,13 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
     let adoption = adopt_cluster::adoption_of_deleted_set(desired, &observed.live);
     let help = match adoption.and_then(|run| run.snapshot.as_ref()) {
         Some(saved) => format!(
-            "keep this data: the cluster was deleted during its adoption. Recreate the cluster with its old tool, \
-             or go back to the snapshot that was saved: {}",
+            "keep this data: the cluster was deleted during its adoption. Recreate the cluster with the \
+             tool that used to manage it, or restore the snapshot that the adoption saved: {}",
             Command::restore(&saved.path)
         ),
         None if observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) => format!(
-            "the PVC is left over from an abandoned move. {} starts the move again; for an empty cluster, \
-             delete the PVC first",
+            "the PVC is left over from an abandoned move. To start the move again, run {}. To create an \
+             empty cluster instead, delete the PVC first",
             Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
         ),
         None if names.data_in_pods => format!(
@@ -479,8 +488,8 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
     let (with, holder) =
         if desired.names.data_in_pods { ("in their pods", "pod") } else { ("with their volumes", "PVC") };
     let meanwhile = format!(
-        "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}, \
-         which would stop answering: save its data with {}",
+        "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}: a \
+         member that restarts without a quorum stops answering. Save a snapshot with {}",
         answer.join(" or "),
         answer.first().map(|name| saves(name)).unwrap_or_default(),
     );
@@ -491,7 +500,7 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
         return Blocked::because(
             Code::NoQuorum,
             format!("the cluster has no quorum, although {} of {voters} members answer: {why}", answer.len()),
-            format!("once they reach each other, the cluster recovers by itself. {meanwhile}"),
+            format!("the cluster recovers by itself once the members can reach each other. {meanwhile}"),
         );
     }
     let help = format!(

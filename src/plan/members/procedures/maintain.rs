@@ -41,8 +41,8 @@ impl Move for Maintain {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         let Maintain::Defragment(ordinal) = self else {
-            let title = "delete the old values of all keys, but not the current ones (compact): clients that \
-                         watch from an earlier revision must list the keys again";
+            let title = "compact the history: old values of all keys are deleted and current values are \
+                kept. Clients that watch from an earlier revision must list the keys again";
             return Step::new(title, vec![Action::Compact]);
         };
         let name = inputs.desired.names.member(*ordinal);
@@ -50,7 +50,7 @@ impl Move for Maintain {
         let first = if leads { ", which transfers leadership first" } else { "" };
         let hand_over = before.next_leaders(*ordinal);
         let downtime = (can_lose(before.voters()) == 0).then(|| Cost::Downtime { member: name.clone() });
-        let title = format!("defragment {name}{first}: it does not answer until that is done");
+        let title = format!("defragment {name}{first}: the member is unavailable in the meantime");
         let step = Step::new(title, vec![Action::Defragment { ordinal: *ordinal, name, hand_over }])
             .requires([Precondition::MayPause { ordinal: *ordinal }])
             .costing(downtime);

@@ -162,8 +162,8 @@ fn restart_unreachable_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTre
 fn restart_together_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = member_names(inputs, ordinals);
     let (how, they) = match members.len() {
-        1 => ("", "it has not loaded the CAs in use, and refuses"),
-        _ => (" together", "they have not loaded the CAs in use, and refuse"),
+        1 => ("", "it has not loaded the current CAs, and refuses"),
+        _ => (" together", "they have not loaded the current CAs, and refuse"),
     };
     let restart = |ordinal: &usize| restart_pod(inputs, *ordinal, RestartReason::Refusing, Vec::new());
     let title = format!("restart {}{how}: {they} new connections", members.join(", "));

@@ -154,11 +154,16 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
         newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
     let names = pods.keys().cloned().collect::<Vec<_>>().join(", ");
     let title = match (pods.len(), remaining.has_survivors) {
-        (1, false) => format!("verify a copy of the database on the volume of {names}, and save it"),
+        (1, false) => format!("copy the database from the volume of {names}, then verify and save the copy"),
         (1, true) => {
-            format!("verify a copy of the database on the volume of {names}, and use it if it is newer")
+            format!(
+                "copy the database from the volume of {names}, verify the copy, and use it if it has the \
+                 newest data"
+            )
         }
-        _ => format!("verify a copy of the database on each volume of {names}, and use the newest data"),
+        _ => format!(
+            "copy the databases from the volumes of {names}, verify the copies, and use the newest data"
+        ),
     };
     Step::new(title, vec![Action::ReadVolumes { pods, after_survivors: remaining.has_survivors, newest }])
 }
@@ -202,7 +207,9 @@ fn stage_snapshot_step(remaining: &Restoring) -> Step {
     let (snapshot, file) = snapshot_and_label(&remaining.restored.source);
     let staged = snapshot.zip(remaining.delivery.staged.clone());
     Step::new(
-        format!("bring {file} into the cluster and verify it there, while the members serve"),
+        format!(
+            "transfer {file} into the Kubernetes cluster and verify it there, before stopping the members"
+        ),
         staged.map(|(snapshot, pod)| Action::StageSnapshot { snapshot, pod }).into_iter().collect(),
     )
 }

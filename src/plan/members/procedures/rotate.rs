@@ -82,7 +82,8 @@ impl Move for Rotate {
             }
             Rotate::Members(_) => {
                 let title = format!(
-                    "issue the members' certificate, signed by `{next}`, and wait until each presents it"
+                    "issue the members' certificate, signed by `{next}`, and wait until every member \
+                     presents it"
                 );
                 Step::new(title, members.map(by_next).into_iter().collect())
                     .requires([Precondition::VotersHealthy, accepts])
