@@ -50,7 +50,7 @@ async fn a_truncated_snapshot_is_refused_without_being_downloaded() {
     let whole = fs::read(&file).expect("the object");
     fs::write(&file, &whole[..whole.len() / 2]).expect("room for it");
     let described = bucket(rig.server.port, SECRET).describe(&address.parse().expect("an address")).await;
-    assert!(described.expect_err("it is truncated").to_string().contains("cut short"));
+    assert!(described.expect_err("it is truncated").to_string().contains("truncated"));
     let refused = rig.planned(&address).expect_err("it is truncated");
     assert!(refused.contains("damaged"), "{refused}");
 }

@@ -8,11 +8,11 @@ fn flags_of_other_tools_are_answered_with_advice() {
     let table = [
         (&["apply", "good.toml", "-o", "plan.bin"][..], "`apply PLAN` carries it out"),
         (&["plan", "good.toml", "-o", "json"], "use --json to print the plan, or --out ./json to save it"),
-        (&["plan", "good.toml", "--force-conflicts"], "fields are never forced"),
+        (&["plan", "good.toml", "--force-conflicts"], "conflicts cannot be forced"),
         (&["apply", "good.toml", "--yes"], "--auto-approve"),
         (&["apply", "good.toml", "--record", "-"], "`etcdctl-stack record --out -`"),
         (&["apply", "-f", "good.toml"], "name the file without a flag"),
-        (&["plan", "good.toml", "--force"], "take it with `--take`"),
+        (&["plan", "good.toml", "--force"], "Take ownership of a field with `--take`"),
         (&["apply", "good.toml", "--wait"], "`--step-timeout 10m` limits each wait"),
         (&["apply", "good.toml", "--no-backup"], "--skip-snapshot"),
         (&["status", "good.toml", "--replace", "good-1"], "only `plan` and `apply` accept it"),
@@ -52,7 +52,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["apply", "good.toml", "-y"], "--auto-approve"),
         (&["plan", "good.toml", "--var", "a=b"], "there are no variables"),
         (&["plan", "good.toml", "--set", "a=b"], "there are no variables"),
-        (&["apply", "good.toml", "--input=false"], "the tool never asks if there is no terminal"),
+        (&["apply", "good.toml", "--input=false"], "prompts are disabled automatically"),
         (&["plan", "good.toml", "--refresh=false"], "every plan reads the cluster"),
         (&["import", "good.toml"], "--adopt KIND/NAME"),
         (&["adopt", "good.toml"], "--adopt KIND/NAME"),
@@ -63,7 +63,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["plan", "good.toml", "-lock-timeout=5m"], "flags start with two dashes: `--lock-timeout`"),
         (&["plan", "good.toml", "-var", "a=b"], "there are no variables"),
         (&["plan", "good.toml", "-target=Service/orders"], "a plan always covers the whole stack"),
-        (&["-chdir=stacks", "plan", "good.toml"], "name the file with its folder"),
+        (&["-chdir=stacks", "plan", "good.toml"], "pass the path to the stack file"),
     ];
     for (arguments, advice) in table {
         let output = run(folder.path(), arguments);

@@ -34,11 +34,11 @@ fn init_creates_a_stack_file_from_the_values_of_a_chart() {
     fs::write(folder.path().join("values.yaml"), "replicas: '5'\ncomponent: db\n").expect("written");
     let from = ["--from", "values.yaml", "--chart", "incubator/etcd"];
     let written = run(folder.path(), &[&["init", "db.toml"], &from[..]].concat());
-    let says = "Created `db.toml`. Review it, including what could not be carried over, then run: etcdctl-stack plan db.toml\n";
+    let says = "Created `db.toml`. Review it, including the settings that could not be imported, then run: etcdctl-stack plan db.toml\n";
     assert_eq!((out(&written).as_str(), err(&written).as_str()), (says, ""));
     let text = fs::read_to_string(folder.path().join("db.toml")).expect("written");
     for line in
-        ["name = \"db\"", "members = 5 ", "# replicas\n", "#   component: the chart does not use it either"]
+        ["name = \"db\"", "members = 5 ", "# replicas\n", "#   component: the chart also ignores this value"]
     {
         assert!(text.contains(line), "{line}:\n{text}");
     }
@@ -60,7 +60,7 @@ fn init_explains_invalid_from_and_chart_arguments() {
     let rows = [
         (
             &["--from", "list.yaml", "--chart", "incubator/etcd"][..],
-            "cannot use `list.yaml`: it is a list, not a table of values help: it must be the values",
+            "cannot use `list.yaml`: it is a list, not a table of values help: pass a values file",
         ),
         (&["--from", "broken.yaml", "--chart", "incubator/etcd"], "cannot use `broken.yaml`: "),
         (
@@ -74,14 +74,14 @@ fn init_explains_invalid_from_and_chart_arguments() {
         (&["--from", "list.yaml", "--chart", "stable/etcd"], "[possible values: incubator/etcd, "),
         (
             &["--chart", "incubator/etcd"],
-            "--chart needs the values of the chart help: add `--from values.yaml`",
+            "--chart requires a Helm values file help: add `--from values.yaml`",
         ),
         (&["--from", "charts/values.yaml"], "add --chart with one of: incubator/etcd, "),
-        (&["--from", "shop/a", "--from", "shop/b"], "--from can only be repeated for files with values"),
+        (&["--from", "shop/a", "--from", "shop/b"], "supported only for Helm values files"),
         (&["--from", "-", "--from", "-", "--chart", "bitnami/etcd"], "standard input can only be read once"),
         (&["--from", "shop/etcd", "--values-path", "etcd"], "--chart <CHART>"),
         (&["--from", "etcd"], "`etcd` is not the NAMESPACE/NAME of a StatefulSet"),
-        (&["--from", "shop/etcd", "--name", "a"], "a running cluster keeps its name"),
+        (&["--from", "shop/etcd", "--name", "a"], "cannot change the name or namespace"),
     ];
     for (arguments, says) in rows {
         let output = run(folder.path(), &[&["init", "-"], arguments].concat());

@@ -376,7 +376,7 @@ fn message_about_held_back_stacks_suggests_keep_going() {
     )
     .expect("copied");
     let line = "apply stacks/eu other.json --auto-approve --soak 1m";
-    fleet.says(line, 1, "as in an outage, pass --keep-going instead of --soak");
+    fleet.says(line, 1, "an outage), pass --keep-going instead of --soak");
 }
 
 #[test]
@@ -400,7 +400,7 @@ fn stack_without_a_context_is_reported_with_the_context_it_will_use() {
     for line in ["plan stacks -R", "status stacks -R", "apply stacks -R --auto-approve"] {
         fleet.says(line, 1, &format!("{words} the current context, `eu`"));
     }
-    fleet.says("plan stacks -R", 1, "you are using `eu`, because other stack files name no context");
+    fleet.says("plan stacks -R", 1, "you are using `eu`. The context is not switched automatically");
     fleet.says("plan stacks -R --context us", 1, &format!("{words} `us` from --context"));
     fleet.says("check stacks -R --json", 0, "stack::no_context");
 }

@@ -170,7 +170,7 @@ fn flags_are_checked_before_connecting_to_a_cluster() {
     let table = [
         (
             &["plan", "good.toml", "--remove", "orders-1"][..],
-            "use the hexadecimal one that `etcdctl member list` prints",
+            "use the hexadecimal ID that `etcdctl member list` prints",
         ),
         (&["plan", "good.toml", "--take", "spec.replicas"], "write it as `KIND/NAME:FIELD@MANAGER`"),
         (

@@ -41,7 +41,7 @@ fn invalid_or_misused_saved_plan_is_rejected_with_the_reason() {
     let table = [
         (&["show", "cut.json"][..], "it is damaged: it ends early"),
         (&["apply", "edited.json"], "it is damaged: it has changed since it was saved"),
-        (&["show", "newer.json"], "it is a saved plan of format 2.0"),
+        (&["show", "newer.json"], "the plan was saved in format 2.0"),
         (&["apply", "other.json"], "it is not a saved plan: it has no `format_version`"),
         (&["show", "good.toml"], "it is not a saved plan: it is not JSON"),
         (

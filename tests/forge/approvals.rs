@@ -58,11 +58,11 @@ fn approved_accepts_a_saved_plan_and_fails_if_any_file_is_unapproved() {
 
 #[test]
 fn push_after_a_github_review_invalidates_the_approval() {
-    refuses(GitHub { head: MERGE, ..approved() }, "the comment is about 41d9e0a1c2b3");
+    refuses(GitHub { head: MERGE, ..approved() }, "the plan comment was written for 41d9e0a1c2b3");
     // The plan of the new tip is there, and the review is of the old one.
     let mut forge = GitHub { head: MERGE, reviews: vec![YES], ..GitHub::default() };
     forge.add(BOT, &text(&saved("orders.toml", 200), MERGE));
-    refuses(forge, "`bob` approved 41d9e0a1c2b3, but the tip is c0ffee");
+    refuses(forge, "`bob` approved 41d9e0a1c2b3, but the latest commit is c0ffee");
 }
 
 #[test]

@@ -175,7 +175,7 @@ fn stale_withdrawn_or_unauthorised_gitlab_approvals_are_rejected() {
     refuses(GitLab { approved_by: Vec::new(), ..approved() }, "nobody with write access");
     let mut pushed = approved();
     pushed.versions.push((MERGE, 1_796_000_000));
-    refuses(pushed, "the comment is about 41d9e0a1c2b3");
+    refuses(pushed, "the plan comment was written for 41d9e0a1c2b3");
     let mut objected = approved();
     objected.now = 1_796_000_000;
     objected.add(BOB, "requested changes", true);

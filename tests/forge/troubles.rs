@@ -60,7 +60,7 @@ fn comment_gives_up_after_five_github_server_errors() {
     }
     says(
         &comment(&server, "writer", &[]),
-        &["127.0.0.1 failed: Server Error (502)", "never creates a second comment"],
+        &["127.0.0.1 failed: Server Error (502)", "does not create a duplicate comment"],
     );
     assert_eq!(server.count(ALL), 5);
 }
@@ -113,7 +113,7 @@ fn comment_fails_immediately_if_the_rate_limit_outlasts_the_patience_flag() {
         let server = Server::start(GitHub::default());
         server.fault(Fault::Instead(CREATE, answer));
         let outcome = comment(&server, "writer", &["--patience", "5s"]);
-        says(&outcome, &["accepts no more requests for", seconds, "--patience has only 5 s left"]);
+        says(&outcome, &["is rate-limiting requests for", seconds, "--patience has only 5 s left"]);
         assert_eq!(server.count(CREATE), 1);
     }
 }
@@ -137,10 +137,7 @@ fn github_fork_job_writes_the_plan_to_the_summary_and_succeeds() {
     let here = folder(&[saved("orders.toml", 100)]);
     let (code, out, said) = ran(github(&server, here.path(), "reader", &["comment", "plans"]));
     assert_eq!((code, out.as_str()), (0, ""));
-    assert!(
-        said.starts_with("::notice::no comment was written: the token of this run is read-only"),
-        "{said}"
-    );
+    assert!(said.starts_with("::notice::no comment was written: this CI job's token is read-only"), "{said}");
     let summary = fs::read_to_string(here.path().join("summary")).expect("written");
     assert!(summary.contains("orders.toml"), "{summary}");
     assert_eq!(server.comments(), 0);

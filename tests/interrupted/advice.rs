@@ -110,9 +110,16 @@ impl OnCall {
     }
 
     fn require_harmless(&self, next: &str) -> Result<(), String> {
-        let is_conditional = ["only if", "delete pvc", "delete node", "data up"]
-            .iter()
-            .any(|words| next.to_lowercase().contains(words));
+        let is_conditional = [
+            "only if",
+            "delete pvc",
+            "delete node",
+            "data up",
+            "discard that data",
+            "discard the member's data",
+        ]
+        .iter()
+        .any(|words| next.to_lowercase().contains(words));
         if is_conditional || next.contains("--recover") && self.heals_with_new_pods() {
             return Err(format!("this is not harmless: {next}"));
         }
@@ -165,10 +172,10 @@ impl OnCall {
             _ if says("at fault") => !state.ailments.hung.is_empty() || !state.ailments.damaged.is_empty(),
             _ if says("backup has succeeded") => self.most == BY_HAND,
             _ if says("cannot be copied") => false,
-            _ if says("no other copy") => state.source.is_none(),
+            _ if says("no other cluster") => state.source.is_none(),
             // Where another fault blocks the way without the volume, they get the volume back.
             Remedy::ByHand { what } if says("right volume") => {
-                ["` rebuilds", "` continues", "delete pvc/"].iter().any(|way| what.contains(way))
+                ["` rebuilds", "` recovers", "delete pvc/"].iter().any(|way| what.contains(way))
             }
             _ => return Err(format!("an unknown condition: {condition}")),
         })
@@ -256,7 +263,7 @@ impl OnCall {
                 ["Next:", "give", ..] => self.give_volumes_back(&line),
                 // The command line adds the allowances to a command in a sentence.
                 _ if let Some((_, flags)) = line.split_once("`etcdctl-stack apply orders.toml ")
-                    && (line.contains("` rebuilds") || line.contains("` continues")) =>
+                    && (line.contains("` rebuilds") || line.contains("` recovers")) =>
                 {
                     let flags: Vec<&str> = flags.split('`').next().unwrap_or_default().split(' ').collect();
                     let allowances = needed(&self.world.plan_with(&intent(&flags)?)).flags().join(" ");

@@ -132,7 +132,7 @@ fn guard_only_reports_repairs_that_are_not_enabled() {
     wiped("repairs = [\"certificates\"]").only_says(
         0,
         Reason::RepairNeeded,
-        "`guard.repairs` does not name it",
+        "the repair is not listed in `guard.repairs`",
     );
     wiped(&format!("{LOST_VOLUME}\nmode = \"report\"")).only_says(0, Reason::RepairNeeded, "`guard.mode`");
 }

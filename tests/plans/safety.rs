@@ -36,7 +36,7 @@ fn membership_change_over_the_step_limit_is_blocked_instead_of_truncated() {
     // No stack file may have so many members, but their joins take more moves than a plan may have.
     world.desired.stack.members = 99;
     let plan = planned(&world);
-    let reason = "the changes to the members do not end within 200 steps";
+    let reason = "the changes to the members could not be planned within the limit of 200 steps";
     assert_eq!(reasons(&plan), [("plan::not_supported_yet", reason)]);
     assert_eq!(titles(&plan), [""; 0]);
 }
@@ -124,6 +124,6 @@ fn scale_down_is_blocked_when_two_remaining_members_cannot_reach_each_other() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     cut(&mut world, 5, [1, 2]);
     let reason =
-        "the other members may not carry on without orders-4: orders-1 and orders-2 cannot reach each other";
+        "the other members may lose quorum without orders-4: orders-1 and orders-2 cannot reach each other";
     assert_eq!(reasons(&planned(&world)), [("plan::members_cut", reason)]);
 }

@@ -272,7 +272,7 @@ fn incomplete_plan_tells_the_user_to_plan_again() {
         &text[text.find("Plan:").expect("a plan")..],
         r#"Plan: 0 to create, 1 to change, 0 to delete, 3 steps, voters 3 -> 5
 No restart. No data is deleted.
-Plan again afterwards: any remaining changes can only be planned once these steps are done.
+Plan again afterwards: any remaining changes cannot be planned until these steps are done.
 
 Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 "#,

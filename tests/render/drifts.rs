@@ -112,7 +112,7 @@ fn drift_output_lists_changed_etcd_roles_and_users() {
 #[test]
 fn drift_output_is_one_line_below_the_header_when_nothing_changed() {
     let text = "orders  ·  applied 2027-01-15 08:00 UTC  ·  by ci@runner/4711  ·  plan c04d-5e77\n\
-                No drift: its objects and members are as the last apply left them.\n";
+                No drift: no objects or members have changed since the last apply.\n";
     shows(&shown(&Drift::default(), WIDE), text);
 }
 

@@ -93,7 +93,7 @@ fn plan_mismatch_names_a_changed_object_even_without_planned_changes() {
     let told = |now: Plan| mismatch(Approved::Plan(&approved), &now, WIDE);
     let hidden = told(of(basis("b", "a"), unchanged()));
     let what = "  ~ StatefulSet/etcd-orders/orders\n      approved  as it was\n";
-    shows(&hidden, &format!("{what}      now       changed, but not in anything that the plan shows\n"));
+    shows(&hidden, &format!("{what}      now       changed, in fields that the plan does not display\n"));
     let mut gone = of(basis("b", "a"), grow());
     (gone.changes[0].verb, gone.changes[0].fields) = (Verb::Create, Vec::new());
     (gone.steps, gone.etcd) = (Vec::new(), approved.etcd.clone());

@@ -17,7 +17,7 @@ fn conflict() -> Plan {
         fact("you want", "2"),
         fact("now", "1"),
         fact("set by", "kubectl-edit, 2026-11-20T18:25:21Z"),
-        fact("meaning", "it decides how many members a drain may evict at once"),
+        fact("meaning", "this budget controls how many members a drain may evict at once"),
         fact("take it", "--take 'PodDisruptionBudget/orders:spec.minAvailable@kubectl-edit'"),
     ];
     let blocked = Blocked {
@@ -27,7 +27,7 @@ fn conflict() -> Plan {
             "`spec.minAvailable` of `PodDisruptionBudget/etcd-orders/orders` was set by kubectl-edit, and \
              the plan would change it"
                 .to_owned(),
-            "put their value into the stack file, take the field back, or leave it to them under \
+            "copy the live value into the stack file, take the field back, or list it under \
              `[[ownership.tolerate]]`",
         )
     };
@@ -61,12 +61,13 @@ fn field_conflict_output_fits_forty_columns() {
     now      1
     set by   kubectl-edit,
              2026-11-20T18:25:21Z
-    meaning  it decides how many members
-             a drain may evict at once
+    meaning  this budget controls how
+             many members a drain may
+             evict at once
     take it  --take 'PodDisruptionBudget/orders:spec.minAvailable@kubectl-edit'
-  help: put their value into the stack
-        file, take the field back, or
-        leave it to them under
+  help: copy the live value into the
+        stack file, take the field back,
+        or list it under
         `[[ownership.tolerate]]`
   plan::conflict
 

@@ -154,7 +154,7 @@ fn completed_run_lists_remaining_steps_that_need_a_new_plan() {
     let report = Report { outcome: Outcome::Completed, done: 3, left };
     shows(
         &render::report(&report, None, "orders.toml", WIDE),
-        r#"Applied: 3 steps, as approved. What is left needs a new plan.
+        r#"Applied: 3 steps, as approved. The remaining changes need a new plan.
   left: promote orders-2 once it is connected and has caught up
 Next: etcdctl-stack apply orders.toml  to resume
 "#,

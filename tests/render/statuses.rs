@@ -266,7 +266,7 @@ address       https://orders.etcd-orders.svc:2379
 links passed  Service
 not checked   name, connection, TLS, login: see `etcdctl-stack probe FILE --from etcd-orders`
 not checked   endpoints: no EndpointSlice was read
-not checked   members, quorum: too few members answer this tool
+not checked   members, quorum: this tool cannot reach enough members
 ✗ the members cannot be queried: orders-0: cannot be reached: `Pod/etcd-orders/orders-0`: refused;
   same for orders-1, orders-2
 Next: etcdctl-stack plan orders.toml  to see what is wrong
@@ -395,7 +395,7 @@ fn status_explains_why_each_member_is_unhealthy() {
     assert_eq!(slow, ["orders-0 is not keeping up with the leader: it is 7 entries behind"]);
     let apart =
         why(|reading| drop(reading.statuses.insert(name(0), Ok(Status { leader: id(2), ..status(0) }))));
-    assert_eq!(apart, ["orders-0 reports a different leader than the others"]);
+    assert_eq!(apart, ["orders-0 reports a different leader than the other members"]);
     let other =
         why(|reading| drop(reading.statuses.insert(name(0), Ok(Status { member_id: Id(7), ..status(0) }))));
     assert_eq!(other, ["orders-0 reports the ID 7, but is listed as a0"]);
@@ -447,7 +447,7 @@ MEMBER    ROLE   HEALTH  VERSION  DATABASE         NODE    ZONE  ID
 orders-0  voter  NOT OK  3.6.16   20 KiB of 4 GiB  node-0  -     a0
 orders-1  voter  NOT OK  -        -                -       -     a1
 orders-2  voter  NOT OK  -        -                -       -     a2
-✗ orders-0 reports a leader that no quorum confirms
+✗ orders-0 reports a leader that is not confirmed by a quorum
 ✗ orders-1 has no pod; the StatefulSet has not created one yet
 ✗ orders-2 has no pod; the StatefulSet has not created one yet
 ✗ there is no quorum: 0 of 3 voters healthy, 2 needed
@@ -458,7 +458,7 @@ links failed  members, quorum
 not checked   name, connection, TLS, login: see `etcdctl-stack probe FILE --from etcd-orders`
 not checked   endpoints: no EndpointSlice was read
 ✗ PVCs cannot be read: not asked
-Next: run `etcdctl-stack status orders.toml` again at 08:00:45 UTC: members may only be starting or
+Next: run `etcdctl-stack status orders.toml` again at 08:00:45 UTC: members may still be starting or
       catching up. If nothing has changed by then, fix what is shown above
 "#,
     );

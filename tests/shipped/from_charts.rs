@@ -84,7 +84,7 @@ fn init_sets_low_resource_requests_if_the_pods_had_none() {
     let mut theirs = cluster("bitnami", "3.5.35");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["resources"] = Value::Null;
     let text = from_cluster(&theirs).expect("a stack file");
-    assert!(text.contains("cpu = \"10m\"") && text.contains("were set low"), "{text}");
+    assert!(text.contains("cpu = \"10m\"") && text.contains("low defaults"), "{text}");
 }
 
 #[test]

@@ -210,8 +210,8 @@ fn chart_conversion_explains_values_that_it_changes_or_drops() {
         ("statefulset: {replicaCount: 5}", "members = 5 # statefulset.replicaCount"),
         ("{statefulset: {replicaCount: 5}, replicaCount: 3}", "`replicaCount` replaces it in newer releases"),
         ("envVarsConfigMap: more", "envVarsConfigMap: write its variables under"),
-        ("removeMemberOnContainerTermination: false", "Termination: a value of older releases"),
-        ("auth: {rbac: {enabled: false}}", "Releases from 6.13 on still ask for one"),
+        ("removeMemberOnContainerTermination: false", "Termination: only used by older chart versions"),
+        ("auth: {rbac: {enabled: false}}", "Chart 6.13 and later still require a password"),
         ("replicaCount: 3", "nodes = \"preferred\" # podAntiAffinityPreset"),
         ("podAntiAffinityPreset: ''", "nodes = \"off\""),
         ("replicaCount: 3", "the chart's default (no compaction): a stack keeps 1h"),
@@ -226,8 +226,8 @@ fn chart_conversion_explains_values_that_it_changes_or_drops() {
         ("replicaCount: 3\nreplicaCount: 5", "Line 2 of a repeats a key"),
         ("extraVolumes: [{name: key, secret: {secretName: key, defaultMode: 0400}}]", "defaultMode = 256"),
         ("etcd: {replicaCount: 3, prefix: /a}", "prefix: the chart has no such value; the parent chart may"),
-        ("etcd: {enabled: true}", "The number of members is not set there"),
-        ("USER-SUPPLIED VALUES:\nnull\n", "Nothing is set there"),
+        ("etcd: {enabled: true}", "The number of members is not set at that path"),
+        ("USER-SUPPLIED VALUES:\nnull\n", "No values are set at that path"),
         (
             &(flux("shop", "etcd", "values: ETCD, valuesFrom: [{kind: Secret, name: more}]") + &secret),
             "The values in Secret `more` (`valuesFrom`) were not read",
@@ -291,7 +291,7 @@ fn rejected_chart_values_name_the_cause_and_the_suggested_flags_work() {
         ("{replicas: 5, clientPort: 1}", "none of the keys at the top level", &["--chart incubator/etcd"]),
         (
             "etcd: {host: a, prefix: b}",
-            "has none of the keys under `etcd`: it has no `host` or `prefix`",
+            "recognises none of the keys under `etcd`: it has no `host` or `prefix`",
             &[],
         ),
         (
@@ -367,7 +367,7 @@ fn values_that_would_convert_incorrectly_are_rejected_even_with_values_path() {
         (
             vcluster,
             &["controlPlane.backingStore.etcd", "controlPlane.backingStore.etcd.deploy"],
-            "another chart for etcd: `deploy.statefulSet.highAvailability.replicas`",
+            "a different etcd chart: `deploy.statefulSet.highAvailability.replicas`",
         ),
         (
             "services: {etcd: {image: 'etcd:v3.5.21', ports: ['2379:2379']}}",
@@ -378,8 +378,8 @@ fn values_that_would_convert_incorrectly_are_rejected_even_with_values_path() {
         ("{resources: [a], helmCharts: [{name: etcd, valuesFile: etcd.yaml}]}", &["."], "are in `etcd.yaml`"),
         (kustomize, &["."], "`--values-path 'helmCharts[0].valuesInline'`"),
         (&operator, &["spec.dependencies.etcd"], "`--values-path spec.dependencies.etcd.inCluster.values`"),
-        (options, &[".", "config"], "another chart for etcd: `config` has options"),
-        (helper, &[".", "jobs.etcd"], "another chart for etcd: `replicas`"),
+        (options, &[".", "config"], "a different etcd chart: `config` has options"),
+        (helper, &[".", "jobs.etcd"], "a different etcd chart: `replicas`"),
         (
             "etcd: {replicas: 3, storage: {requestedSize: 30Gi}, service: {type: ClusterIP}}",
             &["etcd"],
@@ -474,6 +474,6 @@ fn only_a_service_account_that_the_chart_created_is_marked_as_missing() {
             made(&[&format!("{{replicaCount: 3, serviceAccount: {{create: {is_created}, name: kv}}}}")], "")
                 .text;
         assert!(text.contains("service_account = \"kv\""), "{text}");
-        assert_eq!(text.contains("create it yourself"), is_created, "{text}");
+        assert_eq!(text.contains("create this ServiceAccount yourself"), is_created, "{text}");
     }
 }

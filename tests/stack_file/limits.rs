@@ -139,7 +139,7 @@ fn invisible_and_typographic_characters_are_reported_with_their_location() {
         (
             "\"etcd\"",
             "\"etcd\"\ncontext = \"prod\u{200b}\"",
-            "4:11 `stack.context` contains a zero-width space (U+200B): it is part of the value",
+            "4:11 `stack.context` contains a zero-width space (U+200B): this character is part of the value",
         ),
     ];
     for (plain, odd, expected) in table {

@@ -341,7 +341,7 @@ fn check_reports_settings_that_lock_out_clients_expose_cas_or_cannot_work() {
             "[auth]\nenabled = true\nusers = [{ name = 'a', password_secret = 'p' }]".to_owned(),
             "needs a certificate too",
         ),
-        ("[monitoring]\nrules = true".to_owned(), "nothing collects"),
+        ("[monitoring]\nrules = true".to_owned(), "no PodMonitor"),
         ("[image]\nrepository = 'bitnamilegacy/etcd'".to_owned(), "Bitnami's image"),
     ];
     for (rest, words) in cases {

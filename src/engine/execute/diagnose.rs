@@ -263,7 +263,7 @@ mod tests {
                 Some(began + SignedDuration::from_secs(seconds));
         }
         let messages = fake.run(async |run| run.killed_for_memory(began).await);
-        assert_eq!(messages, [format!("orders-1 was killed for memory at 08:00:05 UTC: {}", memory::RAISE)]);
+        assert_eq!(messages, [format!("orders-1 was OOM-killed at 08:00:05 UTC: {}", memory::RAISE)]);
         assert_eq!(fake.now(), began);
         // If a member is unresponsive but its pod is Ready, the run waits for the kubelet to report an OOM kill.
         fake.state().statuses.remove(&2);

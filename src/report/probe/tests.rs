@@ -92,7 +92,7 @@ fn probe_reports_the_first_failed_stage_and_bases_its_advice_on_it() {
     assert_eq!(states(&all), "+x????");
     let seen = Seen::new("etcdctl to the Service", NOW, "dial tcp 10.96.4.7:2379: i/o timeout");
     assert_eq!(all.path[1].failures()[0].seen, [seen]);
-    assert!(advice(&all).starts_with("have port 2379 opened from pods in shop"), "{}", advice(&all));
+    assert!(advice(&all).starts_with("allow traffic on port 2379 from pods in shop"), "{}", advice(&all));
     assert!(advice(&all).ends_with("do not restart or replace them"));
     assert!(advice(&probed(&[DROPPED, ANSWER, ANSWER, ANSWER])).starts_with("check kube-proxy"));
 }
@@ -195,7 +195,7 @@ fn probe_reports_only_grpc_error_counters_that_increased() {
     let note = notes::refused_requests(&after(2), &after(9)).unwrap();
     assert!(note.ends_with(": 21 Put with NotFound (for example, an expired lease)"), "{note}");
     assert_eq!(notes::refused_requests(&after(9), &after(2)), None);
-    assert!(notes::refused_requests(&planned("").observed, &after(9)).unwrap().contains("is unknown"));
+    assert!(notes::refused_requests(&planned("").observed, &after(9)).unwrap().contains("cannot check"));
 }
 
 #[test]
@@ -225,7 +225,7 @@ fn probe_blames_a_closed_connection_on_a_proxy_instead_of_certificates() {
     for error in ["error reading server preface: EOF", "authentication handshake failed: EOF"] {
         let probed = probed(&[json!({ "error": error }).to_string().as_str(); 4]);
         assert_eq!(states(&probed), "+x????");
-        assert!(advice(&probed).contains("likely a proxy"), "{}", advice(&probed));
+        assert!(advice(&probed).contains("likely cause is a proxy"), "{}", advice(&probed));
     }
 }
 

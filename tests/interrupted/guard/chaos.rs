@@ -18,7 +18,7 @@ use crate::{
 
 const PODS: &str = "repairs = [\"lost-pod\"]";
 const ALL: &str = "repairs = [\"lost-volume\", \"lost-node\", \"certificates\", \"space\", \"replicas\"]";
-const UNPROVEN: &str = "nothing proves that its data is lost";
+const UNPROVEN: &str = "no proof that its data is lost";
 
 fn claims(world: &Simulator) -> Vec<String> {
     world.read().claims.values().map(|claim| claim.uid.clone()).collect()
@@ -118,7 +118,11 @@ fn guard_lets_a_killed_process_restart_without_intervening() {
 fn guard_only_reports_a_corrupt_member() {
     let world = guarded("", ALL);
     Incident::Corrupt(1).befalls(&world);
-    Guard::default().watches(&world, 10).has_only_reported(&world, Reason::RepairBlocked, "left to a person");
+    Guard::default().watches(&world, 10).has_only_reported(
+        &world,
+        Reason::RepairBlocked,
+        "resolved manually",
+    );
 }
 
 #[test]
@@ -372,7 +376,11 @@ fn guard_renews_expiring_and_expired_leaf_certificates_without_restarts() {
 fn guard_only_reports_a_database_full_of_live_keys() {
     let world = guarded("", ALL);
     Incident::Full.befalls(&world);
-    Guard::default().watches(&world, 15).has_only_reported(&world, Reason::RepairNeeded, "does not name it");
+    Guard::default().watches(&world, 15).has_only_reported(
+        &world,
+        Reason::RepairNeeded,
+        "is not listed in `guard.repairs`",
+    );
 }
 
 #[test]
@@ -442,7 +450,7 @@ fn guard_is_inactive_while_a_users_run_is_unfinished() {
     world.run(&world.plan());
     world.lose_pod(1);
     world.begin();
-    guard.watches(&world, 10).has_only_reported(&world, Reason::GuardStoodDown, "a person's run has stopped");
+    guard.watches(&world, 10).has_only_reported(&world, Reason::GuardStoodDown, "by a user has stopped");
     assert_eq!(guard.decides(&world).1.inactive, Some(Inactive::RunUnfinished));
     world.desired = approved;
     goal(3).reached_from(&world).unwrap();
@@ -456,16 +464,17 @@ fn paused_guard_only_reports_until_the_pause_expires() {
     let until = world.read().now + SignedDuration::from_mins(6);
     let mut guard = Guard { pause: Some(Pause { until, by: "ada".into() }), ..Guard::default() };
     world.lose_pod(1);
-    guard.watches(&world, 5).has_only_reported(&world, Reason::GuardStoodDown, "ada has paused it");
+    guard.watches(&world, 5).has_only_reported(&world, Reason::GuardStoodDown, "ada has paused the guard");
     guard.says(Reason::RepairNeeded, "a new pod has started without it");
     guard.mends(&world, 3).unwrap();
 }
 
 #[test]
 fn guard_only_reports_a_repair_that_is_not_enabled() {
-    for (lines, why) in
-        [(format!("{PODS}\nmode = \"report\""), "`guard.mode`"), (String::new(), "does not name it")]
-    {
+    for (lines, why) in [
+        (format!("{PODS}\nmode = \"report\""), "`guard.mode`"),
+        (String::new(), "is not listed in `guard.repairs`"),
+    ] {
         let world = guarded(MEMORY, &lines);
         world.lose_pod(1);
         Guard::default().watches(&world, 5).has_only_reported(&world, Reason::RepairNeeded, why);

@@ -30,7 +30,7 @@ fn keeps_its_claim(world: &Simulator, guard: &mut Guard, data: Option<Data>) {
 }
 
 fn has_retried(world: &Simulator) -> bool {
-    proofs(world, Repair::LostVolume).iter().any(|proof| proof.ends_with("tries the volume once more"))
+    proofs(world, Repair::LostVolume).iter().any(|proof| proof.ends_with("whether the volume still fails"))
 }
 
 #[test]

@@ -32,7 +32,7 @@ const QUESTIONS: [&str; 3] = ["plan::claim_exists", "plan::two_clusters", "plan:
 
 /// Whether the help offers to drop an unfinished run that is in the way of this restore.
 fn must_abandon(help: &str, intent: &Intent) -> bool {
-    help.contains("`--abandon` drops it") && intent.restore.is_some()
+    help.contains("`--abandon` to discard the run") && intent.restore.is_some()
 }
 
 fn hides_a_rollback(remedy: &Remedy) -> bool {
@@ -64,7 +64,10 @@ impl Person {
                 status.state == State::Healthy && state.leader.is_none(),
                 "it is called healthy without a leader",
             ),
-            (text.contains("writes stay down") && (stack_serves || source_serves), "writes are not down"),
+            (
+                text.contains("clients cannot write until the move") && (stack_serves || source_serves),
+                "writes are not down",
+            ),
             (text.to_lowercase().contains("no member runs") && !state.pods.is_empty(), "members have pods"),
             (
                 status.remedy.as_ref().is_some_and(hides_a_rollback),
@@ -187,7 +190,7 @@ impl Person {
                 intent.abandon = true;
             } else if help.starts_with("if the PVC is empty, delete it") {
                 self.world.by_hand(|state| state.claims.retain(|_, claim| claim.data.is_some()));
-            } else if help.contains("start the source or correct") && is_stopped == Some(true) {
+            } else if help.contains("start the source cluster or correct") && is_stopped == Some(true) {
                 self.starts_the_source();
             } else if help.starts_with("stop the source") && is_stopped == Some(false) {
                 self.world.by_hand(|state| state.source.iter_mut().for_each(|it| it.is_stopped = true));

@@ -388,7 +388,7 @@ impl Person {
     }
 
     pub fn goes_back_to_the_source(&mut self) {
-        if self.printed.contains("`etcdctl alarm disarm` at the source lifts the fence") {
+        if self.printed.contains("`etcdctl alarm disarm` against the source to allow writes again") {
             self.diary.push("  starts the source, and disarms its alarm".to_owned());
             self.starts_the_source();
             self.world.by_hand(|state| state.source.iter_mut().for_each(|source| source.alarms.clear()));
@@ -413,7 +413,7 @@ impl Person {
         let plan = self.world.plan_with(intent);
         let helps = plan.blocked.iter().flat_map(|reason| &reason.help);
         // A way back that a blocked plan describes begins with another command.
-        self.printed = helps.cloned().collect::<Vec<_>>().join("\n").replace("lifts the fence", "");
+        self.printed = helps.cloned().collect::<Vec<_>>().join("\n").replace("to allow writes again", "");
         if !plan.is_applicable() {
             self.diary.push(format!(
                 "  blocked: {:?} {:?}",
@@ -436,7 +436,7 @@ impl Person {
             return Ok(false);
         }
         self.has_released_half_a_stack |=
-            plan.warnings.iter().any(|one| one.contains("`--adopt` could not take"));
+            plan.warnings.iter().any(|one| one.contains("`--adopt` would refuse"));
         let ended = self.runs(&plan, intent, kill);
         let rollback = if plan.needs().rollback { " --allow-rollback" } else { "" };
         let how = match &ended {

@@ -139,11 +139,11 @@ fn deleting_a_secret_that_cannot_be_recreated_requires_an_allowance() {
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(
         title_of(&plan, "orders-server"),
-        "delete Secret/etcd-orders/orders-server: `keystore.jks` in it cannot be created again"
+        "delete Secret/etcd-orders/orders-server: the Secret's data under `keystore.jks` cannot be created again"
     );
     assert_eq!(
         title_of(&plan, "orders-operator"),
-        "delete Secret/etcd-orders/orders-operator: the values that reloader set in it cannot be created \
+        "delete Secret/etcd-orders/orders-operator: the values that reloader set in the Secret cannot be created \
          again"
     );
     let secrets = [names.server_secret(), names.operator_secret()];

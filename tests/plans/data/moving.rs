@@ -138,8 +138,8 @@ fn move_from_a_split_source_suggests_snapshots_instead_of_other_endpoints() {
 #[test]
 fn move_warns_if_the_tls_mode_would_reject_existing_clients() {
     for (file, shows, has_auth, expected) in [
-        ("", Shows::Tls, true, Some("also holds for clients with a password")),
-        ("", Shows::Plain, true, Some("also holds for clients with a password")),
+        ("", Shows::Tls, true, Some("with a password must meet this requirement")),
+        ("", Shows::Plain, true, Some("with a password must meet this requirement")),
         ("", Shows::Tls, false, Some("mode = \"server\"")),
         ("", Shows::Plain, false, Some("mode = \"off\"")),
         ("[tls.client]\nmode = 'server'", Shows::Plain, false, Some("each needs TLS")),
@@ -180,10 +180,10 @@ fn move_warns_about_higher_source_limits_v2_keys_and_unreadable_settings() {
     let cases: [(Change, &str); 6] = [
         (|it| it.takes_larger_requests = Some(true), "raise `etcd.max_request`"),
         (|it| it.takes_more_operations = Some(true), "more than 128 operations, but this stack will not"),
-        (|it| it.takes_more_operations = None, "did not say whether it allows transactions"),
+        (|it| it.takes_more_operations = None, "could not determine whether the source allows transactions"),
         (|it| it.quota = Some(8 << 30), "raise `etcd.quota`"),
-        (|it| it.has_v2_keys = Some(true), "has keys in the v2 API, which stay behind"),
-        (|it| it.has_v2_keys = None, "did not say whether it has keys in the v2 API"),
+        (|it| it.has_v2_keys = Some(true), "has keys in the v2 API. They will not be moved"),
+        (|it| it.has_v2_keys = None, "could not determine whether the source has keys in the v2 API"),
     ];
     let usual = moving("").plan();
     assert!(warning(&usual, "keeps 3600 s of history").is_some());
@@ -210,7 +210,7 @@ fn move_and_restore_warn_about_lost_roles_and_missing_users() {
     restores.intent.restore =
         Some(Restore::Snapshot { path: "/a.db".into(), sha256: "5a".into(), bytes: 9, contents });
     restores.live.source = None;
-    assert!(warning(&restores.plan(), "Unless it has the user `other`").is_some());
+    assert!(warning(&restores.plan(), "Unless the snapshot has the user `other`").is_some());
     restores.live.snapshot_auth = Some(with_writer());
     for plan in [moves.plan(), restores.plan()] {
         for words in

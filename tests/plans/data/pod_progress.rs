@@ -78,7 +78,7 @@ fn restore_progress_is_derived_from_the_pod_status() {
         ),
         (
             json!({ "containerStatuses": [{ "name": "serve", "state": { "terminated": { "exitCode": 137, "reason": "OOMKilled" } } }] }),
-            Progress::Failed("its pod was killed for memory: raise `resources.limits.memory`".to_owned()),
+            Progress::Failed("its pod was OOM-killed: raise `resources.limits.memory`".to_owned()),
         ),
         (json!({ "initContainerStatuses": [no_image] }), waits(" (etcd:typo cannot be pulled)")),
         (json!({ "phase": "Pending", "initContainerStatuses": receiver(false) }), Progress::Receives),

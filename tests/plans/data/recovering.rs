@@ -238,7 +238,7 @@ fn recover_reads_the_volume_of_an_unreachable_survivor() {
     losing(&mut world, &[0, 1]);
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     (world.members, world.intent.restore) = (Members::Failed("no tunnel".into()), Some(Restore::Survivors));
-    let reads = "verify a copy of the database on the volume of orders-2, and save it";
+    let reads = "copy the database from the volume of orders-2, then verify and save the copy";
     assert_eq!(titles(&world.plan()).first(), Some(&reads));
 }
 
@@ -267,5 +267,8 @@ fn a_full_database_is_recovered_with_a_warning() {
     world.intent.restore = Some(Restore::Survivors);
     world.status("orders-2").db_size = i64::try_from(world.desired.stack.etcd.quota).expect("small");
     let plan = world.plan();
-    assert!(plan.is_applicable() && plan.warnings.concat().contains("may stop at one member"), "{plan:?}");
+    assert!(
+        plan.is_applicable() && plan.warnings.concat().contains("may stop after starting the first member"),
+        "{plan:?}"
+    );
 }

@@ -60,7 +60,7 @@ fn recovery_from_volumes_is_suggested_before_a_snapshot_when_all_members_crash()
     assert_eq!(advice(&world), "--recover --allow-rollback");
     world.intent.restore = Some(Restore::Survivors);
     let plan = world.plan();
-    assert!(titles(&plan)[0].starts_with("verify a copy of the database on each volume of orders-0"));
+    assert!(titles(&plan)[0].starts_with("copy the databases from the volumes of orders-0"));
     assert!(plan.warnings.concat().contains("the newest snapshot has revision 40"), "{:?}", plan.warnings);
 }
 
@@ -158,7 +158,7 @@ fn a_recovery_reads_the_volumes_of_members_that_someone_else_has_stopped() {
     world.live.has_snapshot = true;
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"]["replicas"] = 0.into();
-    assert!(titles(&world.plan())[0].starts_with("verify a copy"), "{:?}", titles(&world.plan()));
+    assert!(titles(&world.plan())[0].starts_with("copy the database"), "{:?}", titles(&world.plan()));
 }
 
 /// Journals of format 1.1, and recordings and plans of 1.2, added the volumes that were read and the

@@ -54,7 +54,7 @@ fn restore_saves_and_stops_a_running_cluster_without_deleting_its_data() {
     assert_eq!(
         titles(&plan)[..5],
         [
-            "bring monday.db into the cluster and verify it there, while the members serve",
+            "transfer monday.db into the Kubernetes cluster and verify it there, before stopping the members",
             "save a snapshot and verify it",
             "stop orders-0, orders-1, orders-2, and wait until their pods are gone: the cluster is unavailable for \
              about 10 s",
@@ -530,7 +530,7 @@ fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
 fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
     let mut world = restored();
     world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
-    assert!(world.plan().warnings.concat().contains("`--restore previous` can never return"));
+    assert!(world.plan().warnings.concat().contains("`--restore previous` will no longer be able to return"));
 }
 
 #[test]

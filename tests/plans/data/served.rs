@@ -73,7 +73,11 @@ fn journal_alone_triggers_the_rollback_warning_if_the_pvc_has_no_record() {
     let plan = planned(&Intent::default(), true, |record| *record = Value::Null);
     warns(
         &plan,
-        &["this plan starts a restored snapshot", "Either may have the newest writes", "--restore previous"],
+        &[
+            "this plan starts a restored snapshot",
+            "Either data directory may have the newest writes",
+            "--restore previous",
+        ],
     );
 }
 

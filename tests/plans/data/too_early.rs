@@ -31,7 +31,10 @@ fn strand(world: &mut World, ordinal: usize) {
 fn recover_only_requires_the_first_members_volume_to_be_reachable() {
     let mut world = recovering([1, 2]);
     strand(&mut world, 0);
-    assert_eq!(reasons(&world.plan()), [("plan::cannot_recover", "the volume of orders-0 is out of reach")]);
+    assert_eq!(
+        reasons(&world.plan()),
+        [("plan::cannot_recover", "the volume of orders-0 cannot be mounted on any node")]
+    );
     let mut world = recovering([0, 1]);
     strand(&mut world, 2);
     assert_eq!(reasons(&world.plan()), []);
@@ -41,6 +44,6 @@ fn recover_only_requires_the_first_members_volume_to_be_reachable() {
 fn recover_is_blocked_if_the_journal_records_fewer_members_than_a_quorum() {
     let mut world = recovering([0, 1]);
     world.journal().members.retain(|name, _| name == "orders-0");
-    let reason = "the journal does not record enough of the members";
+    let reason = "the journal does not record enough members to form a quorum";
     assert_eq!(reasons(&world.plan()), [("plan::cannot_recover", reason)]);
 }

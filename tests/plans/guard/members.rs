@@ -17,7 +17,8 @@ use crate::{
     members::in_pods::founded_with,
 };
 
-const RECREATE: &str = "recreate the pod of orders-1 and keep its PVC: a failed mount looks empty too";
+const RECREATE: &str =
+    "recreate the pod of orders-1 and keep its PVC, in case the volume looks empty because of a failed mount";
 pub const REMOVE: &str = "remove orders-1";
 
 /// orders-1 has exited on a claim that is not the recorded one, so no second pod is needed.
@@ -98,7 +99,7 @@ fn guard_reports_an_unresponsive_member_after_a_minute() {
     let mut guard = wiped(LOST_VOLUME);
     guard.world.pods()[1].trouble = None;
     assert!(guard.decides(0).notices.is_empty() && guard.decides(59).notices.is_empty());
-    guard.only_says(60, Reason::RepairBlocked, "nothing proves that its data is lost");
+    guard.only_says(60, Reason::RepairBlocked, "no proof that its data is lost");
 }
 
 #[test]
@@ -196,7 +197,7 @@ fn guard_with_data_folder_only_repairs_a_volume_provisioned_for_a_new_pvc() {
 #[test]
 fn the_plan_and_the_event_say_why_an_empty_volume_is_not_repaired() {
     let settings = format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'");
-    let rule = "an empty volume cannot be told from another member's";
+    let rule = "an empty volume looks the same as another member's";
     wiped(&settings).is_blocked(rule);
     let warnings = |settings: &str, volumes| {
         let mut world = World::with_namespace();
@@ -216,6 +217,6 @@ fn guard_does_not_treat_an_unwritable_volume_as_lost() {
     for refusal in ["no space left on device", "read-only file system", "permission denied"] {
         let mut guard = Guard::with(LOST_VOLUME);
         dies(&mut guard.world, 1, &format!("failed to read WAL, cannot be repaired: {refusal}"));
-        guard.is_blocked("nothing proves that its data is lost");
+        guard.is_blocked("no proof that its data is lost");
     }
 }

@@ -17,7 +17,7 @@ fn guard_removes_no_member_if_nodes_or_volumes_cannot_be_read() {
     for change in cases {
         let mut guard = on_another_claim();
         change(&mut guard.world);
-        guard.is_blocked("it is not known whether a node has room for a new member");
+        guard.is_blocked("the guard cannot check whether a node has room for a new member");
     }
 }
 
@@ -36,5 +36,5 @@ fn an_unfinished_repair_does_not_remove_a_member_that_answers() {
     guard.world.journal().run = Some(run(Intended { repairs, ..Intended::default() }, None));
     // To the planner, another pod than the recorded one has no data.
     guard.world.journal().members.get_mut("orders-1").unwrap().claim_uid = "an earlier pod".into();
-    guard.is_blocked("only a person may approve this step: remove orders-1");
+    guard.is_blocked("this step needs manual approval: remove orders-1");
 }

@@ -50,8 +50,8 @@ fn oom_killed_member_still_needs_attention_after_it_restarts() {
     assert_eq!((told.state, told.members[1].killed_for_memory), (State::Healthy, Some(NOW)));
     assert_eq!(
         told.attention,
-        ["orders-1 was killed for memory on 2027-01-15 08:00 UTC, and is running again: raise \
-          `resources.limits.memory`, unless its node was out of memory"]
+        ["orders-1 was OOM-killed on 2027-01-15 08:00 UTC, and is running again: raise \
+          `resources.limits.memory`, unless the node itself ran out of memory"]
     );
 }
 

@@ -51,7 +51,11 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
     silent(&mut world, 1, 60).log = Some(logged("info", "db file is flocked by another process", None));
     says(
         &world,
-        &["cause: it waits for the lock", "log: 08:00:00 db file is flocked", "Next: end the process"],
+        &[
+            "cause: its database file is either locked",
+            "log: 08:00:00 db file is flocked",
+            "Next: stop the process",
+        ],
         &["--replace"],
     );
     assert!(world.plan().warnings.concat().contains("log: 08:00:00 db file is flocked"));
@@ -107,7 +111,7 @@ fn recover_is_offered_after_two_minutes_of_downtime_and_blocked_by_a_ready_pod()
     says(&world, &["Next: fix what is shown above", "Last resort: only if", recover], &[]);
     world.intent.restore = Some(Restore::Survivors);
     let plan = world.plan();
-    assert!(titles(&plan)[0].starts_with("stop ") && titles(&plan)[1].starts_with("verify a copy"));
+    assert!(titles(&plan)[0].starts_with("stop ") && titles(&plan)[1].starts_with("copy the database"));
     assert!(plan.is_applicable() && plan.needs().data_loss.is_empty());
     world.pods()[2].ready = true;
     assert_eq!(reasons(&world.plan())[0].1, "orders-2 may be serving clients: its pod is Ready");
@@ -178,7 +182,7 @@ fn status_suggests_checking_the_network_after_repeated_join_failures() {
         &["normal", "--replace"],
     );
     crashing(&mut world, 1, 1, words);
-    says(&world, &["do not answer it"], &["keeps failing"]);
+    says(&world, &["the other members do not respond"], &["keeps failing"]);
 }
 
 #[test]
@@ -233,12 +237,12 @@ fn status_shows_the_age_of_events_and_omits_resolved_ones() {
 fn the_quorum_has_failed_if_the_metrics_of_a_majority_show_no_leader() {
     let mut world = all_silent(60, &[]);
     world.live.evidence.get_mut("orders-0").unwrap().has_leader = Some(false);
-    says(&world, &["quorum: too few members answer"], &["show no leader"]);
+    says(&world, &["quorum: this tool cannot reach enough members"], &["show no leader"]);
     world.live.evidence.get_mut("orders-2").unwrap().has_leader = Some(false);
     says(
         &world,
         &["orders-0, orders-2 show no leader", "links failed  members, quorum"],
-        &["too few members"],
+        &["cannot reach enough members"],
     );
 }
 

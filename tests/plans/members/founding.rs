@@ -85,7 +85,7 @@ fn unrecorded_pvc_blocks_the_bootstrap() {
 
 #[test]
 fn resumed_bootstrap_requires_its_original_pvc() {
-    let reason = "PVC `data-orders-0` is not the one that the bootstrap began with, and the original \
+    let reason = "PVC `data-orders-0` was deleted or recreated after the bootstrap began, and the original \
                   volume may have held the cluster's data";
     // Authorities that a running first member trusts are not recreated either.
     let lost = ["plan::authority_lost", "plan::authority_lost"];
@@ -176,7 +176,7 @@ fn without_a_default_storage_class_the_stack_must_name_one() {
     let mut world = World::with_namespace();
     let Lookup::Found(classes) = &mut world.live.storage_classes else { panic!("no classes") };
     classes[0].is_default = false;
-    let reason = "the cluster has no default StorageClass, and the stack file names none";
+    let reason = "the cluster has no default StorageClass, and the stack file does not specify a class";
     assert_eq!(reasons(&world.plan()), [("plan::storage_class", reason)]);
     world.desired = stack("[storage]\nclass = \"local\"\n");
     assert_eq!(reasons(&world.plan()), []);
@@ -201,7 +201,7 @@ fn too_few_nodes_are_a_warning_because_an_autoscaler_may_add_some() {
     let plan = plan(&desired, &empty(&desired), &Intent::default(), NOW);
     let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
     assert!(
-        warning.starts_with("3 of 3 nodes accept pods, but 5 members need one each: unless"),
+        warning.starts_with("3 of 3 nodes accept pods, but 5 members each need their own node: unless"),
         "{warning}"
     );
     assert!(plan.is_applicable());

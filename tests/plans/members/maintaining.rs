@@ -24,10 +24,10 @@ fn members_are_defragmented_one_by_one_the_leader_last() {
     assert_eq!(
         titles(&plan),
         [
-            "delete the old values of all keys, but not the current ones (compact): clients that watch from an earlier revision must list the keys again",
-            "defragment orders-2: it does not answer until that is done",
-            "defragment orders-1: it does not answer until that is done",
-            "defragment orders-0, which transfers leadership first: it does not answer until that is done",
+            "compact the history: old values of all keys are deleted and current values are kept. Clients that watch from an earlier revision must list the keys again",
+            "defragment orders-2: the member is unavailable in the meantime",
+            "defragment orders-1: the member is unavailable in the meantime",
+            "defragment orders-0, which transfers leadership first: the member is unavailable in the meantime",
         ]
     );
     let needs = plan.needs();
@@ -88,7 +88,7 @@ fn a_cluster_hibernates_and_wakes() {
     world.claims().retain(|claim| claim.name != "data-orders-1");
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 0 -> 3: bring orders-0, orders-2 back with their data"]);
-    let lost = "orders-1 cannot restart with its data: once the other members are running, `etcdctl-stack apply FILE --replace orders-1` rebuilds it from them";
+    let lost = "orders-1 cannot restart with its data: once the other members are running, `etcdctl-stack apply FILE --replace orders-1` rebuilds it from their data";
     assert!(plan.warnings.iter().any(|warning| warning == lost), "{:?}", plan.warnings);
     world.claims().retain(|claim| claim.name != "data-orders-0");
     assert!(format!("{:?}", world.plan().blocked).contains("keep the PVC of orders-2"));

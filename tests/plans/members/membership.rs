@@ -61,7 +61,8 @@ fn restore_over_another_cluster_requires_skip_snapshot() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);
     world.intent.restore = crate::harness::records::snapshot();
-    let reason = "the members belong to cluster d2, and a run only saves the recorded cluster c1";
+    let reason =
+        "the members belong to cluster d2, but the automatic snapshot only works for the recorded cluster c1";
     assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());
@@ -200,7 +201,9 @@ fn membership_does_not_change_while_a_voter_is_unhealthy() {
         ("belongs to cluster d2", &|world| world.status("orders-2").cluster_id = Id(0xd2)),
         ("reports the ID b2, but is listed as a2", &|world| world.status("orders-2").member_id = Id(0xb2)),
         ("has no leader", &|world| world.status("orders-2").leader = Id(0)),
-        ("reports a different leader than the others", &|world| world.status("orders-2").leader = Id(0xa1)),
+        ("reports a different leader than the other members", &|world| {
+            world.status("orders-2").leader = Id(0xa1)
+        }),
     ];
     for (words, change) in sick {
         let mut world = World::wanting(FIVE);
@@ -251,7 +254,7 @@ fn scaling_from_three_to_five_adds_members_in_turn_and_warns_about_nodes() {
     assert!(plan.is_applicable());
     let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
     assert!(
-        warning.starts_with("3 of 3 nodes accept pods, but 5 members need one each: unless"),
+        warning.starts_with("3 of 3 nodes accept pods, but 5 members each need their own node: unless"),
         "{warning}"
     );
 }

@@ -127,7 +127,7 @@ fn ready_endpoint_that_is_not_a_member_makes_the_status_unhealthy() {
     stray["conditions"] = json!({});
     slices(&mut world)[2] = slice("orders", "by-hand", vec![stray]);
     let words = [
-        "endpoints: Service orders leads to 10.0.0.99:2379",
+        "endpoints: Service orders routes to 10.0.0.99:2379",
         "delete endpointslice orders-x",
         "only if nobody",
     ];
@@ -164,7 +164,7 @@ fn endpoint_slices_may_be_dual_stack_or_lag_for_30_seconds() {
     says(
         &world,
         State::Unhealthy,
-        &["leads to 10.0.0.1:2379", "does not lead to orders-1", "kube-controller-manager"],
+        &["routes to 10.0.0.1:2379", "does not route to orders-1", "kube-controller-manager"],
     );
 }
 
@@ -175,7 +175,7 @@ fn member_missing_from_the_peer_service_makes_the_status_unhealthy() {
     says(
         &world,
         State::Unhealthy,
-        &["endpoints between members: Service orders-peer does not lead to orders-2"],
+        &["endpoints between members: Service orders-peer does not route to orders-2"],
     );
 }
 
@@ -202,7 +202,7 @@ fn service_without_the_client_port_makes_the_status_unhealthy() {
 fn a_certificate_without_the_name_of_the_service_fails_tls() {
     let mut world = routed();
     world.certificate(&world.desired.names.server_secret()).dns_names.retain(|name| name.starts_with('*'));
-    says(&world, State::Unhealthy, &["TLS: the certificate", "does not name orders.etcd-orders.svc"]);
+    says(&world, State::Unhealthy, &["TLS: the certificate", "is not valid for orders.etcd-orders.svc"]);
 }
 
 #[test]
@@ -260,7 +260,7 @@ fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
     says(
         &world,
         State::Healthy,
-        &["NetworkPolicy closed, and no policy admits pods in shop", "usage `client auth`"],
+        &["NetworkPolicy closed, and no policy allows pods in shop", "usage `client auth`"],
     );
     world.certificate(&world.desired.names.server_secret()).usage = Usage::ServerAndClient;
     assert_eq!(world.plan().warnings, [""; 0]);
@@ -326,7 +326,11 @@ fn status_is_unhealthy_if_members_report_another_cluster_id() {
     says(
         &world,
         State::Unhealthy,
-        &["members: another cluster answers in the place of c1", "do not write to it", "--restore SNAPSHOT"],
+        &[
+            "members: the members report a different cluster ID than the recorded c1",
+            "Do not write to the new cluster",
+            "--restore SNAPSHOT",
+        ],
     );
 }
 
@@ -348,11 +352,7 @@ fn status_suggests_taking_a_foreign_init_container_that_holds_up_a_pod() {
 
     let rejected = Proposal::Rejected { message: "more than 1 handler".into(), fields: Vec::new() };
     world.answers.insert(key, rejected);
-    says(
-        &world,
-        State::Healthy,
-        &["would help, but is blocked", "use kubectl to undo what someone else set"],
-    );
+    says(&world, State::Healthy, &["would help, but is blocked", "revert that change with kubectl"]);
 }
 
 #[test]

@@ -37,7 +37,10 @@ fn scale_up_lists_changes_to_the_pdb_config_map_and_stateful_set() {
             changed("StatefulSet/etcd-orders/orders", &[json!(["spec.replicas", 3, 5])]),
         ]
     );
-    assert_eq!(plan.changes[1].notes, ["lets one member join at a time, and is sealed again after each"]);
+    assert_eq!(
+        plan.changes[1].notes,
+        ["changes temporarily to let one member join at a time, and is sealed again after each join"]
+    );
     assert_eq!(plan.changes[2].after["spec"]["replicas"], 5);
     assert_eq!(plan.unchanged.len() + plan.changes.len(), world.desired.objects().len());
     assert_eq!(in_numbers(&plan), "0 to create, 3 to change, 0 to delete, 9 steps, voters 3 -> 5");

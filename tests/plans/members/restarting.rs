@@ -203,7 +203,7 @@ fn lockout_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not_newer() {
 
 #[test]
 fn revert_is_suggested_while_the_stack_file_has_the_change_that_caused_a_lockout() {
-    let suggests = |world: &World| world.plan().warnings.concat().contains("revert it and apply");
+    let suggests = |world: &World| world.plan().warnings.concat().contains("revert the change and apply");
     let mut world = World::founded();
     lock_out(&mut world, &[1]);
     assert!(!suggests(&world), "it is reverted already");
@@ -229,7 +229,7 @@ fn unreachable_cluster_restarts_only_if_an_unfinished_run_changed_its_only_membe
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
     let revision = world.pods()[0].revision.replace(crate::harness::worlds::TEMPLATE.into());
-    assert!(world.plan().warnings.iter().any(|one| one.contains("revert it and apply")));
+    assert!(world.plan().warnings.iter().any(|one| one.contains("revert the change and apply")));
     world.pods()[0].revision = revision;
     // The pod is older than this run, which may be the revert of the one that changed it.
     let before = NOW - jiff::SignedDuration::from_mins(1);
@@ -345,7 +345,7 @@ fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
     let plan = grown(World::wanting("[etcd]\nquota = \"32Mi\"\n")).plan();
     let reason = "the database takes up 50Mi, but `etcd.quota` is 32Mi: etcd would refuse every write";
     assert_eq!(reasons(&plan), [("plan::quota_reached", reason)]);
-    let help = "run `etcdctl-stack apply FILE --maintain`, because only 12Mi of the database is in use; or set `etcd.quota` above 50Mi";
+    let help = "run `etcdctl-stack apply FILE --maintain` to free up space (only 12Mi of the database is in use), or set `etcd.quota` above 50Mi";
     assert_eq!(
         (plan.blocked[0].help.as_deref(), plan.blocked[0].key.as_deref()),
         (Some(help), Some("etcd.quota"))
@@ -384,8 +384,8 @@ fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
     let mut world = full(grown(World::founded()));
     world.desired.stack.etcd.quota = 51 << 20;
     let warning = &world.plan().warnings[0];
-    let told = "etcd refuses every write: the database takes up 50Mi, and `etcd.quota`, 51Mi, leaves no room for another \
-                request; run `etcdctl-stack apply FILE --maintain`, because only 12Mi of the database is in use";
+    let told = "etcd refuses every write: the database takes up 50Mi, which leaves no room for another \
+                request within `etcd.quota` (51Mi); run `etcdctl-stack apply FILE --maintain` to free up space (only 12Mi of the database is in use)";
     assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
     // What is left if a run ended before that, or if someone freed space by hand.
     let plan = full(grown(World::founded())).plan();

@@ -146,7 +146,7 @@ fn replacement_needs_a_node_that_satisfies_the_required_zone_spread() {
         zones(["a", "b", "c"])(world);
         nodes(world)[1].ready = false;
     };
-    assert_eq!(why(file, &down), Some("1 not Ready; 2 where members would be spread unevenly".to_owned()));
+    assert_eq!(why(file, &down), Some("1 not Ready; 2 excluded by a topology spread constraint".to_owned()));
 }
 
 #[test]
@@ -175,7 +175,7 @@ fn replacement_without_a_provisioner_needs_a_suitable_free_volume() {
         (check.outcome, check.detail.as_str()),
         (
             Outcome::Unchecked,
-            "the only free volume for orders-1 is its own, and the data on it has to be deleted first"
+            "the only free volume for orders-1 is the volume it uses now, so the data on that volume has to be deleted first"
         )
     );
 }

@@ -43,9 +43,9 @@ fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
         (histogram(FSYNC, 900, 100, 0.016), "the disk of orders-1 is slow", ""),
         (histogram(FSYNC, 900, 100, 0.512), "", "took over 512 ms"),
         (histogram(TRIP, 10, 50, 0.1024), "", ""),
-        (histogram(TRIP, 10, 50, 0.2048), "the link from orders-1 to orders-2 is slow", ""),
+        (histogram(TRIP, 10, 50, 0.2048), "the peer connection from orders-1 to orders-2 is slow", ""),
         (memory(1.4e8), "", ""),
-        (memory(1.5e8), "", "orders-1 holds 95% of its 100Mi"),
+        (memory(1.5e8), "", "orders-1 is using 95% of its 100Mi"),
     ] {
         let told = status(&page, None);
         for (lines, wanted) in [(told.notes, note), (told.attention, attention)] {
@@ -73,7 +73,7 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
     let slow = histogram(TRIP, 10, 50, 0.2048) + &histogram(FSYNC, 900, 100, 0.016);
     let blamed = |world: World, more: &str| {
         let said = status_in(world, &format!("{slow}{more}"), None).notes.concat();
-        ["the disk of", "the link from"].map(|words| said.contains(words))
+        ["the disk of", "the peer connection from"].map(|words| said.contains(words))
     };
     assert_eq!(blamed(World::founded(), ""), [true, true]);
     let full = "go_memstats_sys_bytes 1e8\ngo_memstats_heap_released_bytes 0\n";
@@ -108,5 +108,5 @@ fn status_falls_back_to_the_leader_change_metric_if_the_log_is_partial() {
         recent.is_partial = is_partial;
         status_in(World::founded(), "etcd_server_leader_changes_seen_total 9\n", Some(recent)).notes.concat()
     };
-    assert!(notes(true).ends_with("Leaders since it started: 9") && notes(false).is_empty());
+    assert!(notes(true).ends_with("Leader changes since the member started: 9") && notes(false).is_empty());
 }

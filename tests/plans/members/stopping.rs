@@ -84,7 +84,7 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
         matches!(told.remedy, Some(Remedy::ByHand { what }) if what.starts_with("reconnect orders-1 and orders-2"))
     );
     let reason =
-        "the other members may not carry on without orders-0: orders-1 and orders-2 cannot reach each other";
+        "the other members may lose quorum without orders-0: orders-1 and orders-2 cannot reach each other";
     assert_eq!(reasons(&planned(&replacing(cut(), "orders-0"))), [("plan::members_cut", reason)]);
     assert_eq!(reasons(&planned(&replacing(cut(), "orders-2"))), []);
 }
@@ -162,7 +162,7 @@ fn a_finalizer_blocks_what_would_delete_its_object_unless_the_file_trusts_it() {
         world
     };
     let plan = replacing(held(""), "orders-1").plan();
-    let reason = "orders-1 would stop, but not be deleted: PVC `data-orders-1` is held by the finalizer `example.com/hold`";
+    let reason = "orders-1 would stop, but its deletion would not finish: PVC `data-orders-1` is held by the finalizer `example.com/hold`";
     assert_eq!(reasons(&plan), [("plan::finalizer", reason)]);
     let command = r#"kubectl -n etcd-orders patch pvc data-orders-1 -p '{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/hold"]}}'"#;
     assert_eq!(plan.blocked[0].facts[0].text, command);
@@ -255,7 +255,7 @@ fn trust_mismatch_between_existing_secrets_blocks_restarts() {
         "no CA in `Secret/etcd-orders/server` signed the certificate in `Secret/etcd-orders/operator`";
     let mut world = with_renewed_operator();
     world.intent.restart = true;
-    let reason = format!("this tool could not connect to orders-2 again: {misfit}");
+    let reason = format!("this tool would be unable to reconnect to orders-2: {misfit}");
     assert_eq!(reasons(&planned(&world)), [("plan::existing_certificate", reason.as_str())]);
 
     let mut world = with_renewed_operator();
@@ -300,7 +300,9 @@ fn advice_for_full_volumes_depends_on_quorum_and_volume_expansion() {
     silence(&mut world, 2, Some("no space left on device"));
     let Some(Remedy::ByHand { what }) = status(&world).remedy else { panic!("{:?}", status(&world).remedy) };
     assert!(
-        what.starts_with("free space on the volume of orders-2, which keeps the data. Only if you cannot"),
+        what.starts_with(
+            "free space on the volume of orders-2, so that no data has to be deleted. Only if you cannot"
+        ),
         "{what}"
     );
     assert!(what.contains("apply FILE --replace orders-2 --allow-data-loss data-orders-2`"), "{what}");

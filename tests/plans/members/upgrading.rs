@@ -64,7 +64,7 @@ fn upgrade_clears_incompatible_log_entries_for_3_7_but_not_for_3_6() {
 fn downgrade_changes_the_storage_format_before_restarting_members() {
     let plan = world("3.7.3", "3.6.16").plan();
     assert_eq!(reasons(&plan), []);
-    let format = "change the format of the data to 3.6, which both versions read";
+    let format = "convert the data to the 3.6 format, which both versions can read";
     let end = "wait until etcd has finished the downgrade";
     assert_eq!(titles(&plan), [&[SAVE, format, APPLY], &RESTARTS[..], &[end]].concat());
 }
@@ -97,7 +97,7 @@ fn upgrade_can_be_rolled_back_if_the_last_member_fails_to_start() {
     }
     let mut early = titles(&world.plan()).into_iter().map(str::to_owned).collect::<Vec<_>>();
     early.truncate(3);
-    assert!(early.iter().any(|title| title.starts_with("change the format of the data to 3.6")), "{early:?}");
+    assert!(early.iter().any(|title| title.starts_with("convert the data to the 3.6 format")), "{early:?}");
     world.reading().statuses.insert("orders-0".to_owned(), Err("nobody listens".to_owned()));
     world.pods()[0].ready = false;
     let plan = world.plan();
@@ -180,10 +180,10 @@ fn version_change_is_blocked_by_skipped_releases_unhealthy_members_or_scaling() 
     assert!(code(&sick).starts_with(what), "{:?}", reasons(&sick.plan()));
     let mut grows = world("3.5.35", "3.6.16");
     grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
-    assert!(code(&grows).ends_with("members join or leave in the same plan"));
+    assert!(code(&grows).ends_with("this plan also adds or removes members"));
     let mut grows = world("3.7.3", "3.6.16");
     grows.desired = settle(&stack("[cluster]\nversion = \"3.6.16\"\nmembers = 5\n"), &grows.live);
-    assert!(code(&grows).ends_with("members join or leave in the same plan"));
+    assert!(code(&grows).ends_with("this plan also adds or removes members"));
 }
 
 #[test]
@@ -192,7 +192,7 @@ fn members_that_keep_their_data_in_their_pods_are_not_downgraded() {
     let file = "[cluster]\nversion = \"3.5.35\"\n[storage]\nkind = \"memory\"\n";
     ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.16"));
     world.desired = settle(&stack(file), &world.live);
-    assert!(matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("in their pods")));
+    assert!(matches!(reasons(&world.plan())[..], [(_, reason)] if reason.contains("without PVCs")));
 }
 
 #[test]
@@ -383,7 +383,7 @@ fn releasing_a_stack_warns_about_an_enabled_downgrade() {
 #[test]
 fn there_is_no_downgrade_to_a_version_before_3_5() {
     let mut world = adopted("3.5.35", "3.4.35");
-    let reason = "etcd cannot be downgraded from 3.5.35 to 3.4.35: 3.4 cannot read its data";
+    let reason = "etcd cannot be downgraded from 3.5.35 to 3.4.35: 3.4 cannot read the newer data format";
     assert_eq!(reasons(&world.plan()), [("plan::upgrade", reason)]);
     world.reading().statuses.insert("orders-0".to_owned(), Err("connection refused".to_owned()));
     world.pods()[0].ready = false;
@@ -395,7 +395,7 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
     unfinished_from(&mut world, "3.4.35");
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
-    assert!(!titles(&plan).iter().any(|title| title.contains("change the format")), "{:?}", titles(&plan));
+    assert!(!titles(&plan).iter().any(|title| title.contains("convert the data")), "{:?}", titles(&plan));
 }
 
 #[test]

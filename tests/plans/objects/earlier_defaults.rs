@@ -22,7 +22,7 @@ use crate::{
     stored::recorded::owned,
 };
 
-const WAITS: &str = "new defaults (memory, pod annotations) wait until all members restart, as with `etcdctl-stack apply FILE --restart`";
+const WAITS: &str = "new defaults (memory, pod annotations) are postponed until all members restart. To apply them now, run `etcdctl-stack apply FILE --restart`";
 
 fn without(object: &mut Value, field: &str) {
     object.as_object_mut().expect("an object").remove(field);
@@ -168,7 +168,7 @@ fn plan_warns_when_it_orphans_pods_without_prune_protection() {
             .plan
             .warnings
             .concat()
-            .contains("could prune its pods")
+            .contains("could prune the members' pods")
     };
     assert!(warns(&earlier()) && !warns(&World::founded()));
 }
@@ -232,13 +232,15 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
             unbounded(founded_with(node), "5Gi", "4608MiB"),
             node,
             "disk limit, log size, memory limit",
-            Some("evicts them all once their log outgrows 8Gi, and many small keys"),
+            Some(
+                "evicts all members once their write-ahead logs outgrow 8Gi, and a large number of small keys",
+            ),
         ),
         (
             unbounded(founded_with(memory), "3Gi", "1843MiB"),
             memory,
             "log size",
-            Some("their log has filled 1Gi"),
+            Some("their write-ahead logs have filled 1Gi"),
         ),
     ] {
         let Planned { plan, desired, observed } = planned(&world, file);

@@ -147,7 +147,7 @@ fn new_storage_class_warns_that_existing_pvcs_keep_the_old_class() {
         "PVC `data-orders-0` keeps its StorageClass `slow`, PVC `data-orders-1` keeps its StorageClass `slow`, \
          PVC `data-orders-2` keeps its StorageClass `slow`, but the stack file says `local`: \
          `etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2` deletes these PVCs and \
-         their data one at a time, and lets each member rejoin on a new one"
+         their data one at a time, and lets each member rejoin on a new PVC"
     );
 }
 
@@ -254,7 +254,7 @@ fn changed_service_name_or_selector_blocks_but_pod_management_policy_recreates()
     };
     let plan = refused("serviceName", json!("other"));
     assert_eq!(codes(&plan), ["plan::immutable"]);
-    assert!(reasons(&plan)[0].1.contains("the addresses that etcd knows them by"), "{:?}", reasons(&plan));
+    assert!(reasons(&plan)[0].1.contains("the peer URLs registered in etcd"), "{:?}", reasons(&plan));
     let plan = refused("selector", json!({ "matchLabels": { "app": "etcd" } }));
     assert!(reasons(&plan)[0].1.contains("would be orphaned"), "{:?}", reasons(&plan));
     let plan = refused("podManagementPolicy", json!("OrderedReady"));
@@ -362,8 +362,8 @@ fn recreating_a_deleted_stateful_set_needs_recorded_members_and_a_quorum_of_pvcs
         reasons(&plan),
         [(
             "plan::stateful_set_gone",
-            "`StatefulSet/etcd-orders/orders` is gone, none of its pods exist, and the journal records no \
-             members of cluster c1; 3 of 3 PVCs are marked as holding its data: data-orders-0, \
+            "`StatefulSet/etcd-orders/orders` and its pods are gone, and the journal records no \
+             members of cluster c1. 3 of 3 PVCs are annotated with that cluster ID: data-orders-0, \
              data-orders-1, data-orders-2"
         )]
     );

@@ -165,7 +165,7 @@ fn plan_explains_why_an_object_cannot_be_adopted() {
                 body["metadata"]["ownerReferences"] =
                     json!([{ "kind": "EtcdCluster", "name": "orders", "controller": true }]);
             },
-            "it belongs to EtcdCluster/orders, which creates and deletes it",
+            "it belongs to EtcdCluster/orders, which controls its lifecycle",
         ),
         (
             "Service/orders",
@@ -179,7 +179,7 @@ fn plan_explains_why_an_object_cannot_be_adopted() {
             "Service/orders-peer",
             names.peer_service(),
             &|body| body["spec"]["clusterIP"] = json!("10.0.0.1"),
-            "it has an address (`spec.clusterIP`), which cannot be removed",
+            "it has a cluster IP (`spec.clusterIP`), which cannot be removed",
         ),
         (
             "Service/orders",
@@ -191,7 +191,7 @@ fn plan_explains_why_an_object_cannot_be_adopted() {
             "Secret/orders-server",
             names.server_secret(),
             &|body| body["type"] = json!("kubernetes.io/tls"),
-            "its `type` is `kubernetes.io/tls`, not `Opaque`, and can never change",
+            "its `type` is `kubernetes.io/tls`, not `Opaque`, and the type of a Secret is immutable",
         ),
         (
             "Secret/orders-server",
@@ -205,7 +205,7 @@ fn plan_explains_why_an_object_cannot_be_adopted() {
             &|body| {
                 body["data"]["initial-cluster"] = json!("orders-0=https://orders-0:2380");
             },
-            "it is not the sealed bootstrap list of this stack",
+            "it is not this stack's sealed bootstrap ConfigMap, so it could let a member start without data",
         ),
         (
             "StatefulSet/orders",
@@ -219,7 +219,7 @@ fn plan_explains_why_an_object_cannot_be_adopted() {
             "StatefulSet/orders",
             names.stateful_set(),
             &|body| body["spec"]["serviceName"] = json!("etcd"),
-            "its `spec.serviceName` differs, and can never change in a StatefulSet",
+            "its `spec.serviceName` differs, and that StatefulSet field is immutable",
         ),
         (
             "PodDisruptionBudget/orders",

@@ -110,7 +110,7 @@ fn adoption_first_saves_a_snapshot_records_the_cluster_and_disables_stop_hooks()
         "save a snapshot and verify it",
         "record cluster c1: from now on, it belongs to this stack",
         "set Helm release `shop` aside, so that `helm uninstall` cannot delete the cluster",
-        "disarm the stop hooks of orders-0, orders-1, orders-2, so that stopping a pod does not remove its member",
+        "disable the preStop hooks of orders-0, orders-1, orders-2, so that stopping a pod does not remove its member from etcd",
     ];
     assert_eq!(titles(&plan)[..4], first);
     // No address of a member is lost: the Service selects as before.
@@ -177,8 +177,8 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
                 spec.remove("volumeClaimTemplates");
                 spec["replicas"] = json!(2);
             },
-            "its members keep their data in their pods, and with fewer than 3 there is no quorum while one \
-             gets a volume",
+            "its members keep their data in their pods. With fewer than 3 members, the cluster would lose \
+             its quorum while a member moves to a new volume",
         ),
         (
             &|world| world.body(&set)["spec"]["replicas"] = json!(4),
@@ -207,8 +207,8 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
                 etcd(world)["args"] = json!(["--peer-auto-tls"]);
                 world.pods().iter_mut().for_each(|pod| pod.plain.clear());
             },
-            "its members have no volumes, and a new member could not join them, because they use \
-             self-signed peer certificates",
+            "its members have no volumes, so each must rejoin as a new member, but their self-signed \
+             peer certificates prevent new members from joining",
         ),
         (&|world| world.reading().linearizable = false, "its members have no quorum"),
         (
@@ -231,7 +231,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
         ),
         (
             &|world| world.pods()[0].stop_hook = Some(hook(None)),
-            "orders-0 runs `leave.sh` before it stops, and that may remove its member from the cluster",
+            "orders-0 has a preStop hook (`leave.sh`) that may remove the member from etcd",
         ),
     ];
     for (change, why) in table {
@@ -269,7 +269,7 @@ fn adoption_auth_error_says_that_no_password_was_sent() {
     world.desired =
         settle(&stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")), &world.live);
     world.reading().auth = Lookup::Failed("user name is empty".into());
-    assert!(format!("{:?}", world.plan().blocked).contains("the tool uses no password"));
+    assert!(format!("{:?}", world.plan().blocked).contains("instead of a password"));
     world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
     assert!(!format!("{:?}", world.plan().blocked).contains("password"));
 }
@@ -370,7 +370,7 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
 fn adoption_warns_when_the_data_directory_cannot_be_verified() {
     let mut world = theirs();
     let warns =
-        |world: &World| world.plan().warnings.concat().contains("folder `default.etcd` on each volume");
+        |world: &World| world.plan().warnings.concat().contains("directory `default.etcd` on each volume");
     assert!(!warns(&world));
     etcd(&mut world)["command"] = json!(["/scripts/start.sh"]);
     assert!(warns(&world));

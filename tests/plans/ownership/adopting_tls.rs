@@ -13,11 +13,11 @@ use crate::{
 fn adoption_is_blocked_if_peer_tls_is_unknown_or_would_reject_the_new_ca() {
     let mut world = theirs();
     world.pods().iter_mut().for_each(|pod| pod.plain.clear());
-    assert!(reasons(&world.plan())[0].1.contains("does not show how it listens"));
+    assert!(reasons(&world.plan())[0].1.contains("does not show whether it listens"));
     for member in world.listed() {
         member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
     }
-    assert!(reasons(&world.plan())[0].1.contains("would reject a new CA"));
+    assert!(reasons(&world.plan())[0].1.contains("would reject certificates from a new CA"));
 }
 
 #[test]
@@ -72,7 +72,10 @@ fn adoption_detects_client_certificate_requirements_from_tls_handshakes() {
         format!("{:?} {:?}", plan.warnings, reasons(&plan))
     };
     assert!(!with("", None).contains("client"), "{}", with("", None));
-    assert!(with("[tls.client]\nmode = \"server\"\n", None).contains("clients will need no certificate"));
+    assert!(
+        with("[tls.client]\nmode = \"server\"\n", None)
+            .contains("client certificates will no longer be required")
+    );
     assert!(with("", Some("CN=apps")).contains("accept client certificates from `CN=apps`"));
 }
 
@@ -84,7 +87,7 @@ fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() 
     world.delete(&key);
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.restarts().len(), plan.complete), (vec![], 0, false));
-    assert!(!titles(&plan).iter().any(|title| title.contains("only at")), "{:?}", titles(&plan));
+    assert!(!titles(&plan).iter().any(|title| title.contains("single peer URL")), "{:?}", titles(&plan));
 }
 
 #[test]
@@ -101,5 +104,5 @@ fn a_failed_last_member_is_restarted_before_the_old_peer_urls_are_removed() {
     let plan = world.plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(titles(&plan)[0], "restart orders-0, which currently serves no requests");
-    assert_eq!(titles(&plan).last(), Some(&"list each member only at its peer URL with TLS"));
+    assert_eq!(titles(&plan).last(), Some(&"register a single peer URL, with TLS, for each member"));
 }

@@ -62,7 +62,7 @@ fn field_conflict_shows_both_values_and_the_other_manager() {
             ("you want", "2"),
             ("now", "1"),
             ("set by", "kubectl-edit, 2026-11-20T18:25:21Z"),
-            ("meaning", "it decides how many members a drain may evict at once"),
+            ("meaning", "this budget controls how many members a drain may evict at once"),
             ("take it", &format!("--take '{FIELD}'")),
         ]
     );

@@ -251,3 +251,13 @@ fn first_file_formats_with_a_cluster_move_are_read_without_loss() {
     let text = include_str!("../../fixtures/recordings/1.7.json");
     assert_eq!(Recording::read(text).unwrap().text(), text.replace("\"1.7\"", "\"1.8\""));
 }
+
+#[test]
+fn a_journal_needs_format_1_6_only_with_a_compressed_snapshot() {
+    use etcdctl_stack::world::observed::Journal;
+    let text = std::fs::read_to_string("tests/fixtures/journals/1.6.json").unwrap();
+    let journal: Journal = serde_json::from_str(&text).unwrap();
+    assert_eq!(json!(journal), serde_json::from_str::<Value>(&text).unwrap());
+    assert_eq!(journal.format(), "1.6");
+    assert!(serde_json::from_str::<Journal>(&text.replace(".zst", "")).unwrap().format() < "1.6");
+}

@@ -132,7 +132,8 @@ fn auth_is_enabled_once_every_user_has_its_roles_and_then_all_members_restart() 
         "{:?}",
         plan.warnings
     );
-    let detail = "off -> on; all members restart, because etcd never checks watches that are already open";
+    let detail =
+        "off -> on; all members restart, because etcd does not enforce auth on watches that are already open";
     assert_eq!(shown(&plan).last(), Some(&("auth".into(), Some(Verb::Update), detail.into())));
 }
 

@@ -22,8 +22,8 @@ use crate::harness::worlds::{
 };
 
 const RENEW_ONE: &str = "renew 1 certificate: members load them at the next TLS handshake, without a restart";
-const CUT_OFF: &str = "the members cannot connect to each other or be checked until certificates are issued: plan again after \
-     that";
+const CUT_OFF: &str = "until certificates are issued, the members cannot connect to each other and this tool \
+     cannot check them. Plan again once the certificates are issued";
 
 /// Which certificates are issued, and why.
 fn issues(plan: &Plan) -> Vec<(&str, IssueReason)> {
@@ -254,7 +254,7 @@ fn members_that_reject_current_certificates_are_unhealthy_and_restart_together()
     }
     let told = status(&world);
     let problem = "refuses new connections: the CA that it has loaded is not valid, or did not issue \
-                   the certificates in use; it loads a CA only when it starts";
+                   the certificates in use. etcd must restart to load a new CA";
     assert_eq!((told.healthy, told.members[2].problem.as_deref()), (Some(false), Some(problem)));
     let plan = world.plan();
     assert!(
@@ -267,8 +267,8 @@ fn members_that_reject_current_certificates_are_unhealthy_and_restart_together()
 
 #[test]
 fn expired_ca_is_renewed_and_members_restart_together() {
-    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the CAs in \
-                    use, and refuse new connections";
+    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the current \
+                    CAs, and refuse new connections";
     let mut world = World::founded();
     world.members = Members::Failed("certificate has expired".into());
     ending(&mut world, -3);
@@ -557,7 +557,7 @@ fn ca_that_is_not_yet_valid_is_renewed_before_bootstrap() {
         titles[..3],
         [
             "renew 5 certificates: members load them at the next TLS handshake, without a restart",
-            "restart orders-0: it has not loaded the CAs in use, and refuses new connections",
+            "restart orders-0: it has not loaded the current CAs, and refuses new connections",
             "record the cluster ID; from now on it can never be bootstrapped again",
         ]
     );

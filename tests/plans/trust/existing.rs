@@ -92,7 +92,10 @@ fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
     world.live.secrets.remove(&key("peer-cert"));
     assert!(world.plan().blocked[0].reason.contains("it does not exist"));
 
-    for (usage, words) in [(Usage::Server, "only for servers"), (Usage::Client, "not for servers")] {
+    for (usage, words) in [
+        (Usage::Server, "does not allow client authentication"),
+        (Usage::Client, "does not allow server authentication"),
+    ] {
         let mut world = running();
         world.certificate(&key("server-cert")).usage = usage;
         assert!(world.plan().blocked[0].reason.contains(words));
@@ -112,7 +115,7 @@ fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
     world.certificate(&key("server-cert")).not_before = days(-85);
     let plan = world.plan();
     assert!(plan.blocked.is_empty() && plan.steps.is_empty(), "{:?}", plan.blocked);
-    assert!(plan.warnings[0].contains("expires in 5 days, and nobody has renewed it"), "{:?}", plan.warnings);
+    assert!(plan.warnings[0].contains("expires in 5 days, and has not been renewed"), "{:?}", plan.warnings);
 }
 
 /// As an earlier release made the members.
@@ -145,7 +148,7 @@ fn existing_peer_ca_gets_an_allowed_name_restriction_or_a_warning() {
     let plan = world.plan();
     assert!(
         plan.is_empty()
-            && plan.warnings[0].ends_with("to keep them out, run `etcdctl-stack apply FILE --restart`"),
+            && plan.warnings[0].ends_with("To prevent that, run `etcdctl-stack apply FILE --restart`"),
         "{plan:?}"
     );
 }
@@ -200,8 +203,8 @@ fn ca_reissued_under_the_same_name_causes_a_rolling_restart() {
 /// certificates of another program.
 #[test]
 fn existing_certificates_from_an_untrusted_ca_restart_all_members_together() {
-    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the CAs in \
-                    use, and refuse new connections";
+    let together = "restart orders-0, orders-1, orders-2 together: they have not loaded the current \
+                    CAs, and refuse new connections";
     let mut changed = running();
     let mut switched = World::founded();
     switched.desired = stack(BOTH);
@@ -256,7 +259,7 @@ fn importing_an_unusable_ca_blocks_the_plan() {
         ("it is not a CA certificate", &|facts| facts.usage = Usage::Client),
         ("the private key does not match", &|facts| facts.key_matches = false),
         ("has expired", &|facts| facts.not_after = days(-1)),
-        ("issue it under another name", &|facts| facts.subject = "orders client authority".into()),
+        ("Issue the new CA under another name", &|facts| facts.subject = "orders client authority".into()),
     ];
     for (words, change) in table {
         let plan = importing(change).plan();
@@ -310,7 +313,7 @@ fn plan_warns_when_an_existing_certificate_lacks_the_advertised_address() {
         let mut world = running();
         world.desired = stack(&format!("{BOTH}[service]\nadvertised_address = \"etcd.example.com\"\n"));
         world.certificate(&key("server-cert")).dns_names.insert(name.to_owned());
-        world.plan().warnings.concat().contains("is not for etcd.example.com")
+        world.plan().warnings.concat().contains("is not valid for etcd.example.com")
     };
     assert_eq!(["example.com", "etcd.example.com", "*.example.com"].map(warns), [true, false, false]);
 }

@@ -114,7 +114,7 @@ fn interrupted_peer_tls_switch_resumes_with_the_remaining_steps() {
     assert_eq!(restarts.len(), 4, "{restarts:?}");
     world.pods()[1].plain = BTreeSet::from([Side::Peer]);
     world.pods()[1].revision = Some("orders-7d".into());
-    assert_eq!(titles(&world.plan()), ["list each member only at its peer URL without TLS"]);
+    assert_eq!(titles(&world.plan()), ["register a single peer URL, without TLS, for each member"]);
 }
 
 #[test]

@@ -48,7 +48,7 @@ fn copied_secret_lets_a_pod_read_before_and_after_ca_rotation() {
     place.apply(&["--rotate-ca", "client", "--allow-downtime"]);
     shop.kubectl(&["patch", "secret", "etcd", "-p", r#"{"data":{"tls.crt":""}}"#]).expect(0);
     says(&place.tool("status", &[]), &["/etcd is stale", &address]);
-    says(&place.tool("plan", &["--retire-ca", "client"]).expect(3), &["not known to have the new CA"]);
+    says(&place.tool("plan", &["--retire-ca", "client"]).expect(3), &["may not have the new CA yet"]);
     place.apply(&[]);
     place.apply(&["--retire-ca", "client", "--allow-downtime"]);
     reads(&shop, "after");

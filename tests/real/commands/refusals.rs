@@ -134,7 +134,7 @@ fn image_pull_failure_stops_apply_with_the_kubelet_message() {
 fn unschedulable_pod_stops_apply_with_the_scheduler_message() {
     let place = Place::new("full", "[cluster]\nmembers = 5\n");
     let plan = place.tool("plan", &[]).expect(0);
-    says(&plan, &["5 members need one each"]);
+    says(&plan, &["5 members each need their own node"]);
     let stopped = place.tool("apply", &["--auto-approve", "--step-timeout", "60s"]).expect(5);
     says(&stopped, &["full-3", "nodes are available"]);
     // Three members serve, and the fourth waits: nothing is lost.

@@ -36,7 +36,10 @@ pub fn advised(place: &Place, label: &str) -> String {
 fn soak_stale_bootstrap_config_map_cannot_roll_back_data_without_approval() {
     let place = restored("stale", 3);
     point_at_original_data(&place);
-    says(&runs(&place, "plan", &["--restart"]).expect(3), &["a member that restarts would come back"]);
+    says(
+        &runs(&place, "plan", &["--restart"]).expect(3),
+        &["a member that restarts would load different data"],
+    );
     place.types(&advised(&place, "Next: ")).expect(0);
     place.is_settled(3);
 
@@ -103,7 +106,7 @@ fn soak_partly_restored_in_memory_cluster_needs_approval_to_serve_clients() {
     let file = saved(&source);
     let place = Place::new("empty", "[storage]\nkind = \"memory\"\n");
     interrupted_in(&place, &["--restore", &file], "record the cluster ID");
-    let warning = ["lets clients into a new cluster that may lack keys", "--allow-rollback"];
+    let warning = ["lets clients into a new cluster that may be missing keys", "--allow-rollback"];
     says(&runs(&place, "plan", &["--restore", &file, "--prefix", "/none/"]).expect(3), &warning);
     place.kubectl(&["delete", "configmap", "empty-journal"]).expect(0);
     says(&runs(&place, "apply", &[]).expect(3), &warning);

@@ -40,7 +40,7 @@ fn no_command_serves_the_snapshot_unasked(count: usize) {
     says(&released, &["no member runs", &snapshot, "No member is stopped or started"]);
 
     let destroyed = destroys(&place);
-    says(&destroyed, &["gives up the unfinished run", &snapshot, "--restore previous"]);
+    says(&destroyed, &["abandons the unfinished run", &snapshot, "--restore previous"]);
     assert!(!["brings the cluster back", "left alone"].iter().any(|words| destroyed.stdout.contains(words)));
     for is_journal_deleted in [false, true] {
         if is_journal_deleted {
@@ -74,7 +74,7 @@ fn soak_interrupted_restore_counts_as_current_data_once_it_has_served_clients() 
     let (place, file) = restored_until("served", 1, "replicas 0 -> 1");
     place.etcdctl(&["put", "key", "newest"]).expect(0);
     destroys(&place);
-    says(&runs(&place, "status", &[]), &["it was destroyed", "`apply` brings it back"]);
+    says(&runs(&place, "status", &[]), &["it was destroyed", "`apply` recreates the cluster"]);
     says(&runs(&place, "apply", &["--restore", &file]).expect(3), &["--allow-rollback"]);
     place.apply(&[&["--restore", &file], &ALLOWED[..]].concat());
     assert_eq!(has(&place, "key"), "old");
@@ -97,7 +97,7 @@ fn soak_interrupted_scale_down_keeps_writes_after_abandon_or_destroy() {
             place.apply(&["--allow-downtime"]);
         } else {
             let abandoned = runs(&place, "apply", &["--abandon", "--allow-downtime"]).expect(0);
-            says(&abandoned, &["this plan follows the stack file"]);
+            says(&abandoned, &["to what the stack file describes"]);
         }
         place.is_settled(1);
         assert_eq!(has(&place, "key"), "between");

@@ -78,7 +78,7 @@ fn soak_unreachable_member_fails_the_backup_test_and_the_cli_relays_the_safety_s
     // The bucket refuses this machine, so a second pod stores what this machine has got from the member.
     let restored = restore(&place, &first, "another", &["--strict-snapshot"]).expect(0);
     println!("{}", restored.stderr);
-    says(&restored, &["no pod can get it from a member", "which keeps a copy", "saved s3://backups/"]);
+    says(&restored, &["download the snapshot from a member", "a local copy remains", "saved s3://backups/"]);
     assert_eq!(snapshots(&server), 1);
 }
 
@@ -98,7 +98,7 @@ fn soak_failed_snapshot_upload_stops_a_strict_run_and_otherwise_warns() {
 
     let stopped = restore(&place, &before, "another", &["--strict-snapshot"]).expect(5);
     println!("{}", stopped.stderr);
-    says(&stopped, &["cannot get into the bucket", "cannot be pulled", "SignatureDoesNotMatch"]);
+    says(&stopped, &["cannot be uploaded to the bucket", "cannot be pulled", "SignatureDoesNotMatch"]);
     assert_eq!(has(&place, "key"), "new");
 
     let warned = restore(&place, &before, "another", &["--json"]).expect(0);

@@ -254,7 +254,7 @@ fn move_in_killed_after_blocking_source_writes_can_be_abandoned_or_resumed() {
     says(&place.tool("plan", &["--move-in"]).expect(3), &["ETCDCTL_ENDPOINTS is not set"]);
     place.variables = company.variables(&endpoints[0]);
     place.variables.push(("ETCDCTL_USER", "root:its-password".to_owned()));
-    says(&place.tool("apply", &MOVE[..3]).expect(1), &["needs someone to stop the source"]);
+    says(&place.tool("apply", &MOVE[..3]).expect(1), &["requires stopping the source cluster"]);
     let killed = || {
         let ended = place.command("apply", &MOVE).arg("kill -9 $PPID").output().expect("the tool starts");
         assert_eq!(ended.status.code(), None, "{ended:?}");
@@ -262,13 +262,13 @@ fn move_in_killed_after_blocking_source_writes_can_be_abandoned_or_resumed() {
     };
     company.clients_miss_nothing(|| {
         killed();
-        says(&shown(place.tool("status", &[])), &["writes stay down", "Next: "]);
+        says(&shown(place.tool("status", &[])), &["clients cannot write until", "Next: "]);
         let journal = place.get("configmap", "moved-journal").to_string();
         assert!(
             journal.contains("stopping") && !journal.contains("its-password") && !journal.contains("PPID")
         );
         let unnamed = run(place.command("plan", &[]).env_remove("ETCDCTL_ENDPOINTS"));
-        says(&unnamed.expect(3), &["whether the source still runs is unknown"]);
+        says(&unnamed.expect(3), &["cannot check whether the source cluster is still running"]);
         shown(place.apply(&["--abandon"]));
         company.etcdctl("put back 1").expect(0);
         killed();
@@ -306,7 +306,7 @@ fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
         // A member without a quorum still serves old data, so nothing may start here.
         let half =
             shown(run(place.command("apply", &MOVE).args([&kill(&source[1..]), "--step-timeout=60s"])));
-        says(&half, &["for the source to stop at", "writes stay down"]);
+        says(&half, &["for the source to stop at", "clients cannot write until"]);
         place.kubectl(&["get", "statefulset", "plane"]).expect(1);
         source.clear();
         shown(place.apply(&["--stop-source", &company.switch_to(&place)]));
@@ -343,6 +343,6 @@ fn soak_move_in_migrates_one_stack_into_another_under_load() {
     new.is_settled(3);
     // Its members run, but never become Ready.
     old.tool("apply", &["--auto-approve", "--step-timeout=25s"]).expect(5);
-    old.sees(&["this is the old cluster: destroy it, and do not disarm"]);
+    old.sees(&["destroy this old cluster, and do not disarm"]);
     shown(old.tool("destroy", &["--auto-approve", "--abandon", "--skip-snapshot"])).expect(0);
 }

@@ -59,7 +59,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
     fs::rename(&file, &aside).expect("the snapshot");
     fs::write(&file, "another one").expect("a writable folder");
     let refused = place.carries_out_with(&plan, &[&ALLOWED[..], &["--auto-approve"]].concat());
-    says(&refused, &["has changed since the plan was made", "copy the snapshot there"]);
+    says(&refused, &["has changed since the plan was made", "copy the snapshot to that path"]);
     assert_eq!(has(&place, "key"), "new");
     fs::rename(&aside, &file).expect("the snapshot");
     // Clients that watch hear that they have missed something, and leases are those of the snapshot.

@@ -57,7 +57,7 @@ fn scheduled_snapshots_are_saved_verified_and_restored() {
     assert_eq!(all(), Vec::<Value>::new());
     for name in ["first", "second"] {
         let (succeeded, logs) = job(&place, name);
-        assert!(succeeded && logs.contains("a restored copy was read"), "{logs}");
+        assert!(succeeded && logs.contains("passed a restore drill"), "{logs}");
         println!("{logs}");
     }
     let found = all();
@@ -101,7 +101,7 @@ fn pods_transfer_snapshots_directly_to_and_from_the_bucket_when_backup_image_is_
     };
 
     let saved = tool("backup", &["--json"]).expect(0);
-    says(&saved, &["saving the snapshot", "was restored and read", "writing the snapshot to the bucket"]);
+    says(&saved, &["saving the snapshot", "passed a restore drill", "writing the snapshot to the bucket"]);
     let (saved, proven_at) = (saved.json()["path"].clone(), saved.json()["proven_at"].clone());
     let saved = saved.as_str().filter(|_| proven_at.is_string()).expect("a proven snapshot");
     says(&tool("drill", &[saved]).expect(0), &["reading the snapshot from the bucket", "can be restored"]);

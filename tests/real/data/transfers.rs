@@ -146,7 +146,7 @@ fn interrupted_snapshot_transfer_resumes_and_any_downtime_is_reported() {
     fs::write(&short, &fs::read(&file).expect("the snapshot")[..1 << 20]).expect("a writable folder");
     says(
         &place.tool("apply", &["--auto-approve", "--restore", &short.to_string_lossy()]).expect(1),
-        &["is cut short"],
+        &["is truncated"],
     );
 
     link.break_snapshots(true);

@@ -160,9 +160,9 @@ fn soak_newer_change_log_is_offered_only_until_older_volumes_are_adopted() {
     fault(&["freeze", &place.namespace]);
     run(Command::new("cp").arg("-a").arg(copy.path().join("data")).arg(volume(place))).expect(0);
     fault(&["restore", &place.namespace, &place.namespace]);
-    let status = place.sees(&["takes the stack back"]);
+    let status = place.sees(&["adopts the objects"]);
     says(&status, &["Next: choose", "--restore @end", &format!("revision {last}")]);
-    says(&chooses(place, &status, "takes the stack back").expect(0), &["may leave out writes"]);
+    says(&chooses(place, &status, "adopts the objects").expect(0), &["may leave out writes"]);
     let since = place.put(&["key", "since"]);
     assert!(since < last);
     streamed.is_up_to_date();
@@ -253,7 +253,7 @@ fn soak_invalid_bucket_is_reported_and_a_stored_endpoint_gets_no_session_token()
     says(&by_name("AWS_SESSION_TOKEN=dummy", "backups").expect(0), &["waiting for pod tested-store-0"]);
     says(
         &by_name("", "destroy tested --auto-approve").expect(3),
-        &["the database is not sent", "AWS_ENDPOINT_URL="],
+        &["refusing to send the database", "AWS_ENDPOINT_URL="],
     );
     let refused = by_name("", "backup --no-drill").expect(1).stderr;
     let variable = refused.split_whitespace().find(|word| word.starts_with("AWS_ENDPOINT_URL="));

@@ -27,7 +27,10 @@ fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repair
 
     store_keys(&place, "another");
     place.restart_guard();
-    place.tells("RepairBlocked", "history: it cannot be made, because the guard cannot store the snapshot");
+    place.tells(
+        "RepairBlocked",
+        "history: the repair is blocked, because the guard cannot store the snapshot",
+    );
     assert_eq!(place.metric("guard_repair_blocked", "history"), Some(1.0));
     let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
     println!("{}", status.stdout);
@@ -53,7 +56,9 @@ fn soak_status_prints_commands_that_let_the_guard_renew_a_secret_in_another_name
     place.tells("RepairBlocked", "create rolebinding etcd");
     let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
     println!("{}", status.stdout);
-    says(&status, &["the guard may not renew"]);
+    says(&status, &["the guard has no permission to renew"]);
     quoted(&status.stdout, "kubectl").iter().for_each(|command| drop(place.types(command).expect(0)));
-    place.until("the guard may", 120, || !place.tool("status", &[]).stdout.contains("may not renew"));
+    place.until("the guard may", 120, || {
+        !place.tool("status", &[]).stdout.contains("has no permission to renew")
+    });
 }

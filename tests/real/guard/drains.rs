@@ -105,7 +105,7 @@ fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted
     let claim = place.uid("pvc", &place.claim(member));
     let _node = Registered::as_it_is(&place, &node_of(member).expect("a node"));
     let cut = Cut::node_of(&place, member);
-    place.tells("RepairBlocked", "nothing proves that its data is lost");
+    place.tells("RepairBlocked", "no proof that its data is lost");
     thread::sleep(Duration::from_secs(60));
     assert_eq!(place.writes_of_guard(), ["create events"]);
 

@@ -21,7 +21,7 @@ fn soak_scaling_back_cancels_the_scale_up_by_the_guard_without_losing_quorum() {
     if !may_break("a guard") {
         return;
     }
-    for moment in ["start orders-4 and wait", "waits for orders-4 to start again"] {
+    for moment in ["start orders-4 and wait", "waits for orders-4 to restart"] {
         let place = guarded("", "sizes = [3, 5]\nskip_snapshot = true");
         let load = Load::start(&place);
         let scale = |replicas: usize| {

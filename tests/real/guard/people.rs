@@ -29,7 +29,7 @@ fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
     place.guard_runs();
     let load = Load::start(&place);
     lose(&place, "orders-1");
-    place.tells("RepairNeeded", "The guard only reports it, because of `guard.mode`");
+    place.tells("RepairNeeded", "The guard will not repair this fault, because `guard.mode`");
     assert_eq!(place.metric("guard_repair_needed", "lost-pod"), Some(1.0));
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
@@ -75,13 +75,13 @@ fn soak_guard_with_an_invalid_mandate_or_missing_permission_writes_only_events()
 
     patch("configmap", "orders-guard", json!({ "data": { "plan-semantics": "1" } }));
     lose(&place, "orders-1");
-    place.tells("GuardStoodDown", "is for plan semantics 1");
+    place.tells("GuardStoodDown", "was written for plan semantics version 1");
     assert_eq!(place.metric("guard_active", "mandate"), Some(0.0));
 
     let edited = serde_json::from_str(&journal.to_string().replace("members = 3", "members = 5"));
     patch("configmap", "orders-journal", edited.expect("JSON"));
     patch("configmap", "orders-guard", mandate);
-    place.tells("GuardStoodDown", "the stack file in the journal is not the one");
+    place.tells("GuardStoodDown", "the stack file in the journal does not match");
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
     let rules = place.get("role", "orders-guard")["rules"].clone();
@@ -89,7 +89,7 @@ fn soak_guard_with_an_invalid_mandate_or_missing_permission_writes_only_events()
         rules.as_array().into_iter().flatten().filter(|rule| rule["verbs"][0] != "delete").collect();
     patch("role", "orders-guard", json!({ "rules": fewer }));
     patch("configmap", "orders-journal", journal);
-    place.tells("GuardStoodDown", "the guard may not delete pods");
+    place.tells("GuardStoodDown", "the guard has no permission to delete pods");
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
     // Two guards.
@@ -120,7 +120,8 @@ fn soak_plan_status_and_guard_report_the_missing_permission_to_list_nodes() {
     }
     let lines = "repairs = [\"lost-volume\", \"lost-node\"]\nskip_snapshot = true";
     let place = Place::new("orders", &file("", lines));
-    let lacks = "the guard cannot repair `lost-volume` or `lost-node`, because it may not list nodes";
+    let lacks =
+        "the guard cannot repair `lost-volume` or `lost-node`, because it has no permission to list nodes";
     says(&place.tool("plan", &[]).expect(0), &[lacks]);
     let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
     says(&deployer.tool("apply", &["--auto-approve"]).expect(0), &[lacks]);

@@ -176,7 +176,7 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     place.mends("certificates", 3, || place.restart_guard());
     assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 5);
     place.until("members answer", 180, || place.health() == true);
-    place.tells("RepairBlocked", "/shut`. To allow that, run");
+    place.tells("RepairBlocked", "/shut`. To grant the permission, run");
     assert_eq!(
         ["open", "shut"].map(|name| place.metric("application_secret_current", name)),
         [Some(1.0), Some(0.0)]

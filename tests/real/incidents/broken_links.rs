@@ -91,7 +91,7 @@ fn soak_cluster_with_an_unexpected_id_is_kept_by_backing_it_up_and_restoring_it(
     let open = json!({ "data": open }).to_string();
     place.kubectl(&["patch", "configmap", "s-bootstrap", "-p", &open]).expect(0);
     place.empty("s-0");
-    let status = place.sees(&["members: another cluster answers", "--restore SNAPSHOT"]);
+    let status = place.sees(&["members: the members report a different cluster ID", "--restore SNAPSHOT"]);
     place.etcdctl(&["put", "written", "since"]).expect(0);
 
     let snapshot = place.types(&quoted(&status.stdout, "etcdctl-stack backup")[0]).expect(0).stdout;

@@ -60,7 +60,7 @@ fn probe_from_the_application_namespace_detects_dropped_connections() {
         fault(&["drop", &place.namespace, "s-0"]);
         says(&place.tool("status", &["--detailed-exitcode"]).expect(0), &["not checked name, connection"]);
         let words = [
-            "connection: the pod gets no working connection to the Service, s-0",
+            "connection: the pod cannot connect to the Service, s-0",
             "i/o timeout",
             "do not restart or replace them",
         ];
@@ -83,7 +83,7 @@ fn soak_probe_reports_setup_and_login_failures_and_leaves_no_pod() {
     says(&deployer.tool("status", &[]).expect(0), &["links passed Service, endpoints"]);
 
     shop.kubectl(&["patch", "secret", "etcd", "-p", r#"{"stringData":{"password":"wrong"}}"#]).expect(0);
-    says(&probe(&place, &shop, 2), &["login: the user is refused", "writes the application's Secret again"]);
+    says(&probe(&place, &shop, 2), &["login: the user is refused", "to update the application's Secret"]);
     shop.kubectl(&["patch", "secret", "etcd", "-p", r#"{"data":{"uri":null}}"#]).expect(0);
     says(&probe(&place, &shop, 1), &["not checked", "couldn't find key uri"]);
     place.apply(&[]);
@@ -209,7 +209,7 @@ fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
     );
     says(
         &place.types(&quoted(&status.stdout, "etcdctl-stack probe")[0]).expect(2),
-        &["no working connection to", "s-1"],
+        &["the pod cannot connect to", "s-1"],
     );
     fault(&["pass", &place.namespace, "s-1"]);
     place.sees(&["· healthy"]);

@@ -89,7 +89,7 @@ fn soak_pdb_is_not_lowered_while_manually_scaled_down_members_restart() {
     place.write(&members(1));
     let plan = place.tool("plan", &[]).expect(3);
     println!("{}", plan.stdout);
-    assert!(!plan.stdout.contains("their value"), "{}", plan.stdout);
+    assert!(!plan.stdout.contains("the live value"), "{}", plan.stdout);
     person.follows(&["--take"]);
     let budget = || place.get("poddisruptionbudget", "scaled")["spec"]["minAvailable"].clone();
     assert_eq!(budget(), 2);

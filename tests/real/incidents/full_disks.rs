@@ -71,7 +71,7 @@ fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
     let claims = Disks::claims(&place);
     disks.fill(&place, "orders-2", 200);
     overflow(&place);
-    person.sees(&["the guard is blocked: orders-2 does not run", "nothing proves that its data is lost"]);
+    person.sees(&["the guard is blocked: orders-2 does not run", "no proof that its data is lost"]);
     wait_until("the member has crashed four times", 300, || restarts(&place, "orders-2") >= 4);
 
     ["orders-0", "orders-1"].iter().for_each(|member| disks.fill(&place, member, 200));

@@ -85,7 +85,7 @@ fn soak_member_with_data_of_another_cluster_is_stopped_before_it_is_replaced() {
     place.types(&quoted(&status.stdout, "kubectl patch")[0]).expect(0);
     says(
         &place.types(&quoted(&status.stdout, "etcdctl-stack apply")[0]).expect(0),
-        &["saves no snapshot of what is on it"],
+        &["without saving a snapshot of its data"],
     );
     place.is_settled(3);
     assert_eq!(has(&place, "key"), "ours");

@@ -105,7 +105,7 @@ fn soak_leader_is_not_replaced_just_after_its_followers_are_partitioned() {
     fault(&["sever", &place.namespace, &followers[0], &followers[1]]);
     let stopped = place.tool("apply", &["--auto-approve", "--replace", &leader, "--allow-data-loss", "all"]);
     println!("{}{}", stopped.stdout, stopped.stderr);
-    says(&stopped, &[&format!("the other members may not carry on without {leader}")]);
+    says(&stopped, &[&format!("the other members may lose quorum without {leader}")]);
     assert_eq!((place.pods(), place.leader()), (pods, leader));
     fault(&["mend", &place.namespace, &followers[0], &followers[1]]);
     person.follows(&["Next: etcdctl-stack apply", "--allow-data-loss"]);

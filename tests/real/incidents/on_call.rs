@@ -57,7 +57,7 @@ impl<'a> OnCall<'a> {
         let ended = self.place.types(line);
         self.typed.push(line.replace(&*self.place.file.with_file_name("").to_string_lossy(), ""));
         // A run that leaves the rest to a new plan exits with 5.
-        if ended.stderr.contains("What is left needs a new plan") { ended } else { ended.expect(0) }
+        if ended.stderr.contains("The remaining changes need a new plan") { ended } else { ended.expect(0) }
     }
 
     /// The value that `status` says to give a key of the stack file.

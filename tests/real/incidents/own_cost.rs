@@ -42,7 +42,7 @@ fn soak_nospace_caused_by_a_stalled_backup_is_fixed_without_raising_the_quota() 
         place.etcdctl(&["compact", "--physical", &revision]);
         !write(&place, 10)
     });
-    place.follows(&place.sees(&["NOSPACE", "reuses no space", "Next: kubectl"]), "Next:").expect(0);
+    place.follows(&place.sees(&["NOSPACE", "cannot reuse free space", "Next: kubectl"]), "Next:").expect(0);
     place.follows(&place.sees(&["can lose 1", "Next: etcdctl-stack apply"]), "Next:").expect(0);
     place.is_settled(3);
     assert!(write(&place, 1));

@@ -53,7 +53,7 @@ fn soak_alone_status_reports_a_stalled_log_when_the_container_runtime_is_frozen(
         std::io::Write::write_all(&mut rejected, b"not a handshake").expect("a connection");
     }
     says(&person.sees(&["UNHEALTHY"]), &["Next: "]);
-    person.sees(&["log: nothing since", &format!("delete pod {leader}"), "container runtime of"]);
+    person.sees(&["log: no output since", &format!("delete pod {leader}"), "container runtime of"]);
     drop(thaw);
     person.sees(&["· healthy"]);
     assert_eq!(person.ends("a log is not read", 3), 0);
@@ -97,7 +97,7 @@ fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
     place.write(&format!("{}extra_env.HTTPS_PROXY = \"http://127.0.0.1:9\"\n", steady(3)));
     says(&place.tool("apply", &["--auto-approve"]).expect(5), &["cannot open a connection", "proxyconnect"]);
     assert_eq!(place.pods().iter().filter(|pod| !before.contains(pod)).count(), 1);
-    person.sees(&["HTTPS_PROXY", "revert that in the stack file"]);
+    person.sees(&["HTTPS_PROXY", "revert that difference in the stack file"]);
     place.write(&steady(3));
     person.follows(&["Next: etcdctl-stack apply"]);
     assert_eq!(person.ends("a proxy variable", 3), 0);

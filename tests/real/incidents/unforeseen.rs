@@ -37,8 +37,11 @@ fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() 
     let lock = locked(&place, "locked-0");
     let memory = Place::new("left", &format!("{}[storage]\nkind = \"memory\"\n", members(3)));
     memory.apply(&[]);
-    let status =
-        person.sees(&["cause: it waits for the lock", "db file is flocked", "Next: end the process"]);
+    let status = person.sees(&[
+        "cause: its database file is either locked",
+        "db file is flocked",
+        "Next: stop the process",
+    ]);
     assert!(!status.stdout.contains("no member is running"), "{}", status.stdout);
     says(&place.tool("plan", &[]), &["db file is flocked"]);
     drop(lock);
@@ -64,7 +67,7 @@ fn soak_recovery_from_two_locked_databases_loses_no_writes() {
     let place = Place::new("stuck", &steady(3));
     let mut person = OnCall::of(&place);
     let _first = locked(&place, "stuck-1");
-    person.sees(&["can lose 0", "stuck-1 does not answer", "cause: it waits for the lock"]);
+    person.sees(&["can lose 0", "stuck-1 does not answer", "cause: its database file is either locked"]);
     let _second = locked(&place, "stuck-2");
     person.sees(&["no quorum", "`status` offers a recovery"]);
     says(&place.tool("plan", &["--recover"]).expect(3), &["may still come back"]);

@@ -52,7 +52,7 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
             let said =
                 place.tool(command, &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
             assert_eq!(
-                said.contains("wait until all members restart"),
+                said.contains("postponed until all members restart"),
                 EARLIER_TEMPLATE.contains(&&*release),
                 "{said}"
             );

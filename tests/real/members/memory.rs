@@ -95,7 +95,7 @@ fn status_reports_an_oom_kill_after_the_member_has_restarted() {
     wait_until("the member is back", 120, || place.tool("status", &["--json"]).json()["healthy"] == true);
     says(
         &place.tool("status", &["--detailed-exitcode"]).expect(2),
-        &["killed-0 was killed for memory", "running again"],
+        &["killed-0 was OOM-killed", "running again"],
     );
 }
 

@@ -99,11 +99,14 @@ fn default_pods_pass_restricted_pod_security_and_violations_are_reported() {
         &[
             "violates PodSecurity \"restricted:latest\"",
             "hostPath",
-            "change the fields named in the message under `[pod]`",
+            "under `[pod]`, change the fields that the error names",
         ],
     );
     place.write("[cluster]\nmembers = 1\n[pod]\nrun_as_user = 0\n");
-    says(&place.tool("plan", &[]).expect(3), &["runAsUser=0", "forbids root", "`pod.run_as_user`"]);
+    says(
+        &place.tool("plan", &[]).expect(3),
+        &["runAsUser=0", "forbids running as root", "`pod.run_as_user`"],
+    );
 }
 
 #[test]
@@ -126,7 +129,7 @@ fn unreachable_webhook_is_reported_and_called_once_per_object() {
     assert_eq!((&refused["errored"], &refused["digest"]), (&json!(true), &Value::Null));
     let refused = place.tool("apply", &["--auto-approve"]).expect(1);
     let owner = format!("webhook `{name}` of `ValidatingWebhookConfiguration/{name}` does not answer");
-    says(&refused, &[&owner, "Service/", "restore it"]);
+    says(&refused, &[&owner, "Service/", "fix the webhook"]);
     assert_eq!(place.kubectl(&["get", "services,secrets", "-o", "name"]).expect(0).stdout, "");
     asked_once(&place);
 }

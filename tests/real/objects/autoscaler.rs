@@ -110,7 +110,7 @@ fn hibernating_on_local_volumes_with_an_autoscaler_needs_allow_data_loss() {
             &[&["--auto-approve", "--allow-downtime"], more].concat(),
         )
     };
-    says(&apply(&[]), &["the snapshot cannot get into the bucket", "because of the autoscaler"]);
+    says(&apply(&[]), &["the snapshot cannot be uploaded to the bucket", "because an autoscaler may remove"]);
     assert!(place.is_ready("emptied-0"));
     says(&apply(&["--snapshot-dir", "kept"]).expect(3), &["kubectl annotate", &allow.join(" ")]);
     apply(&["--snapshot-dir", "kept", allow[0], allow[1]]).expect(0);

@@ -63,7 +63,10 @@ const OPENSHIFT: &str = "unable to validate against any security context constra
 fn member_runs_with_platform_assigned_user_and_group_ids() {
     let assigned = format!("{}[pod]\nplatform_ids = true\n", members(1));
     let place = limited("assigned", &assigned);
-    says(&place.tool("plan", &[]).expect(3), &["this cluster assigns no user", "remove `pod.platform_ids`"]);
+    says(
+        &place.tool("plan", &[]).expect(3),
+        &["this cluster does not assign a UID", "remove `pod.platform_ids`"],
+    );
 
     let assigns = "has(object.spec.securityContext.runAsUser) ? Object{} : Object{spec: Object.spec{securityContext: \
                    Object.spec.securityContext{runAsUser: 1000680000, fsGroup: 1000680000}}}";

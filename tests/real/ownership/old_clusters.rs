@@ -152,7 +152,7 @@ fn interrupted_before_a_restart(place: &Place) {
     let mut run = place.apply_command();
     let mut run = run.args(["--adopt", &set]).stdout(Stdio::null()).spawn().expect("the tool starts");
     let mut said = BufReader::new(run.stderr.take().expect("piped")).lines().map_while(Result::ok);
-    assert!(said.any(|line| line.contains("stop hook")), "it ended before");
+    assert!(said.any(|line| line.contains("preStop hook")), "it ended before");
     signal(&run, "-INT");
     said.for_each(drop);
     assert_eq!(run.wait().expect("it ran").code(), Some(130));

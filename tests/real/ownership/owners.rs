@@ -154,7 +154,7 @@ fn drift_reports_who_changed_each_field_since_the_last_apply() {
     place.apply(&[]);
     says(
         &place.tool("plan", &["--drift"]).expect(0),
-        &["No drift: its objects and members are as the last apply left them."],
+        &["No drift: no objects or members have changed since the last apply."],
     );
     // An edit of the file is none, and it is not compared with.
     place.write(&format!("labels = {{ team = \"db\" }}\n{}", members(1)));

@@ -108,7 +108,7 @@ fn auth_is_enabled_after_mutual_tls_and_new_members_can_still_join() {
     place.apply(&[]);
     place.write(&file(AUTH));
     let first = place.tool("apply", &["--auto-approve", "--allow-downtime"]).expect(5);
-    says(&first, &["What is left needs a new plan", "enable auth"]);
+    says(&first, &["The remaining changes need a new plan", "enable auth"]);
     place.apply(&["--allow-downtime"]);
     place.is_settled(1);
     says(&place.as_reader(None, &["role", "list"]).expect(1), &["permission denied"]);

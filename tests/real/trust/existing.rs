@@ -102,7 +102,7 @@ fn members_use_external_certificates_and_a_ca_change_needs_downtime() {
     wait_until("the plan sees that members refuse each other", 30, || {
         place.tool("plan", &[]).stdout.contains("together")
     });
-    says(&place.tool("plan", &[]).expect(3), &["--allow-downtime", "have not loaded the CAs in use"]);
+    says(&place.tool("plan", &[]).expect(3), &["--allow-downtime", "have not loaded the current CAs"]);
     assert_eq!(place.pods(), pods, "a member restarted by itself");
     place.apply(&["--allow-downtime"]);
     place.is_settled(3);

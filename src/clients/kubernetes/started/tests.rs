@@ -61,11 +61,11 @@ fn etcd_process_is_distinguished_from_its_start_script() {
     assert_eq!([folder, process.links], ["/proc/7", "cwd -> /"]);
     assert_eq!(
         from_script_output(&[script]).err().unwrap(),
-        "a shell in its pod sees 0 etcd processes instead of one"
+        "expected one etcd process in its pod, but found 0"
     );
     assert_eq!(
         from_script_output(&[etcd, etcd]).err().unwrap(),
-        "a shell in its pod sees 2 etcd processes instead of one"
+        "expected one etcd process in its pod, but found 2"
     );
 }
 

@@ -19,7 +19,10 @@ fn listed_at(scheme: &str) -> World {
 fn adoption_changes_ip_peer_urls_to_pod_dns_names() {
     let plan = listed_at("http").plan();
     assert_eq!(reasons(&plan), []);
-    assert_eq!(titles(&plan)[0], "list orders-0 at the name of its pod instead of http://10.0.0.1:2380");
+    assert_eq!(
+        titles(&plan)[0],
+        "change the peer URL of orders-0 from http://10.0.0.1:2380 to its pod's DNS name"
+    );
     let peer_urls = vec!["http://orders-0.orders.etcd-orders.svc:2380".to_owned()];
     assert_eq!(plan.steps[0].actions, [Action::SetPeerUrls { name: "orders-0".into(), peer_urls }]);
     assert_eq!(plan.etcd.expect("they answer").healthy, ["n1", "n2", "n3"]);

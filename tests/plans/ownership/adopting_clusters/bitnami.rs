@@ -89,7 +89,7 @@ fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
     let key = world.desired.network_policy.as_ref().unwrap().key.clone();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "etcd" } });
-    assert!(world.plan().blocked[0].reason.contains("left over from the adoption"));
+    assert!(world.plan().blocked[0].reason.contains("when this cluster was adopted"));
     world.body(&key)["metadata"]["creationTimestamp"] = json!("2999-01-01T00:00:00Z");
     assert!(world.plan().blocked[0].reason.contains("does not belong to this stack"));
     world.body(&key)["metadata"]["creationTimestamp"] = json!(null);

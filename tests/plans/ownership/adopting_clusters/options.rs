@@ -57,7 +57,7 @@ fn unread_source_of_etcd_options_blocks_adoption() {
     ] {
         let mut world = theirs();
         etcd(&mut world)[field] = value;
-        assert!(refusal(&world).contains(&format!("`{source}` may set options of etcd")), "{source}");
+        assert!(refusal(&world).contains(&format!("`{source}` may set etcd options")), "{source}");
     }
 }
 
@@ -153,14 +153,17 @@ fn older_recording_without_member_options_blocks_adoption() {
     let former = serde_json::from_value(json!({ "release": null, "budgets": [] })).expect("readable");
     let mut world = all_with(&[]);
     world.live.former = Lookup::Found(former);
-    assert!(refusal(&world).contains("its members were not asked"));
+    assert!(refusal(&world).contains("the members run with were not read"));
 }
 
 #[test]
 fn adoption_suggests_move_in_when_data_may_be_outside_the_volume() {
     for (path, why) in [
         ("/orders-0.etcd", "its data is in `/orders-0.etcd`, which is not on the volume"),
-        ("orders-0.etcd", "orders-0 writes to `orders-0.etcd` in a working folder that cannot be read"),
+        (
+            "orders-0.etcd",
+            "orders-0 writes to the relative path `orders-0.etcd` and its working directory cannot be read",
+        ),
     ] {
         let said = refusal(&asked(theirs(), [started(&[("data-dir", path)]), started(&[]), started(&[])]));
         assert!([why, "do not delete", "--move-in"].iter().all(|words| said.contains(words)), "{said}");

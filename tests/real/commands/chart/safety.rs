@@ -177,7 +177,7 @@ fn soak_helm_upgrade_refuses_a_data_rollback_and_records_how_to_get_the_original
     place.helm(&format!("upgrade {release}")).expect(1);
 
     let status = place.by_name("status", "");
-    says(&status, &["a release never rolls data back"]);
+    says(&status, &["a Helm release never rolls data back"]);
     let stored = place.get("configmap", "shop-etcd-refusal")["data"].to_string();
     place.types(&quoted(&stored, "etcdctl-stack apply")[0]).expect(0);
     place.helm(&format!("upgrade {release}")).expect(0);

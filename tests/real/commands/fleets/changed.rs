@@ -45,7 +45,7 @@ fn plan_that_changes_during_the_lock_wait_needs_auto_approve_and_allowances() {
 
     label(2);
     let said = while_waiting(&fleet, "apply stacks -R --auto-approve", delete, 0);
-    assert!(said.contains("takes the new one") && said.contains("1 to create"), "{said}");
+    assert!(said.contains("Continuing with") && said.contains("1 to create"), "{said}");
     let new = fleet.tool(&format!("history {file} --json")).expect(0).json()["runs"][0]["digest"].clone();
     assert!(said.contains(&new.as_str().expect("a digest")[..4]), "{new} {said}");
     assert_eq!(round(), "2");

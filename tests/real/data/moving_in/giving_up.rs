@@ -46,13 +46,13 @@ fn soak_move_in_is_blocked_by_a_restarted_source_and_starts_over_after_destroy()
     moves(&place, &and_interrupts(&kill(&source))).expect(143);
     says(&shown(place.tool("apply", &["--abandon", "--auto-approve"])).expect(3), &["destroy"]);
     source = company.starts_again(source);
-    says(&shown(place.tool("plan", &[])).expect(3), &["the source answers again", "stop the source"]);
+    says(&shown(place.tool("plan", &[])).expect(3), &["the source cluster is back up", "stop the source"]);
 
     let destroyed = shown(place.tool("destroy", &["--auto-approve"])).expect(0);
-    says(&destroyed, &["gives up the move", "`etcdctl alarm disarm` at the source"]);
+    says(&destroyed, &["gives up the move", "`etcdctl alarm disarm` against the source"]);
     company.etcdctl("alarm disarm").expect(0);
     company.etcdctl("put after 2").expect(0);
-    says(&shown(place.tool("status", &[])), &["has no fence now, and accepts writes"]);
+    says(&shown(place.tool("status", &[])), &["is not fenced, so it accepts writes"]);
     says(&moves(&place, &kill(&source)).expect(0), &["as a trial", "fence the source"]);
     assert_eq!(has(&place, "after"), "2");
 }
@@ -67,9 +67,9 @@ fn soak_interrupted_move_in_reports_no_downtime_once_the_member_accepts_writes()
     let abandoned = shown(place.tool("apply", &["--abandon", "--auto-approve"])).expect(3);
     for ended in [&ended, &abandoned, &shown(place.tool("status", &[]))] {
         says(ended, &["accepts writes"]);
-        assert!(!["stay down", "disarm"].iter().any(|words| ended.stdout.contains(words)));
+        assert!(!["cannot write", "disarm"].iter().any(|words| ended.stdout.contains(words)));
     }
-    says(&shown(place.tool("destroy", &["--auto-approve"])).expect(0), &["would give up every write after"]);
+    says(&shown(place.tool("destroy", &["--auto-approve"])).expect(0), &["would lose every write after"]);
     // The member was never recorded, and only a plan that sees it run can do that.
     says(&place.tool("apply", &["--auto-approve"]).expect(5), &["left: record open-0"]);
     place.apply(&[]);
@@ -100,7 +100,7 @@ fn soak_resumed_move_in_rechecks_the_stack_file_and_its_snapshot_outlives_the_na
     says(&status, &["GONE", "/moved/"]);
     let next = after(&status.stdout, " 1. ")[0];
     let stopped = place.types(next).expect(5);
-    says(&stopped, &["has the fence of a move"]);
+    says(&stopped, &["this snapshot contains the CORRUPT alarm"]);
     etcdctl(&place, &["alarm", "disarm"]);
     place.apply(&[]);
     assert_eq!(has(&place, "first"), "1");
@@ -113,8 +113,8 @@ fn soak_plan_reports_the_source_alarm_left_by_a_move_in_whose_stack_was_deleted(
     moves(&place, "false").expect(5);
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
     company.signs_for(&place);
-    says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["the fence of a move", "alarm disarm"]);
-    says(&shown(place.tool("plan", &["--abandon"])), &["nothing to give up", "unblock writes"]);
+    says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["A move raises such an alarm", "alarm disarm"]);
+    says(&shown(place.tool("plan", &["--abandon"])), &["no unfinished run", "unblock writes"]);
 }
 
 #[test]
@@ -134,11 +134,14 @@ fn soak_destroy_keeps_moved_in_data_whose_alarm_was_disarmed_manually() {
     etcdctl(&place, &["put", "new", "1"]);
     place.kubectl(&["scale", "statefulset", "disarmed", "--replicas=0"]).expect(0);
     wait_until("the member has stopped", 60, || place.pods().is_empty());
-    says(&shown(place.tool("destroy", &["--auto-approve"])).expect(0), &["may have writes that its source"]);
+    says(
+        &shown(place.tool("destroy", &["--auto-approve"])).expect(0),
+        &["may have writes that are missing from the source"],
+    );
 
     source = company.starts_again(source);
     company.etcdctl("alarm disarm").expect(0);
-    says(&moves(&place, &kill(&source)).expect(3), &["each side may have writes that the other lacks"]);
+    says(&moves(&place, &kill(&source)).expect(3), &["each may have writes that the other lacks"]);
     source.clear();
     says(&moves(&place, "true").expect(3), &["--allow-rollback"]);
     place.apply(&["--move-in", "--allow-rollback"]);

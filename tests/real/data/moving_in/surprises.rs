@@ -136,8 +136,12 @@ fn soak_move_in_compares_users_first_and_renews_an_expired_auth_token() {
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     let secret = quoted(&blocked.stdout, "Secret/users-user-").remove(0).replace("Secret/", "");
     place.kubectl(&["create", "secret", "generic", &secret, "--from-literal=password=old"]).expect(0);
-    let said =
-        ["`app` loses its role `w`", "no user `new`", "clients with a password", "a value of 1800006 bytes"];
+    let said = [
+        "`app` loses its role `w`",
+        "no user `new`",
+        "with a password must meet",
+        "a value of 1800006 bytes",
+    ];
     says(&moves(&place, &kill(&source)).expect(0), &said);
     place.variables.clear();
     says(&place.tool("connect", &["--", "etcdctl", "user", "get", "app"]), &["Roles: r"]);
@@ -192,7 +196,10 @@ fn soak_move_in_updates_the_app_secret_only_after_the_source_stops_and_detects_i
         });
         (moves(&place, &kill(&source)), supervisor.join().expect("no panic"))
     });
-    says(&ended.expect(5), &["the source runs again: member 8e9e05c52164694d", "do not go back"]);
+    says(
+        &ended.expect(5),
+        &["the source cluster is running again: member 8e9e05c52164694d", "Do not switch clients back"],
+    );
     assert_ne!(data()["uri"], found["uri"]);
     place.is_settled(1);
 }

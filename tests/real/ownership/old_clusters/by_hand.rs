@@ -106,11 +106,14 @@ fn soak_adoption_is_blocked_when_the_data_directory_is_not_on_the_volume() {
         || place.tool("apply", &[&ADOPT[..], &["--auto-approve", "--allow-downtime"]].concat()).expect(3);
     let unknown = adopts();
     println!("{}", unknown.stdout);
-    says(&unknown, &["`locks-0.etcd` in a working folder that cannot be read", "do not delete", "--move-in"]);
+    says(
+        &unknown,
+        &["`locks-0.etcd` and its working directory cannot be read", "do not delete", "--move-in"],
+    );
     for advice in quoted(&unknown.stdout, "kubectl") {
         place.types(&advice.replace("busybox", "localhost/old-etcd:3.4")).expect(0);
     }
-    wait_until("the member can be asked", 40, || !adopts().stdout.contains("working folder"));
+    wait_until("the member can be asked", 40, || !adopts().stdout.contains("relative path"));
     println!("{}", adopts().stdout);
     says(&adopts(), &["/locks-0.etcd`, which is not on the volume", "do not delete", "--move-in"]);
     assert_eq!(place.pods(), pods);

@@ -31,7 +31,7 @@ fn member_with_a_custom_name_default_peer_url_and_wal_dir_is_adopted() {
     let changes = [(peers, ""), ("--name=$(POD)", "--name=solo"), (DATA, &log)];
     let place = running(&plain(&[&ALONE[..], &changes].concat()), 1);
     let adoption = Adoption::begin(&place);
-    says(&adoption.apply(), &["1 of 1 voter healthy", "list kv-0 at the name of its pod"]);
+    says(&adoption.apply(), &["1 of 1 voter healthy", "change the peer URL of kv-0 from"]);
     adoption.end("a member named solo");
 }
 
@@ -68,7 +68,7 @@ fn soak_members_with_per_pod_services_are_adopted_once_pod_dns_names_resolve() {
     let manifest = plain(&[(".kv:2380", ":2380"), ("serviceName: kv", "serviceName: kv-pods")]);
     let place = running(&format!("{manifest}{}", ["kv-0", "kv-1", "kv-2"].map(service).concat()), 3);
     let adoption = Adoption::begin(&place);
-    says(&adoption.init, &["does not resolve without Service `kv-pods`"]);
+    says(&adoption.init, &["does not resolve unless Service `kv-pods`"]);
     for command in quoted(&adoption.init.stderr, "kubectl") {
         place.types(&command).expect(0);
     }
