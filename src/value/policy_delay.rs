@@ -10,8 +10,8 @@ use std::time::Duration;
 /// How long a new pod retries failed connections.
 pub const POLICY_DELAY: Duration = Duration::from_secs(120);
 
-/// How old a pod must be before its connections prove anything. A network plugin only filters a new pod's traffic
-/// once it has learned of the pod, which takes kube-router about a second.
+/// How old a pod must be before it can test a NetworkPolicy. The network plugin only filters a new pod's traffic once
+/// it has noticed the pod. kube-router needs about a second for that.
 pub const MINIMUM_AGE: Duration = Duration::from_secs(5);
 
 /// Substrings of the errors that a packet filter can cause. A server that is down causes the same errors.
@@ -28,7 +28,8 @@ const PACKET_FILTER_ERRORS: [&str; 9] = [
     "try again",
 ];
 
-/// Returns true if a packet filter may have caused this error. Any response from a server rules that out.
+/// Returns true if a packet filter may have caused this error. Returns false if the error shows that a server
+/// responded.
 pub fn may_be_filtered(error: &str) -> bool {
     let error = error.to_lowercase();
     PACKET_FILTER_ERRORS.iter().any(|pattern| error.contains(pattern))

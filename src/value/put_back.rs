@@ -37,7 +37,8 @@ pub enum Origin {
 }
 
 impl Origin {
-    /// Returns the origin as a `--restore` argument, and an identifier for comparing origins regardless of file path.
+    /// Returns `(argument, identity)`. The argument is what the user passes to `--restore`. The identity is for
+    /// comparing origins, and does not depend on a snapshot's path.
     pub(crate) fn typed(&self) -> (String, String) {
         match self {
             Origin::Revision(revision) => (format!("@{revision}"), format!("@{revision}")),
@@ -141,7 +142,7 @@ pub enum NotCompared {
 }
 
 /// Estimates the bytes that one key and its value add to a transaction. The key counts twice, because it also appears
-/// in the comparison.
+/// in the transaction's condition.
 pub(crate) fn size_in_a_request(key: &Key, value: u64) -> u64 {
     2 * key.0.len() as u64 + value + 48
 }

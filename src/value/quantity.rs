@@ -20,7 +20,7 @@ const ONE: i128 = 1_000_000_000;
 /// The largest magnitude that Kubernetes stores. Larger values are clamped.
 const MAX: i128 = i64::MAX as i128 * ONE;
 
-/// The most significant digits that we can represent exactly, which is the number of digits in [`MAX`].
+/// The maximum number of significant digits in a quantity. [`MAX`] has this many digits.
 const MAX_DIGITS: usize = 28;
 /// The digit limit for numbers with a binary suffix, which must fit an `i128` after multiplying by 2^60.
 const MAX_BINARY_DIGITS: u32 = 20;

@@ -67,7 +67,8 @@ impl Repair {
         self == Repair::Sizes
     }
 
-    /// Returns true if resuming `unfinished` would also perform this repair, bypassing its delay and rate limit.
+    /// Returns true if resuming the repair `unfinished` would perform this repair as a side effect. This repair's delay
+    /// and rate limit would then be bypassed.
     pub(crate) fn is_part_of(self, unfinished: Repair) -> bool {
         self == Repair::Replicas && unfinished.scales()
     }
@@ -101,10 +102,11 @@ impl fmt::Display for Repair {
     }
 }
 
-/// The key prefix for allowed repairs in the guard's mandate ConfigMap. Each value is a sentence for plans to show.
+/// The key prefix for allowed repairs in the guard's mandate ConfigMap. Each key's value describes the repair, and is
+/// shown in plans.
 pub(crate) const MAY: &str = "may.";
 
-/// Why `lost-volume` leaves some empty volumes alone, for the plan and the guard's Event.
+/// Explains why `lost-volume` does not repair every empty volume. Shown in plans and in the guard's Event.
 pub(crate) const EMPTY_VOLUME_RULE: &str = "when `cluster.data_folder` is set, an empty volume looks the \
     same as another member's volume. `lost-volume` therefore repairs a member only if its volume was \
     provisioned for a new PVC";

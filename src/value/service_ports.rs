@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::object::{items, words};
 
-/// The warning about a removed port, in case it was used for metrics.
+/// The warning shown when adoption removes a Service port, because the port might be scraped for metrics.
 pub const WITHOUT_A_PORT: &str = "a ServiceMonitor that scrapes this port would get no metrics. Set \
     `pod_monitor = true` under `[monitoring]` instead";
 

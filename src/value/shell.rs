@@ -77,8 +77,9 @@ fn is_safe_unquoted(c: char) -> bool {
 
 /// Like [`quoted`], but the word always has quotes.
 ///
-/// Messages must not contain stray backquotes or unprintable characters, so such values are written as `$'a\140b'`. An
-/// old `sh` without this syntax gets the wrong value, but still reads a single word and executes nothing.
+/// Messages must not contain stray backquotes or unprintable characters, so a value that contains any is written like
+/// `$'a\140b'`. An old `sh` without this syntax gets the wrong value, but still reads a single word and executes
+/// nothing.
 pub(crate) fn in_quotes(value: &str) -> String {
     if inert(value) == value {
         return format!("'{}'", value.replace('\'', r"'\''"));
@@ -148,7 +149,8 @@ pub(crate) fn verb_and_flags<'a>(command: &'a str, stack: &str) -> Option<(&'a s
 /// Passes each backquoted span in `text` to the callback, and replaces the span if the callback returns `Some`.
 pub(crate) fn with_commands(text: &str, rewrite: impl Fn(&str) -> Option<String>) -> String {
     let mut parts: Vec<String> = text.split('`').map(str::to_owned).collect();
-    // Quoted logs and keys can contain an unmatched backquote, so try the text between any two backquotes.
+    // Quoted logs and keys can contain an unmatched backquote, so we cannot tell opening backquotes from closing ones.
+    // Try the text between every two consecutive backquotes.
     if let [_, between @ .., _] = parts.as_mut_slice() {
         for part in between {
             if let Some(rewritten) = rewrite(part) {

@@ -7,15 +7,15 @@ const COMPRESSED: &str = ".zst";
 /// How new snapshots are stored in a bucket or on a PVC.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Encoding<'a> {
-    /// Whether they are compressed, which happens before any encryption.
+    /// Whether snapshots are compressed. Compression happens before encryption.
     pub compress: bool,
-    /// The public keys that they are encrypted to, if any.
+    /// The public keys that snapshots are encrypted to, if any.
     pub encrypt_to: &'a [String],
 }
 
 impl Encoding<'_> {
-    /// Returns the name under which `plain` is stored. Only snapshots are compressed: segments of the change log
-    /// already are.
+    /// Adds the compression and encryption extensions to the file name `plain`. Only snapshots get `.zst`, because
+    /// change log segments are already compressed.
     pub fn name_for(self, plain: &str) -> String {
         let compressed = if self.compress && plain.ends_with(".db") { COMPRESSED } else { "" };
         let encrypted = if self.encrypt_to.is_empty() { "" } else { ENCRYPTED };

@@ -37,7 +37,8 @@ pub struct SourceReading {
     pub auth: Auth,
     /// Whether we connected without verifying the source's TLS certificate.
     pub is_unverified: bool,
-    /// The source's settings that clients may rely on. Only read for plans made before the source's writes are blocked.
+    /// The source's settings that clients may rely on. Plans stop reading them once the move has blocked writes to the
+    /// source.
     pub habits: Option<Habits>,
 }
 
@@ -111,7 +112,7 @@ pub(crate) struct Demands {
 pub struct Fence {
     /// The source's cluster ID.
     pub cluster_id: Id,
-    /// A random ID to raise the alarm for, so that no real member appears to be corrupt.
+    /// The member ID that the alarm names. The ID is random, so that no real member appears to be corrupt.
     pub member_id: Id,
 }
 
@@ -148,7 +149,8 @@ pub struct Position {
 pub struct Moving {
     /// The alarm that blocks writes in the source. It may not have been raised yet.
     pub fence: Fence,
-    /// The furthest phase that the move may have reached. Each phase is recorded before it takes effect.
+    /// The phase of the move. A run records each phase before it takes effect, so the move might not have reached this
+    /// phase yet.
     pub phase: Phase,
     /// The snapshot that has been copied to the first member's volume, if any.
     pub copied: Option<Copied>,
@@ -180,7 +182,7 @@ pub struct Copied {
     pub hash: DataHash,
 }
 
-/// A request during a move that the user, or a command that they supplied, must handle.
+/// A request that a move makes of the user. A command supplied by the user can also handle the request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Question {
     /// Confirm that writes to the source may be blocked now.

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// How long a transfer may stall before it fails. There is no overall timeout. Two minutes covers a one-minute outage,
-/// because TCP's backoff can add almost another minute.
+/// How long a transfer may stall before it fails. There is no overall timeout. Surviving a one-minute outage takes two
+/// minutes, because TCP's backoff can add almost another minute.
 pub const SILENCE: Duration = Duration::from_secs(120);
 
 /// The exit code that this tool uses in a pod to report a damaged snapshot or change log.
 pub const DAMAGED: u8 = 65;
 
-/// The Raft index with which we upload a snapshot to a temporary etcd. It determines the name of the stored file.
+/// The Raft index with which we upload a snapshot to a temporary etcd. etcd names the stored file after this index.
 pub const SNAPSHOT_INDEX: u64 = i64::MAX.unsigned_abs();
 
 /// A signal to the pod that receives a snapshot. It is sent as an empty file, and stored next to the snapshot.

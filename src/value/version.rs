@@ -85,7 +85,8 @@ impl Version {
         self.supported() && self < Self::OLDEST
     }
 
-    /// Returns the version to write into an imported stack file: this one, or the newest 3.5 if this one lacks probes.
+    /// Returns the version to write into an imported stack file. A 3.5 release that lacks `/livez` and `/readyz` is
+    /// replaced with the newest 3.5 release. Any other version is returned unchanged.
     pub fn usable(self) -> Self {
         if self.lacks_probes() { Self::newest("3.5").unwrap_or(self) } else { self }
     }
@@ -261,9 +262,9 @@ pub fn gate_of_flag(flag: &str) -> Option<&'static str> {
 
 /// Returns the arguments that enable features.
 ///
-/// etcd 3.5 has a separate flag for each feature. 3.6 exits if a feature is set by both its old flag and its gate, and
-/// ignores all but the last `--feature-gates`. So from 3.6 on we pass a single `--feature-gates`, which also includes
-/// `extra_gates` (`Name=true,Other=false`).
+/// etcd 3.5 has a separate flag for each feature. etcd 3.6 exits if a feature is set by both its old flag and its gate.
+/// It also ignores all but the last `--feature-gates`. So from 3.6 on we pass a single `--feature-gates`, which also
+/// includes `extra_gates` (`Name=true,Other=false`).
 pub fn features(version: Version, on: &BTreeSet<Feature>, extra_gates: Option<&str>) -> Vec<String> {
     if version.is_on_the_way() {
         return Vec::new();

@@ -17,13 +17,14 @@ pub(crate) use performance::{MANY_ELECTIONS, WINDOW_SECONDS};
 pub struct Vitals {
     /// The peers that the member reports as connected, or `None` if the metric is missing.
     ///
-    /// This metric is unreliable on its own. A newly joined member counts the peer that first contacted it twice, but
-    /// subtracts only one on disconnect. A delayed error can also mark a working connection as lost. See
+    /// This metric is unreliable on its own. A newly joined member double-counts the first peer to contact it, so that
+    /// peer still appears connected after a disconnect. A delayed error can also mark a working connection as lost. See
     /// `server/etcdserver/api/rafthttp/peer_status.go`.
     pub connected: Option<BTreeSet<Id>>,
     /// The peers that the member recently logged as unreachable, each with the error.
     pub unreached: BTreeMap<Id, String>,
-    /// The peers that do not respond to us, but that this member is connected to and has not recently warned about.
+    /// The peers that do not respond to this tool, but are connected to this member. Excludes peers that the member has
+    /// recently logged a warning about.
     pub heard: BTreeSet<Id>,
     /// Whether every outgoing peer connection has failed since the member started. Incoming ones may still work.
     pub dials_nobody: bool,
@@ -63,7 +64,8 @@ impl Vitals {
         let average =
             metric_value("etcd_disk_wal_write_bytes_total").zip(intervals).map(|(all, count)| all / count);
         let sum = |name: &str| series(page, name).map(|(_, count)| count).sum::<f64>();
-        // Stream heartbeats are counted under sender 0, and only the member that opened the stream receives them.
+        // etcd counts stream heartbeats under sender 0. Only the member that opened a stream receives heartbeats, so
+        // this series proves that the member has dialled a peer.
         let has_dialled = page.contains("etcd_network_peer_received_bytes_total{From=\"0\"}");
         Vitals {
             refused,
@@ -85,7 +87,7 @@ impl Vitals {
 }
 
 /// Counts failed requests by method and code. Streams are left out, because a watch ends with an error whenever its
-/// client disconnects. So are requests that the client has cancelled.
+/// client disconnects. Requests that the client has cancelled are also left out.
 fn refused_requests(page: &str) -> BTreeMap<(String, String), u64> {
     let refusal = |(labels, count): (&str, f64)| {
         let code = label(labels, "grpc_code")?;

@@ -124,7 +124,7 @@ pub struct Live {
     pub secrets: BTreeMap<ObjectKey, SecretFacts>,
     /// The Secrets with passwords of etcd's users, by name.
     pub passwords: BTreeMap<String, Lookup<Password>>,
-    /// Pods with the stack's labels, and members' pods that have lost them, sorted by name.
+    /// The pods with the stack's labels, sorted by name. A member's pod is included even if it has lost the labels.
     pub pods: Lookup<Vec<Pod>>,
     /// The current and past pod templates of the stack's StatefulSets, if we have permission to list them. Do not
     /// display them: values set by other tools may be secret.
@@ -183,11 +183,11 @@ pub struct Live {
     /// The last test of the backup, if it has failed. Not serialized.
     #[serde(skip)]
     pub failed_backup_test: Option<FailedTest>,
-    /// Whether the guard may list nodes and volumes. Not serialized.
+    /// Whether the guard has permission to list nodes and volumes. Not serialized.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
-    /// The problems that the guard reports as blocking it. `Absent` unless a running guard was queried. Not
-    /// serialized.
+    /// The problems that block the guard, according to the guard itself. `Absent` unless a running guard was queried.
+    /// Not serialized.
     #[serde(skip, default = "absent")]
     pub guard_obstacles: Lookup<Vec<guard::Obstacle>>,
     /// The network path from the applications to the members. Not serialized.
@@ -203,7 +203,8 @@ pub struct Live {
     pub former: Lookup<Former>,
     /// The kinds that the stack uses but whose CRDs are not installed.
     pub unknown_kinds: BTreeSet<Kind>,
-    /// The other objects in the namespace. Apart from other stacks, they are only read when destroying the stack.
+    /// The other objects in the namespace. Other stacks are always read. The remaining objects are only read when this
+    /// stack is being destroyed.
     pub neighbours: Neighbours,
 }
 
@@ -264,8 +265,8 @@ impl Live {
         self.journal.found().is_some_and(Journal::is_restored)
     }
 
-    /// Whether the journal or the lock exists in Kubernetes. A journal that was reconstructed after a deletion
-    /// does not count, and is recognized by having no run and no inventory.
+    /// Whether the journal or the lock exists in Kubernetes. A journal that was rebuilt after a deletion does not
+    /// count. Such a journal has no run and no inventory.
     pub(crate) fn has_records(&self) -> bool {
         let is_stored =
             |journal: &Journal| journal.run.is_some() || journal.inventory.keys().next().is_some();
@@ -420,8 +421,8 @@ pub struct Conflict {
 pub struct Observed {
     /// The state that was read before the dry runs.
     pub live: Live,
-    /// The dry-run result for each object. For a member's missing pod, this is the server's response to the
-    /// StatefulSet controller's last attempt to create it.
+    /// The dry-run result for each object. For a member's missing pod, the entry instead holds the response that the
+    /// StatefulSet controller got when it last tried to create the pod.
     pub proposals: BTreeMap<ObjectKey, Proposal>,
     /// What etcd reports.
     pub members: Members,

@@ -258,7 +258,7 @@ impl Recording {
             claims: Lookup::Found(self.claims.iter().filter_map(pvc_from_json).collect()),
             storage_classes: list_to_lookup(self.storage_classes.clone()),
             nodes: list_to_lookup(self.nodes.clone()),
-            // Volumes are never recorded. `Failed` would cause a warning every time.
+            // Volumes are never recorded. Use `Absent`, because `Failed` would cause a warning in every plan.
             volumes: Lookup::Absent,
             quotas: list_to_lookup(self.quotas.clone()),
             rights: Vec::new(),

@@ -132,8 +132,8 @@ proptest! {
         let first = quantity(&format!("{whole}.{fraction}{suffix}"));
         let again = quantity(&first.to_string());
         prop_assert_eq!(first, again);
-        // As in Kubernetes, a value that is not a multiple of 1024 loses its binary suffix and is parsed back as
-        // decimal, so the text is only stable after one round trip.
+        // As in Kubernetes, a value that is not a multiple of 1024 is printed without a binary suffix. Parsing that
+        // text gives decimal notation, so the text is only stable after one round trip.
         prop_assert_eq!(again.to_string(), quantity(&again.to_string()).to_string());
     }
 

@@ -90,8 +90,8 @@ impl Performance {
         }
     }
 
-    /// Returns true if the metrics show many elections or a stalled write. Only the log can tell whether those are
-    /// recent. The comparison uses `>` because `leader_changes` also counts the first leader.
+    /// Returns true if the metrics show many elections or a stalled write. Only the log can tell whether they happened
+    /// recently. The comparison uses `>` because `leader_changes` also counts the first leader.
     pub(crate) fn needs_log(&self) -> bool {
         self.leader_changes > MANY_ELECTIONS || self.wal_fsync.is_some_and(|latency| latency.has_stalled)
     }

@@ -1,4 +1,4 @@
-//! Metadata stored alongside a stack's backups that says where their data came from.
+//! Describes where the data in a stack's backups came from. This metadata is stored next to the backups.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ pub type Moment = (i64, Timestamp);
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ancestry {
     pub(crate) timelines: Vec<KnownTimeline>,
-    /// The user's most recent choice of data.
+    /// The user's most recent decision about which data the stack continues with, such as a restore.
     pub(crate) choice: Option<Choice>,
 }
 
@@ -27,9 +27,10 @@ pub struct KnownTimeline {
     pub end: Moment,
     /// The oldest revision that the timeline still holds.
     pub first: i64,
-    /// `None` in a log of format 1.
+    /// Why the timeline began. `None` in change log format 1, which does not record the reason.
     pub origin: Option<Origin>,
-    /// Other timelines, each with a revision at which it has the same changes as this timeline.
+    /// The timelines that share history with this timeline, as `(name, revision)`. Both timelines have the same changes
+    /// at that revision.
     pub same: Vec<(String, i64)>,
     /// The names of the snapshots saved by this timeline's streamers.
     pub saved: Vec<String>,
@@ -44,7 +45,8 @@ pub enum Origin {
     First,
     /// The streamer missed revisions after the end of the named timeline.
     Gap(String),
-    /// The cluster's data matched none of the timelines with its cluster ID, or could have matched several.
+    /// The streamer could not continue an earlier timeline of this cluster. The cluster's data matched no timeline, or
+    /// could have matched several.
     Branch,
 }
 
@@ -57,6 +59,6 @@ pub struct Choice {
     pub revision: i64,
     /// The snapshot or point in time that was restored.
     pub source: Option<String>,
-    /// The snapshots and timelines that were abandoned, each up to the given revision.
+    /// The snapshots and timelines that this choice abandoned. Maps each name to its last abandoned revision.
     pub left: BTreeMap<String, i64>,
 }

@@ -18,13 +18,13 @@ pub struct Claim {
     pub phase: String,
     /// The ID of the cluster whose data the PVC holds, from an annotation.
     pub cluster_id: Option<Id>,
-    /// That cluster's data directory, from an annotation that is set after a restore.
+    /// The data directory of the cluster `cluster_id`, from an annotation that is set after a restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
     /// The value of `cluster.data_folder`, from an annotation that is set along with the cluster ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_folder: Option<String>,
-    /// The JSON annotation in which runs describe the data directories on the volumes (a `VolumeRecord`).
+    /// The annotation that holds a `VolumeRecord` as JSON. The record describes the data directories on the volumes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// Whether the PVC is being deleted.
@@ -62,7 +62,7 @@ impl Claim {
         claims.iter().any(|claim| claim.uid == uid && claim.phase != "Lost")
     }
 
-    /// Builds a stand-in PVC for a pod that stores its data without one. Deleting such a pod loses the data, just
+    /// Builds a stand-in `Claim` for a pod that stores its data without a PVC. Deleting such a pod loses the data, just
     /// as deleting a PVC would.
     pub fn of_pod(pod: &Pod) -> Self {
         Claim {

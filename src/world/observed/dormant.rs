@@ -61,8 +61,8 @@ impl Journal {
 
     /// Whether the StatefulSet shows that members may have served clients from the active data directory.
     ///
-    /// A move only creates its StatefulSet to start the restored cluster. During a move, the StatefulSet
-    /// therefore counts even if someone has since scaled it to zero.
+    /// Normally that requires at least one replica. But a move does not create the StatefulSet until it starts the
+    /// restored cluster. During a move, even a StatefulSet that has since been scaled to zero is therefore evidence.
     pub(crate) fn may_have_started(&self, stateful_set: &Object) -> bool {
         stateful_set.replicas() != Some(0) || self.moving.is_some() && self.is_restored()
     }
@@ -89,7 +89,7 @@ impl Journal {
         self.set_aside.clear();
     }
 
-    /// Whether the volumes hold data that members may start on. If so, the data's location must not change.
+    /// Whether the volumes hold data that members are allowed to start on. If so, the data's location must not change.
     pub(crate) fn has_data(&self) -> bool {
         let has_copy = self.moving.as_ref().is_some_and(|moving| moving.copied.is_some());
         self.cluster_id.is_some() || self.is_restored() || self.previous().is_some() || has_copy
@@ -138,8 +138,8 @@ impl Journal {
     }
 }
 
-/// Marks the password of every user that ever had one as unknown. A snapshot may hold any password for such a
-/// user, or none.
+/// Marks a user's password as unknown if the user has ever had a password. In a snapshot, such a user could have any
+/// password, or none.
 fn with_unknown_passwords(mut auth: Made) -> Made {
     let users = auth.users.iter_mut();
     let in_doubt = users.filter(|(name, secret)| secret.is_some() || auth.had_password.contains(*name));

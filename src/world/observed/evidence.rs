@@ -19,7 +19,8 @@ const MAX_PEER_LOG_LINES: usize = 2;
 pub struct Evidence {
     /// The current warning Events for the member's pod, PVC or StatefulSet, newest first.
     pub events: Vec<Event>,
-    /// Reasons other than etcd why the pod is not Ready, and how etcd last exited if it has restarted.
+    /// Notes on the pod's status. They give any reason outside etcd why the pod is not Ready. If etcd has restarted,
+    /// they also say how it last exited.
     pub pod: Vec<String>,
     /// Lines from the member's log, most relevant first. `None` if the log was not read.
     pub log: Option<Vec<Line>>,
@@ -28,13 +29,13 @@ pub struct Evidence {
     /// Whether the member recently failed to publish itself to the cluster through Raft. etcd only opens its
     /// client port once that succeeds.
     pub is_unpublished: bool,
-    /// If there is a gap between the database and the write-ahead log: the database's last Raft index, and the
-    /// index that the log continues from.
+    /// Set if entries are missing between the database and the write-ahead log. Holds the database's last Raft index,
+    /// and the index that the log continues from.
     pub database_behind: Option<(u64, u64)>,
     /// What peers have logged about the member, as (peer name, log line).
     pub reports: Vec<(String, Line)>,
-    /// Whether the member's metrics show a leader. `None` if they were not read; they are only read if no member
-    /// responds.
+    /// Whether the member's metrics show a leader. The metrics are only read if no member responds. `None` if they were
+    /// not read.
     pub has_leader: Option<bool>,
     /// When the logs were read, by the API server's clock; `None` if that is not known.
     pub read_at: Option<Timestamp>,

@@ -18,17 +18,18 @@ use crate::value::{object::Object, options::Starts};
 pub struct Former {
     /// The Helm release that includes the cluster, if Helm can still find the release.
     pub release: Option<HelmRelease>,
-    /// The PodDisruptionBudgets that select the cluster's pods. Kubernetes refuses to evict a pod that has two.
+    /// The PodDisruptionBudgets that select the cluster's pods. Kubernetes refuses to evict a pod that two budgets
+    /// select.
     pub budgets: BTreeSet<String>,
     /// The etcd options that the members run with. Empty if they were not read, as in older recordings.
     #[serde(default, skip_serializing_if = "Starts::is_empty")]
     pub starts: Starts,
-    /// Whether Argo CD or Flux still applies the StatefulSet. `None` if it has no label or annotation from
-    /// either.
+    /// Whether Argo CD or Flux still applies the StatefulSet. `None` if the StatefulSet has no label or annotation from
+    /// either tool.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub git_ops: Option<GitOps>,
-    /// The peer URLs that etcd actually lists, by member name, where the planner has substituted the pod's
-    /// address.
+    /// The original peer URLs from etcd's member list, by member name. A member only has an entry if the planner has
+    /// replaced its URL with its pod's address.
     #[serde(skip)]
     pub listed_elsewhere: BTreeMap<String, String>,
     /// The charts that may have installed etcd as a subchart, such as `apisix-2.14.0`. Not serialized.
@@ -56,8 +57,8 @@ pub enum GitOps {
 }
 
 impl Live {
-    /// For each member whose running etcd options were read, returns its pod name and a copy of `set` with those
-    /// options.
+    /// Returns each member's pod name, with a copy of the StatefulSet `set` that has the member's actual etcd options.
+    /// Skips members whose options were not read.
     pub fn as_each_started(&self, set: &Object) -> Vec<(&str, Object)> {
         let starts = self.former.found().into_iter().flat_map(|former| &former.starts);
         starts
@@ -65,7 +66,7 @@ impl Live {
             .collect()
     }
 
-    /// Returns `set` with the etcd options that its members actually run with. Those are only read for another
+    /// Returns `set` with the etcd options that its members actually run with. The options are only read for another
     /// tool's members, so any other StatefulSet is returned unchanged.
     pub fn as_started<'a>(&self, set: &'a Object) -> Cow<'a, Object> {
         self.as_each_started(set).into_iter().next().map_or(Cow::Borrowed(set), |(_, set)| Cow::Owned(set))

@@ -32,7 +32,7 @@ pub struct GuardRecord {
     /// The size that was chosen among `guard.sizes`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub size: Option<u8>,
-    /// The repairs that were started in the 24 hours up to the latest repair.
+    /// The latest repair, and the repairs that started in the 24 hours before it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub counted: Vec<Counted>,
     /// The repairs whose last run failed.
@@ -53,7 +53,8 @@ pub struct Counted {
     pub at: Timestamp,
     /// The member or Secret that was repaired. Empty for the whole cluster.
     pub subject: String,
-    /// The subject's identity at the time. A retry on the same identity is not counted again.
+    /// The identity of that member or Secret when the repair started. A retry on the same identity is not counted
+    /// again.
     pub identity: String,
 }
 
@@ -105,7 +106,8 @@ pub enum ClusterView {
 /// The HTTP path at which the guard serves its obstacles as JSON.
 pub(crate) const OBSTACLES_PATH: &str = "/obstacles";
 
-/// A problem that blocks the guard. The guard has to report it, because its permissions differ from the user's.
+/// A problem that blocks the guard. The guard has to report such problems itself, because it has different permissions
+/// from the user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Obstacle {
@@ -152,8 +154,8 @@ impl GuardRecord {
         }
     }
 
-    /// Closes all circuit breakers and returns their repairs. Also resets the rate limits of those repairs,
-    /// including the counts of other repairs that share a limit with them.
+    /// Closes all circuit breakers and returns their repairs. Also resets the rate limits of those repairs. If several
+    /// kinds of repair share a limit, all of their counts are cleared.
     pub fn close_breakers(&mut self) -> Vec<Repair> {
         let closed: Vec<Repair> = std::mem::take(&mut self.breakers).into_keys().collect();
         let share_limit = |repair: Repair, other: Repair| {

@@ -1,9 +1,7 @@
-//! The objects that runs have created, which are the ones that the stack can
-//! delete.
+//! Tracks the objects that runs have created. These are the objects that the stack is allowed to delete.
 //!
-//! An object is recorded before it is created, and its UID afterwards, because
-//! the server assigns it. An object with the same name but another UID was
-//! created by another tool or user.
+//! A run records an object before creating it, and adds the UID once the server has assigned one. An object with the
+//! same name but another UID was created by another tool or user.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +20,7 @@ impl Inventory {
         self.0.entry(key.clone()).or_default();
     }
 
-    /// Records the UID of an object. Returns whether it is new.
+    /// Records the UID of an object. Returns true if that changed the inventory.
     pub fn record(&mut self, key: &ObjectKey, uid: &str) -> bool {
         let before = self.0.insert(key.clone(), Some(uid.to_owned()));
         before.flatten().as_deref() != Some(uid)

@@ -64,12 +64,11 @@ pub struct Journal {
     /// Earlier runs, newest first. Plans never depend on them.
     #[serde(default)]
     pub history: Vec<PastRun>,
-    /// The bootstrap, recorded just before it makes its first change.
+    /// The cluster's bootstrap. A run records it just before the bootstrap makes its first change.
     pub founding: Option<BootstrapRecord>,
     /// The cluster ID, recorded as soon as the first member serves clients.
     pub cluster_id: Option<Id>,
-    /// The etcd version that the members were last meant to run, in case the
-    /// StatefulSet is deleted.
+    /// The etcd version that the members were last meant to run. It is recorded in case the StatefulSet is deleted.
     #[serde(default)]
     pub version: Option<String>,
     /// The oldest etcd version that a member ran when the last run began. The value is carried over while a
@@ -82,8 +81,7 @@ pub struct Journal {
     pub place: Option<DataPlace>,
     /// The members as last verified, by name.
     pub members: BTreeMap<String, RecordedMember>,
-    /// The objects of all applied plans, including those that the stack file no
-    /// longer asks for.
+    /// Every object that a run has applied, including objects that the stack file no longer asks for.
     pub inventory: Inventory,
     /// The etcd users and roles that runs have created.
     #[serde(default, skip_serializing_if = "Made::is_empty")]
@@ -150,7 +148,7 @@ impl Journal {
             Some(Source::Snapshot { path, .. }) if path.starts_with("pvc://") => true,
             _ => run.snapshot.as_ref().is_some_and(|saved| saved.path.starts_with("pvc://")),
         };
-        // An older release would call such a snapshot damaged, possibly while the members are stopped.
+        // An older release would report a compressed snapshot as damaged, possibly while the members are stopped.
         let uses_compressed_snapshot =
             |run: &Run| match run.intended.restore.as_ref().map(|restore| &restore.source) {
                 Some(Source::Snapshot { path, .. }) if is_compressed(path) => true,
@@ -181,7 +179,7 @@ impl Journal {
             || self.history.iter().any(|run| !run.repairs.is_empty())
     }
 
-    /// Returns the last run started by a user, if the guard has run since.
+    /// If the latest run is a repair by the guard, returns the last run that a user started.
     pub fn before_repairs(&self) -> Option<&PastRun> {
         if !self.run.as_ref().is_some_and(Run::is_repair) {
             return None;
@@ -189,8 +187,8 @@ impl Journal {
         self.history.iter().find(|run| run.repairs.is_empty())
     }
 
-    /// Returns when the unfinished restore was first attempted. Any snapshot that it took of the members' data
-    /// was saved at or after this time.
+    /// Returns when the unfinished restore was first attempted. If the restore took a snapshot of the members' data, it
+    /// did so at or after this time.
     pub(crate) fn restore_started_at(&self) -> Option<Timestamp> {
         let run = self.unfinished().filter(|run| run.intended.restore.is_some())?;
         // Round down, because the timestamps in snapshot names are in whole seconds.
@@ -207,7 +205,8 @@ impl Journal {
         self.unfinished_restore().is_some_and(|restore| matches!(restore.source, Source::Folder(_)))
     }
 
-    /// Returns the keys that the unfinished run still has to restore into the cluster it is creating.
+    /// If the unfinished run creates a cluster and then restores keys into it, returns those keys. Returns `None` once
+    /// they have been restored.
     pub(crate) fn keys_for_new_cluster(&self) -> Option<&PutBack> {
         let intended = &self.unfinished()?.intended;
         intended.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !intended.keys_are_back)
@@ -260,7 +259,8 @@ pub struct Run {
     /// The members whose removal was approved.
     #[serde(default)]
     pub removed: BTreeSet<Id>,
-    /// A hash of each field that the plan showed as set by another tool or changed by admission control.
+    /// The hashes of the foreign fields that the plan showed, and of the fields that it showed admission control
+    /// changing.
     #[serde(default)]
     pub not_ours: BTreeSet<String>,
     /// The user, host and process that started the run.
@@ -271,7 +271,7 @@ pub struct Run {
     pub started_at: Timestamp,
     /// When the run finished its plan. `None` if it has not.
     pub finished_at: Option<Timestamp>,
-    /// If this run follows a series of unfinished runs, the start time of the first one.
+    /// If the preceding runs did not finish, the time at which the first of those runs started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earliest_start: Option<Timestamp>,
     /// The one-time operations that were requested.
@@ -317,7 +317,8 @@ impl Run {
         !self.intended.repairs.is_empty()
     }
 
-    /// Returns this run's start time or, if it follows a series of unfinished runs, the start time of the first.
+    /// Returns when the current change began. That is this run's start time, unless the preceding runs did not finish.
+    /// In that case it is the start time of the first of those runs.
     pub fn changing_since(&self) -> Timestamp {
         self.earliest_start.unwrap_or(self.started_at)
     }
@@ -335,8 +336,9 @@ pub struct StepCount {
 
 /// The one-time operations requested for a run.
 ///
-/// Targets are recorded by the ID or UID that they had at the time, so an operation is done once its target is
-/// gone. A resumed run therefore needs no flags, and never replaces a member or restarts a pod twice.
+/// Each target is recorded by the ID or UID that it had when the operation was requested. The operation is done once
+/// nothing has that ID or UID. A resumed run therefore needs no flags, and never replaces a member or restarts a pod
+/// twice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Intended {
@@ -382,11 +384,11 @@ pub struct Intended {
     /// Whether the keys of `put_back` have been restored.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keys_are_back: bool,
-    /// The members whose volumes a recovery has read, each with the revision of its database, or `None` if the
+    /// The database revision on each volume that a recovery has read, by member name. The revision is `None` if the
     /// volume has no usable database.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub read: BTreeMap<String, Option<i64>>,
-    /// The sides (client or peer) that get a new CA because theirs was lost.
+    /// The sides (client or peer) that get a new CA because their old CA was lost.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub reissue: BTreeSet<Side>,
     /// What the guard repairs, and why. Empty if a user started the run.
@@ -423,7 +425,7 @@ impl Intended {
             || self.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim)
     }
 
-    /// Whether both request the same operations, ignoring the snapshot's path.
+    /// Whether `self` and `other` request the same operations, ignoring the snapshot's path.
     pub fn is_same(&self, other: &Intended) -> bool {
         let without_paths = |mut intended: Intended| {
             if let Some(Restored { source: Source::Snapshot { path, .. }, .. }) = &mut intended.restore {
@@ -442,8 +444,8 @@ impl Intended {
 pub struct Restored {
     /// Where the new data comes from.
     pub source: Source,
-    /// The data directory that the members used before, or `None` if there was no cluster. The data counts as
-    /// replaced once they use a different directory.
+    /// The data directory that the members used before the restore, or `None` if there was no cluster. The data counts
+    /// as replaced once the members use a different directory.
     pub instead_of: Option<String>,
     /// The etcd version of the data in `instead_of`. A restore updates the pod template first, so the StatefulSet
     /// may no longer show that version.
@@ -515,8 +517,8 @@ pub struct Replaced {
 }
 
 impl Replaced {
-    /// Whether the member now listed under this name still has to be replaced. A member that had never started no
-    /// longer needs replacing once it starts.
+    /// Whether the member that etcd now lists with `id` still has to be replaced. If the member has started for the
+    /// first time since the request, it no longer needs replacing.
     pub fn is_still(&self, id: Id, started: bool) -> bool {
         self.id == Some(id) && (self.started || !started)
     }
@@ -576,7 +578,7 @@ pub struct BootstrapRecord {
     pub snapshot: Option<String>,
 }
 
-/// A member as last verified.
+/// A member's identity at the time that a run last verified it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RecordedMember {

@@ -36,13 +36,13 @@ pub struct EtcdReading {
     pub statuses: BTreeMap<String, Result<Status, String>>,
     /// Active alarms.
     pub alarms: Vec<Alarm>,
-    /// The highest committed Raft index when the members were first queried. A voter that is keeping up has
-    /// applied it by the time `statuses` is read. Zero if the members were only queried once.
+    /// The highest committed Raft index when the members were first queried. A voter that is keeping up has applied
+    /// this index by the time `statuses` is read. Zero if the members were only queried once.
     pub due: u64,
     /// etcd's users and roles. `Absent` if they were not read because the stack does not manage them.
     pub auth: Lookup<Auth>,
-    /// Each voter's metrics, which show its peer connections, or an error message, by pod name. Only read for
-    /// `status` and for plans that stop members. Not serialized.
+    /// Each voter's metrics or the error from reading them, by pod name. The metrics show peer connections. Only read
+    /// for `status` and for plans that stop members. Not serialized.
     #[serde(skip)]
     pub vitals: BTreeMap<String, Result<Vitals, String>>,
 }
@@ -59,8 +59,8 @@ impl EtcdReading {
         self.statuses.values().flatten().filter_map(|status| status.version.parse().ok()).collect()
     }
 
-    /// Returns the voter that most members report as leader, provided that they form a quorum or that a quorum
-    /// confirmed the member list. An isolated voter may still report a leader that is gone.
+    /// Returns the voter that most members report as leader. An isolated voter can still report a leader that is gone.
+    /// So the result is `None` unless a quorum reports this leader, or a quorum confirmed the member list.
     pub fn leader(&self) -> Option<Id> {
         let EtcdReading { membership, linearizable, statuses, .. } = self;
         let (id, votes) = membership.most_named(statuses.values().flatten())?;

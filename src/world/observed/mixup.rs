@@ -5,7 +5,8 @@ use std::fmt;
 use super::Journal;
 use crate::value::member::{Id, Status};
 
-/// Suffixes added to the image tag to stop such a pod. The cluster ID or member name follows.
+/// Suffixes that are added to the image tag to stop a pod that has the wrong data. Each suffix is followed by the
+/// cluster ID or member name that the data belongs to.
 const WRONG_CLUSTER_SUFFIX: &str = "-stopped-has-cluster-";
 const WRONG_MEMBER_SUFFIX: &str = "-stopped-has-member-";
 
@@ -25,8 +26,8 @@ pub enum Mixup {
 impl Mixup {
     /// Checks the IDs that the named pod reports against the journal.
     ///
-    /// An unrecorded member ID is accepted, because a joining member is not recorded yet. So is a dormant
-    /// cluster's ID, because a restore leaves the old cluster on the same volumes.
+    /// An unrecorded member ID is accepted, because a joining member is not recorded yet. A dormant cluster's ID is
+    /// also accepted, because a restore leaves the old cluster on the same volumes.
     pub(crate) fn of(name: &str, status: &Status, journal: &Journal) -> Option<Self> {
         if status.cluster_id != journal.cluster_id? {
             return (!journal.is_dormant(status.cluster_id)).then_some(Mixup::Foreign(status.cluster_id));
@@ -35,7 +36,8 @@ impl Mixup {
         (owner != name).then(|| Mixup::Sibling(owner.clone()))
     }
 
-    /// Returns the name of a nonexistent image that stops the pod, or `None` if etcd cannot start anyway.
+    /// Returns the name of a nonexistent image, which is used to stop the pod. Returns `None` if etcd cannot start
+    /// anyway.
     ///
     /// Setting this image on the pod terminates etcd and its client connections. The pod remains, so the
     /// StatefulSet does not start another, and the tag tells anyone who inspects the pod why it was stopped.

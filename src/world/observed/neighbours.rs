@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-/// Objects that do not belong to the stack, except those that Kubernetes creates
-/// in every namespace and those that controllers derive from other objects.
+/// The objects in the namespace that do not belong to the stack. Omits objects that Kubernetes creates in every
+/// namespace, and objects that controllers derive from other objects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Neighbours {
     /// The object names, by kind, such as `ConfigMap` or `Deployment.apps`.

@@ -16,8 +16,8 @@ pub struct Network {
     pub slices: Lookup<Vec<Value>>,
     /// The NetworkPolicies in the stack's namespace.
     pub policies: Lookup<Vec<Value>>,
-    /// The labels of the applications' namespaces, by name. Only read if a NetworkPolicy from outside the stack
-    /// may select on them. Unreadable namespaces are omitted.
+    /// The labels of the applications' namespaces, by name. Only read if a NetworkPolicy from outside the stack might
+    /// select namespaces by label. Unreadable namespaces are omitted.
     pub namespaces: BTreeMap<String, Value>,
     /// The connections that members rejected recently.
     pub rejections: Lookup<Vec<Rejection>>,

@@ -47,12 +47,12 @@ pub struct Volume {
     pub name: String,
     /// The PVC that the volume is or was last bound to, as `NAMESPACE/NAME`.
     pub claim: Option<String>,
-    /// Whether that PVC was deleted. A new PVC may have the same name.
+    /// Whether the PVC named in `claim` was deleted. A new PVC may have the same name.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
     /// Whether the volume is `Available` and not reserved for a PVC.
     pub free: bool,
-    /// Whether more volumes are provisioned dynamically, so that a PVC does not need a free one.
+    /// Whether more volumes are provisioned dynamically, so that a PVC does not need an existing free volume.
     #[serde(default)]
     pub on_demand: bool,
     /// Whether the reclaim policy is `Delete`, so that the volume is wiped or deleted along with its PVC.
@@ -71,16 +71,16 @@ pub struct Volume {
 impl Volume {
     /// If exactly one node can use the volume, returns the name or label value that selects that node.
     ///
-    /// A driver that lists several nodes replicates the volume or serves it over the network, so the data may
-    /// outlive all of them.
+    /// If the node affinity lists several nodes, the driver replicates the volume or serves it over the network. The
+    /// data can then outlive all of those nodes.
     pub(crate) fn only_node(&self) -> Option<&str> {
         let mut nodes = items(&self.nodes["nodeSelectorTerms"]).map(single_node_of_term);
         let first = nodes.next()??;
         nodes.all(|other| other == Some(first)).then_some(first)
     }
 
-    /// Whether a newly added node could mount the volume, because it is unrestricted or only tied to an area such
-    /// as a zone.
+    /// Whether a newly added node could mount the volume. That is true if the volume is unrestricted or only tied to an
+    /// area such as a zone.
     pub(crate) fn reaches_new_nodes(&self) -> bool {
         let is_area = |expression: &Value| {
             unprefixed_label_key(expression).split(['-', '_', '.']).any(|word| AREA_WORDS.contains(&word))

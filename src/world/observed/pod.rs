@@ -12,7 +12,7 @@ use crate::value::{certificate::Side, quantity::Quantity};
 /// The usual upper bound on the duration of a start or restart, in seconds.
 const SETTLE_SECONDS: i64 = 30;
 
-/// What is known about a member's pod that an adoption has not restarted yet.
+/// Details of a member's pod that another tool created. Such a pod runs until the adoption restarts it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ForeignPod {
@@ -69,7 +69,8 @@ pub struct Pod {
     pub mounts_no_claim: bool,
     /// How often the etcd container was restarted.
     pub restarts: i32,
-    /// When the etcd container last exited in this pod; `None` if it has not, or that is not known. Not serialized.
+    /// When the etcd container last exited in this pod. `None` if it has never exited or the time is unknown. Not
+    /// serialized.
     #[serde(skip)]
     pub exited_at: Option<Timestamp>,
     /// When the etcd container was OOM-killed, if that was its last exit. It may have restarted since.

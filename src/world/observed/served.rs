@@ -21,7 +21,7 @@ use super::journal::{Journal, Source};
 pub(crate) struct Served {
     /// The last data directory that members were seen serving clients from.
     pub last: Option<String>,
-    /// Other directories that members were started on afterwards, and may also have served clients from.
+    /// The directories that members were started on after `last`. They might have served clients from these too.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub since: BTreeSet<String>,
 }
@@ -32,9 +32,8 @@ impl Served {
         Served { last: Some(folder.to_owned()), since: BTreeSet::new() }
     }
 
-    /// Infers the state from the journal alone, which is all that earlier releases wrote. `folder` is the active
-    /// data directory. The journal does not say whether members were started, so we assume that they may have
-    /// been.
+    /// Infers the state from the journal, because earlier releases did not store it. `folder` is the active data
+    /// directory. The journal does not say whether members were started on `folder`, so we treat that as possible.
     pub fn infer_from_journal(journal: &Journal, folder: &str) -> Self {
         let may_have_started =
             |last: Option<&str>| Served { last: last.map(str::to_owned), since: [folder.to_owned()].into() };
@@ -64,7 +63,7 @@ impl Served {
         self.last.as_deref().is_some_and(|last| last != folder) && !self.since.contains(folder)
     }
 
-    /// Whether clients have certainly not been served from these volumes.
+    /// Whether it is certain that no member has served clients from these volumes.
     pub fn is_nothing(&self) -> bool {
         *self == Served::default()
     }

@@ -26,7 +26,7 @@ pub struct Snapshots {
 /// A snapshot, as its name describes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownSnapshot {
-    /// A file path or bucket URL. The end of a change log is `@end`, optionally preceded by a URL.
+    /// A file path or bucket URL. For the end of a change log, this is `@end`, optionally preceded by a URL.
     pub path: String,
     /// The cluster that the snapshot was taken from.
     pub cluster_id: Id,

@@ -39,7 +39,8 @@ impl Needs {
         }
     }
 
-    /// Returns the shell script that disarms the hook by removing this dependency. The script fails if it cannot.
+    /// Returns the shell script that disarms the hook by removing this dependency. The script fails if the dependency
+    /// cannot be removed.
     ///
     /// Probes may also use `etcdctl`, so it is replaced with a wrapper that only rejects `member` commands.
     pub fn taken_away(self) -> &'static str {

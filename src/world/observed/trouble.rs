@@ -10,7 +10,7 @@ use crate::value::{
 /// The exit code of a process that got SIGKILL.
 const SIGKILL_EXIT_CODE: i64 = 137;
 
-/// The repositories that etcd's maintainers publish to. A release reaches the second one first.
+/// The repositories that etcd's maintainers publish to. New releases appear on `gcr.io` first.
 const OFFICIAL_REPOSITORIES: [&str; 2] = ["registry.k8s.io/etcd", "gcr.io/etcd-development/etcd"];
 
 /// Why a pod is not running.
@@ -27,7 +27,7 @@ pub struct Trouble {
 }
 
 impl Trouble {
-    /// Whether the process exceeded its memory limit, which it cannot log itself.
+    /// Whether the process exceeded its memory limit. The process cannot log such a kill itself.
     pub(crate) fn is_out_of_memory_kill(&self) -> bool {
         self.reason == "OOMKilled" || self.message.contains("OOM-killed")
     }
@@ -51,8 +51,8 @@ impl Trouble {
             || self.message.contains("PersistentVolume's node affinity")
     }
 
-    /// Whether the scheduler ruled out a node for a reason that may be temporary. In that case it does not report
-    /// whether that node could reach the volume.
+    /// Whether the scheduler ruled out a node for a reason that may be temporary. In that case the scheduler does not
+    /// report whether that node could reach the volume.
     pub(crate) fn may_be_temporary(&self) -> bool {
         ["were unschedulable", "taint", "Insufficient", "Too many pods"]
             .iter()
@@ -115,7 +115,7 @@ impl Trouble {
     pub fn essence(&self) -> &str {
         let message = self.message.trim();
         if self.is_of_image() {
-            // The error of a retry quotes the first one.
+            // When a pull is retried, the message quotes the error from the first attempt.
             return message.split_once("ErrImagePull: ").map_or(message, |(_, cause)| cause);
         }
         // The scheduler's first sentence gives the cause. The rest is about preemption.

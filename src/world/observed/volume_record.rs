@@ -1,9 +1,9 @@
 //! A partial copy of the journal, stored as an annotation on the members' PVCs.
 //!
-//! A restore does not overwrite the members' data. It writes to a new data directory (a "folder" in field names)
-//! and switches the members to it, so one volume can hold several clusters. The journal says which cluster is
-//! in which directory, but the volumes can outlive it: `release` deletes it, and so can a user.
-//! We therefore keep that information with the data too, along with which directory last served clients.
+//! A restore does not overwrite the members' data. It writes to a new data directory (a "folder" in field names) and
+//! switches the members to it, so one volume can hold several clusters. The journal says which cluster is in which
+//! directory, but the volumes can outlive the journal, which `release` or a user can delete. We therefore store that
+//! mapping on the PVCs too. We also store which directory last served clients.
 //!
 //! Every PVC gets the same record, so that it survives the loss of a volume. Earlier releases update only the first
 //! PVC's record, or none at all; `reconcile` decides how far a record can be trusted. Most stacks never need a
@@ -33,8 +33,8 @@ pub(crate) struct VolumeRecord {
     /// The file names of the snapshots that those clusters were restored from, keyed by SHA-256.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub snapshots: BTreeMap<String, String>,
-    /// During a move, what the source cluster's data requires of the stack file, such as room for its database.
-    /// We store this because the source may be unreachable by the time the move is resumed.
+    /// During a move, the requirements that the stack must meet to hold the source cluster's data, such as enough
+    /// space. We store this because the source may be unreachable by the time the move is resumed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub demands: Option<Demands>,
 }
@@ -49,16 +49,16 @@ impl VolumeRecord {
         Ok(record)
     }
 
-    /// Whether runs maintain a record for this stack: it has more than the default data directory, or a move is in
-    /// progress.
+    /// Whether runs maintain a record for this stack. They do if the stack has a data directory other than the default,
+    /// or if a move is in progress.
     pub fn is_kept_for(journal: &Journal) -> bool {
         journal.folder.is_some() || !journal.set_aside.is_empty() || journal.moving.is_some()
     }
 
-    /// Whether the record belongs on these PVCs. `folder` is the active data directory.
+    /// Whether the record should be written to these PVCs. `folder` is the active data directory.
     ///
-    /// Normally each PVC's cluster ID and folder annotations are enough. They fall short during a restore or a move,
-    /// and until the members have been seen serving from `folder`. Once a record exists, it is kept up to date.
+    /// Normally each PVC's cluster ID and folder annotations are enough. The record is needed during a restore or a
+    /// move, and until the members have been seen serving from `folder`. Once a record exists, it is kept up to date.
     pub fn is_due(&self, journal: &Journal, folder: &str, claims: &[Claim]) -> bool {
         let is_needed = journal.unfinished_restore().is_some()
             || journal.moving.is_some()
@@ -66,7 +66,7 @@ impl VolumeRecord {
         Self::is_kept_for(journal) && (is_needed || claims.iter().any(|claim| claim.record.is_some()))
     }
 
-    /// Replaces the record's copy of the journal, and drops what no longer applies to that journal.
+    /// Replaces the record's copy of the journal. Also drops any `snapshots` and `demands` that no longer apply.
     pub fn copy_from(&mut self, journal: &Journal) {
         self.format = FORMAT;
         self.journal = subset_to_store(journal);
@@ -77,8 +77,8 @@ impl VolumeRecord {
         }
     }
 
-    /// Whether the journal's cluster was recorded after this record was written. A run only records a cluster ID once
-    /// the first member serves, so that cluster has served clients since.
+    /// Whether this record is older than the journal's cluster ID. If so, that cluster has served clients since the
+    /// record was written, because a run only adds the ID to the journal once the first member serves.
     pub fn predates_cluster_of(&self, journal: &Journal) -> bool {
         journal.cluster_id.is_some_and(|id| !self.journal.knows_cluster(id))
     }
