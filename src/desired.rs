@@ -92,7 +92,7 @@ pub(crate) const OWN_FOLDER: &str = "etcdctl-stack/own-folder";
 /// The PVC annotation that records which data directory the members have served clients from.
 pub(crate) const VOLUME_RECORD: &str = "etcdctl-stack/folders";
 
-/// The annotation on the peer Service that names the snapshot whose keys a new cluster has yet to receive.
+/// An annotation on the peer Service. It names a snapshot whose keys still have to be written into the new cluster.
 pub(crate) const MISSING_KEYS: &str = "etcdctl-stack/missing-keys";
 
 /// The Kubernetes objects and certificates that a stack needs.
@@ -226,7 +226,7 @@ impl Desired {
         self.stack.tls.peers == PeerTls::Mutual && !self.arguments().any(stateful_set::skips_addresses)
     }
 
-    /// Returns true if the peer CA is external and members accept any certificate that it has signed.
+    /// Returns true if the peer CA is external and members accept any certificate that this CA has signed.
     pub(crate) fn accepts_other_peers(&self) -> bool {
         let Stack { tls, etcd, .. } = &self.stack;
         let is_limited =

@@ -51,7 +51,8 @@ pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Upda
             && done.is_pending()
         {
             while ticks.get_or_insert_with(report_timer).poll_tick(context).is_ready() {
-                // Only `finish` reports completion, because the other side still has to confirm the transfer.
+                // Do not show a transfer as complete before the other side has confirmed it. `finish` reports
+                // completion.
                 let transfer = meter.read();
                 if !transfer.is_done() {
                     show(Update::Moved(transfer));

@@ -62,8 +62,8 @@ fn dial_directly(host: Option<String>, port: u16) -> etcd::Dial {
 
 /// Returns a dialer for the member with this ordinal.
 ///
-/// Inside the pod network we prefer the IP address, because DNS may be stale and TLS verifies the name
-/// anyway. We only know the address of `pod`, so other members are dialled by name.
+/// Inside the pod network we prefer the IP address, because DNS may be stale. TLS still verifies the member's host
+/// name. We only know the IP address of `pod`, so other members are dialled by host name.
 fn dial_member(reader: &Reader, names: &Names, ordinal: usize, pod: &Pod, port: u16) -> etcd::Dial {
     match reader.is_beside_pods() {
         false => dial(reader, names.pod(ordinal), port),
@@ -136,8 +136,8 @@ pub async fn said(
         .map(|hello| parse_handshake(&hello))
 }
 
-/// The pod's UID and restart count, which identify an etcd process, and the PEM certificate that we
-/// presented.
+/// The cache key of a handshake: the pod's UID, its restart count, and the PEM certificate that we presented. The UID
+/// and the restart count together identify an etcd process.
 type HandshakeKey = (String, i32, Option<String>);
 
 static PEER_HANDSHAKES: Mutex<BTreeMap<HandshakeKey, Handshake>> = Mutex::new(BTreeMap::new());

@@ -82,8 +82,8 @@ impl Desired {
     }
 }
 
-/// Returns the copy in another namespace that a live Secret's annotation points to. The result has no values, and
-/// is only meant for emptying that copy.
+/// Returns a binding for the copy of the live Secret `original`, if an annotation on `original` names a copy in
+/// another namespace. The binding has no values, and is only meant for emptying the copy.
 pub(crate) fn binding_for_annotated_copy(names: &Names, original: &Object) -> Option<Binding> {
     let key = copy_of(original).filter(|key| key.namespace != original.key.namespace)?;
     Some(Binding {
@@ -94,8 +94,8 @@ pub(crate) fn binding_for_annotated_copy(names: &Names, original: &Object) -> Op
     })
 }
 
-/// Annotates a user's certificate Secret with the name of the Secret that the application mounts. If there is no
-/// separate copy, also adds the user's own labels and annotations.
+/// Annotates a user's certificate Secret with the name of the Secret that the application mounts. If the Secret has no
+/// separate copy, also adds the labels and annotations that the stack file sets for the user.
 pub(super) fn annotate_original(original: &mut Object, user: &User) {
     if let Some(ObjectKey { namespace: Some(namespace), name, .. }) = &user.mounted {
         original.body["metadata"]["annotations"][COPY] = json!(format!("{namespace}/{name}"));

@@ -4,14 +4,14 @@
 //! volume's `lost+found` nor its group permissions. Members read its name at startup, so we can switch them to
 //! another directory without changing the pod template.
 //!
-//! The member list is normally **sealed**, meaning that it names no pod. A member with data ignores the list. A
-//! member that has lost its data exits immediately with "couldn't find local name", instead of forming an empty
-//! cluster or returning under its old ID without remembering its vote.
+//! The member list is normally **sealed**, meaning that it names no pod. A member with data ignores the list. A member
+//! that has lost its data exits immediately with "couldn't find local name". Without the seal, that member could form
+//! an empty cluster, or rejoin under its old ID without remembering its vote.
 //!
 //! To bootstrap the cluster or add a member, we open a **window**, in which the list names that member only. The
-//! others are listed as `sealed.<ordinal>`, which is never the name of a StatefulSet's pod. etcd accepts this
-//! because it matches members by URL. A voter that loses its data while the window is open therefore still cannot
-//! start.
+//! others are listed as `sealed.<ordinal>`, which is never the name of a StatefulSet's pod. etcd accepts these
+//! placeholder names because it matches members by URL. A voter that loses its data while the window is open therefore
+//! still cannot start.
 
 use serde_json::{Value, json};
 
@@ -89,8 +89,8 @@ pub fn sealed(stack: &Stack, names: &Names) -> Object {
 }
 
 impl Window {
-    /// Parses the window in a live ConfigMap. Returns `None` if no release of the tool would write its member
-    /// list.
+    /// Parses the window in a live ConfigMap. Returns `None` if the member list is not in a format that any release of
+    /// the tool writes.
     pub fn read(names: &Names, object: &Object) -> Option<Window> {
         let data = object.body.get("data")?;
         let list = data.get("initial-cluster")?.as_str()?;

@@ -1,7 +1,7 @@
 //! Which certificates a stack needs, and in which Secrets they are stored.
 //!
-//! There are two CAs, one for peer connections and one for client connections. A certificate from one CA is not
-//! accepted in place of the other's, and no pod mounts a CA's private key.
+//! There are two CAs, one for peer connections and one for client connections. Each CA's certificates are only
+//! accepted on that kind of connection. No pod mounts a CA's private key.
 
 use std::{
     collections::BTreeSet,

@@ -4,9 +4,9 @@
 //! to the default pod template, and how to undo it. A running stack keeps its old template until all members
 //! restart for another reason.
 //!
-//! To change a default, add a [`NewDefault`]. If the change cannot be detected from the template itself, as a new
-//! argument can, also increment [`EDITION`](super::stateful_set::EDITION). Undoing the change must then restore
-//! the earlier number, because the edition is part of the template.
+//! To change a default, add a [`NewDefault`]. Some changes, such as a new argument, can be detected from the template
+//! itself. For any other change, also increment [`EDITION`](super::stateful_set::EDITION). The edition is part of the
+//! template, so undoing such a change must restore the earlier edition number.
 
 use serde_json::{Value, json};
 

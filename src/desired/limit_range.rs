@@ -16,7 +16,7 @@ pub fn can_fit(refusal: &str) -> bool {
 }
 
 /// Adjusts the containers in a pod's spec, and returns whether anything changed. `ranges` are the entries of the
-/// LimitRanges' `spec.limits`. A rule for whole pods is applied to each container, which satisfies it too.
+/// LimitRanges' `spec.limits`. To satisfy a rule for whole pods, we apply that rule to each container.
 pub fn fit(spec: &mut Value, ranges: &[Value]) -> bool {
     let before = spec.clone();
     for list in ["initContainers", "containers"] {
@@ -29,10 +29,11 @@ pub fn fit(spec: &mut Value, ranges: &[Value]) -> bool {
     *spec != before
 }
 
-/// Amounts that the container does not specify are left to the LimitRange's defaults.
+/// Adjusts a container's request and limit for one resource. If either is unset, the LimitRange's default applies.
 fn fit_resource(container: &mut Value, resource: &str, ranges: &[Value]) {
     let rules = |rule: &'static str| ranges.iter().filter_map(move |range| quantity(&range[rule][resource]));
-    // Less CPU only slows a container down. With less memory or disk, it could be killed.
+    // Only lower the CPU limit, which just slows a container down. With less memory or disk, the container could be
+    // killed.
     if resource == "cpu"
         && let Some(maximum) = rules("max").min()
         && let Some(limit) = container.pointer_mut("/resources/limits/cpu")

@@ -56,7 +56,8 @@ impl Mesh {
         MESHES.iter().find(|mesh| all().any(|container| container["name"] == mesh.container))
     }
 
-    /// Returns the mesh whose sidecar the pod's or namespace's labels request. The mesh may not be installed.
+    /// Returns the mesh for which the labels of the pod or its namespace enable injection. That mesh is not
+    /// necessarily installed.
     pub fn asked_for(namespace: &Object, pod: &Object) -> Option<&'static Mesh> {
         MESHES.iter().find(|mesh| {
             let (name, disabled) = mesh.opt_out;

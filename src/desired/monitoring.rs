@@ -54,7 +54,8 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
 fn helper_monitor(labels: impl Serialize, job: Option<&str>) -> Value {
     let mut endpoint = json!({ "port": "metrics", "honorLabels": true });
     if let Some(job) = job {
-        // The operator's schema would fill in `action`, and the list would then differ from ours.
+        // Set `action` explicitly. Otherwise the operator's schema would default it, and the stored list would differ
+        // from ours.
         endpoint["relabelings"] = json!([{ "action": "replace", "targetLabel": "job", "replacement": job }]);
     }
     json!({ "selector": { "matchLabels": labels }, "podMetricsEndpoints": [endpoint] })
@@ -181,7 +182,8 @@ fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
     })
 }
 
-/// Treats a missing metric as lag, because the streamer does not export it until there is a snapshot.
+/// Alerts if the continuous backup is behind. A missing metric counts as being behind, because the streamer only
+/// exports the metric once a snapshot exists.
 fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let selector = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
     let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{selector}}}) or vector(0))");

@@ -141,9 +141,9 @@ impl Names {
         Some((ObjectKey::new(Kind::Secret, &self.namespace, secret), key))
     }
 
-    /// The standard labels of the stack's objects and member pods. They are also the pod selector, unless an
-    /// adopted cluster has its own. `STACK_LABEL` keeps that selector from matching a Helm release of the same
-    /// name.
+    /// The standard labels of the stack's objects and member pods. They are also the pod selector, unless an adopted
+    /// cluster has its own. `STACK_LABEL` keeps the selector from matching the pods of a Helm release that has the
+    /// stack's name.
     pub(super) fn our_labels(&self) -> BTreeMap<String, String> {
         [
             ("app.kubernetes.io/name", "etcd"),
@@ -247,7 +247,8 @@ impl Names {
 
     /// The server certificate, which every member mounts.
     pub fn server_secret(&self) -> ObjectKey {
-        // Older charts have a Secret `NAME-server`, which running pods mount.
+        // Adopted clusters need another name, because older Helm charts already have a Secret `NAME-server` that
+        // running pods mount.
         let suffix = if self.inherited.is_nothing() { "-server" } else { "-server-tls" };
         self.secret(self.existing.client.as_ref(), suffix)
     }
@@ -269,8 +270,9 @@ impl Names {
         )
     }
 
-    /// Returns the key that identifies an external certificate, which is normally that of its Secret. A second
-    /// certificate in the same Secret gets the name `SECRET:KEY`, which cannot collide with a real object.
+    /// Returns the `ObjectKey` that identifies an external certificate. Normally it just names the certificate's
+    /// Secret. A second certificate in the same Secret gets the name `SECRET:KEY`, which cannot collide with a real
+    /// object.
     fn external_certificate_key(&self, Provided { secret, keys, .. }: &Provided) -> ObjectKey {
         let first = [&self.existing.client, &self.existing.peer]
             .into_iter()
@@ -326,7 +328,7 @@ impl Names {
         self.key(Kind::Lease, "-lock")
     }
 
-    /// Returns true if some stack file could make a run of this stack create the object.
+    /// Returns true if a run of this stack could create the object, with the current stack file or with any other.
     pub fn may_make(&self, key: &ObjectKey) -> bool {
         match key.kind {
             Kind::Namespace => *key == self.namespace_key(),

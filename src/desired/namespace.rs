@@ -1,5 +1,5 @@
-//! The namespace. It can be shared with other applications, so the tool only sets
-//! the stack's labels and annotations when it creates it.
+//! The stack's namespace. Other applications can share the namespace, so the tool only sets the stack's labels and
+//! annotations on a namespace that it creates.
 
 use serde_json::json;
 

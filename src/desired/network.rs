@@ -40,7 +40,8 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
     labels::object(stack, names, names.network_policy(), json!({ "spec": spec }))
 }
 
-/// Returns no rule for an empty list, which means "deny all" in the stack file but "allow all" in Kubernetes.
+/// Builds the ingress rule for a port. An empty `from` list means "deny all" in the stack file but "allow all" in
+/// Kubernetes, so in that case this returns `None`.
 fn rule(port: u16, from: Option<&Vec<Value>>) -> Option<Value> {
     let ports = json!([{ "protocol": "TCP", "port": port }]);
     match from {

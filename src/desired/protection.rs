@@ -1,9 +1,9 @@
 //! Annotations that keep Argo CD from deleting the stack's objects.
 //!
-//! Argo CD 2 assigns an ownerless object in any namespace to the Application named in its
-//! `app.kubernetes.io/instance` label. A stack is often named after the application that it serves, and we cannot
-//! drop the label because it is part of immutable selectors. Pods and PVCs are also at risk while their
-//! StatefulSet is deleted.
+//! Argo CD 2 assigns an ownerless object in any namespace to the Application named in the object's
+//! `app.kubernetes.io/instance` label. We set that label to the stack's name, which is often also the name of an
+//! Application. We cannot drop the label because it is part of immutable selectors. Pods and PVCs are also at risk
+//! while their StatefulSet is deleted.
 //! <https://argo-cd.readthedocs.io/en/stable/user-guide/resource_tracking/>
 
 use std::collections::BTreeMap;

@@ -11,8 +11,8 @@ use super::{
 };
 use crate::{stack::Stack, value::object::Object};
 
-/// Builds the headless Service. It includes pods that are not Ready, because joining members and learners never
-/// are.
+/// Builds the headless Service. It includes pods that are not Ready, because joining members and learners are never
+/// Ready.
 pub fn peer(stack: &Stack, names: &Names) -> Object {
     let ports = stack.ports;
     let spec = json!({

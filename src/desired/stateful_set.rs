@@ -129,8 +129,8 @@ pub fn apply_member_settings(spec: &mut Value, stack: &Stack) {
     set_if_any(spec, "tolerations", &placement.tolerations);
     set_if_any(spec, "priorityClassName", &placement.priority_class);
     set_if_any(spec, "serviceAccountName", &stack.pod.service_account);
-    // The API server copies `serviceAccountName` to the deprecated `serviceAccount` field. We must own both, or
-    // removing the account would leave the copy behind, and the server would restore the name from it
+    // The API server copies `serviceAccountName` to the deprecated `serviceAccount` field. We must own both fields.
+    // Otherwise removing the name would leave `serviceAccount` set, and the server would copy the name back
     // (`Convert_v1_PodSpec_To_core_PodSpec`).
     set_if_any(spec, "serviceAccount", &stack.pod.service_account);
     set_if_any(spec, "imagePullSecrets", pull_secrets(stack));
@@ -174,8 +174,8 @@ fn empty_dir_volume(stack: &Stack, names: &Names) -> Option<Value> {
     let folder = match stack.storage.kind {
         StorageKind::Volume => return None,
         StorageKind::Memory => json!({ "sizeLimit": stack.storage.size, "medium": "Memory" }),
-        // No `sizeLimit`: on disk, exceeding it makes the kubelet evict the pod and delete its data, instead of
-        // failing the write.
+        // Set no `sizeLimit`. If an `emptyDir` on disk exceeds its limit, writes do not fail. Instead the kubelet
+        // evicts the pod and deletes its data.
         StorageKind::Node => json!({}),
     };
     Some(json!({ "name": names.inherited.claim, "emptyDir": folder }))

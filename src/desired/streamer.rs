@@ -52,9 +52,8 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     spec["terminationGracePeriodSeconds"] = json!(10);
     disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENT_BUFFER_BYTES));
     disk::reserve_nothing(spec);
-    // Normally the old pod runs until the new one has caught up. With encryption, we stop it right away.
-    // Otherwise, if the new pod failed to start, the old one could keep storing plaintext or using a withdrawn
-    // key.
+    // Normally the old pod runs until the new one has caught up. With encryption, we stop the old pod right away.
+    // Otherwise, if the new pod failed to start, the old one could keep storing plaintext or using a withdrawn key.
     let unavailable = u8::from(!backup.encrypt_to.is_empty());
     let spec = json!({
         "replicas": u8::from(!stack.hibernate),

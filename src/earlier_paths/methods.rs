@@ -115,8 +115,9 @@ impl Snapshots {
         of_cluster.max_by_key(|snapshot| (snapshot.revision, snapshot.saved_at))
     }
 
-    /// Picks the snapshot to restore: the newest of `cluster` if it has data, otherwise the newest of the last
-    /// cluster that had data. The fallback matters when an empty cluster has replaced a lost one.
+    /// Picks the snapshot to restore: the newest snapshot of `cluster`, if that snapshot has data. Otherwise picks the
+    /// newest snapshot of the last cluster that had data. The fallback matters when an empty cluster has replaced a
+    /// lost cluster.
     #[deprecated(note = "a revision does not identify data; use `plan::remedy`")]
     #[expect(deprecated, reason = "they go together")]
     pub fn to_restore(&self, cluster: Option<Id>) -> Option<&KnownSnapshot> {

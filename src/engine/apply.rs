@@ -107,8 +107,8 @@ where
 {
     /// Creates the namespace if that is the plan's first step, then acquires the lock.
     ///
-    /// If another run holds the lock, this calls `waits_for` once and waits for up to `lock_timeout`. It may
-    /// wait longer for a guard, or for a holder that has stopped renewing the lock.
+    /// If another run holds the lock, this calls `waits_for` once and waits for up to `lock_timeout`. The wait can be
+    /// longer if the holder is a guard, or has stopped renewing the lock.
     pub async fn begin(
         mut self,
         approved: &Planned,
@@ -119,7 +119,7 @@ where
         let names = &approved.desired.names;
         let who = &self.options.who;
         let step_timeout = self.options.step_timeout;
-        // All attempts share one writer, because it tracks how long the lock has gone without renewal.
+        // All attempts share one writer, because the writer tracks how long the lock has gone without renewal.
         let writer = cluster.writer();
         let lock = async || {
             let reader = cluster.reader();
@@ -217,7 +217,8 @@ where
     /// that did not complete is returned unchanged.
     ///
     /// A restore cannot plan its changes to users and roles until the restored cluster is running. If only those
-    /// changes remain, they are applied first. That happens at most once, because their plan must be `complete`.
+    /// changes remain, they are applied first. There is at most one such follow-up plan, because it is only applied if
+    /// it is `complete`.
     async fn finish_and_verify(
         &self,
         planned: &Planned,
@@ -248,8 +249,8 @@ where
         report
     }
 
-    /// Adds the steps that `plan` left for the next plan to the report, or marks the run as stopped if the check for
-    /// remaining work fails.
+    /// Adds any steps that remain after `plan` to the report. Marks the run as stopped if the check for remaining work
+    /// fails.
     async fn report_leftovers(&self, plan: &Plan, remaining: Result<Plan, String>, report: &mut Report) {
         match self.require_no_leftovers(plan, remaining).await {
             Ok(titles) => report.left = titles,
@@ -298,7 +299,7 @@ where
         }
     }
 
-    /// Warns about clients that must restart once the restored data is being served, even if a later step failed.
+    /// Once members serve the restored data, warns that clients must restart. Warns even if a later step failed.
     fn warn_to_restart_clients(&self, planned: &Planned, report: &Report, events: &mut dyn FnMut(Event)) {
         let Planned { plan, desired, observed } = planned;
         let is_served = chosen_after(plan, &desired.names)
@@ -351,8 +352,9 @@ where
         Ok(Replanned::Approved(planned))
     }
 
-    /// Checks that no work remains after `plan`. A plan that is not `complete` may leave steps for the next
-    /// plan, and their titles are returned. If it leaves none, the run is recorded as finished.
+    /// Fails if work remains after `plan`, unless `plan` is not `complete` and the next plan can be applied. In that
+    /// case, returns the titles of the next plan's steps. If an incomplete plan leaves no work, records the run as
+    /// finished.
     async fn require_no_leftovers(
         &self,
         plan: &Plan,

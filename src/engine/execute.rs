@@ -238,7 +238,7 @@ pub(crate) async fn execute_after<W: World>(
 }
 
 /// Performs a single action without preconditions, waits or events, and without recording a run. Returns true on
-/// success. A guard uses this to seal the bootstrap list after its run has stopped early.
+/// success. A guard uses this to seal the bootstrap list after a repair has stopped early.
 pub(crate) async fn act_alone<W: World>(
     action: &Action,
     names: &Names,

@@ -14,16 +14,16 @@ use super::{
     params, requested_expiry,
 };
 
-/// A renewal is skipped if it would extend the CA's validity by less than this. That happens when a successful
-/// renewal is retried because its response was lost.
+/// A renewal is skipped if it would extend the CA's validity by less than this. This makes it harmless to retry a
+/// renewal that succeeded but whose response was lost.
 const MIN_EXTENSION: SignedDuration = SignedDuration::from_hours(12);
 
 /// Issues a new certificate for a CA's existing key, valid for `request.days`. Returns the CA unchanged if it
 /// was just renewed.
 ///
 /// The name must be copied byte for byte, because Go treats the same text in a different ASN.1 string type as a
-/// different name. `rcgen` cannot do that, so it only provides the validity period, serial number and signature
-/// algorithm. Everything else is copied from the old certificate.
+/// different name. `rcgen` cannot copy a name exactly, so we only use `rcgen` for the validity period, serial number
+/// and signature algorithm. Everything else is copied from the old certificate.
 pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair, Error> {
     let old = facts::first_certificate(authority.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&old)?;
@@ -94,7 +94,8 @@ pub(super) fn first_certificate_pem(pem: &str) -> Result<String, Error> {
     facts::first_certificate(pem.as_bytes()).map(|der| to_pem(&der))
 }
 
-/// Returns the parent CAs of a CA and of its successor, as PEM. Only certificates stored in `authority` are searched.
+/// Returns the parent CAs of a CA as PEM. During a rotation, the new CA's parents are included. Only certificates
+/// stored in `authority` are searched.
 pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
     let next = authority.next.iter().map(|next| &next.certificate_pem);
     let mut keys = Vec::new();

@@ -75,8 +75,8 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     })
 }
 
-/// Returns true if the guard authenticates to the bucket as its ServiceAccount. On Azure, this adds a label that
-/// makes a webhook inject environment variables, which would conflict with credentials from a Secret.
+/// Returns true if the guard authenticates to the bucket with its ServiceAccount. On Azure, the pod then gets a label
+/// that makes a webhook inject environment variables. Those variables would conflict with credentials from a Secret.
 fn uses_identity(stack: &Stack, guard: &Guard) -> bool {
     let backup_account = stack.backup.as_ref().and_then(|backup| backup.pods()?.service_account);
     guard.bucket_secret.is_none() || backup_account.is_some() || !guard.service_account_annotations.is_empty()
@@ -131,7 +131,7 @@ fn spec_avoiding_members(stack: &Stack, names: &Names, own_labels: BTreeMap<Stri
     }
     spec["tolerations"] = tolerations(&spec["tolerations"]);
     // A toleration without a key lets the scheduler pick the dead node again. The old pod is still listed on that
-    // node, so we use anti-affinity to avoid it.
+    // node, so we use anti-affinity to keep the new pod away.
     if items(&spec["tolerations"]).any(|toleration| toleration["key"].as_str().is_none_or(str::is_empty)) {
         let preferred =
             &mut spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"];
@@ -142,8 +142,9 @@ fn spec_avoiding_members(stack: &Stack, names: &Names, own_labels: BTreeMap<Stri
 
 /// Returns the members' tolerations, changed so that the pod leaves a dead node quickly.
 ///
-/// Members may tolerate a dead node for a long time, because their volumes are there. Our short tolerations come
-/// first, because Kubernetes uses the first match, and a toleration without a key matches every taint.
+/// Members may tolerate a dead node for a long time, because their volumes are there. Kubernetes uses the first
+/// toleration that matches, and a member's toleration without a key matches every taint. Our short tolerations
+/// therefore come first.
 fn tolerations(member_tolerations: &Value) -> Value {
     let taints = ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"];
     let short_toleration = |key: &str| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": DEAD_NODE_TOLERATION_SECONDS });

@@ -1,7 +1,7 @@
 //! The mandate is a ConfigMap that records what the user has approved. The guard cannot write to it.
 //!
-//! The guard reads the stack file from the journal. Since the guard can also write to the journal, that copy does
-//! not prove approval, so the mandate stores the hash of the approved file.
+//! The guard reads the stack file from the journal. The guard can also write to the journal, so the file stored there
+//! does not prove approval. The mandate therefore holds the hash of the approved file.
 
 use serde_json::{Map, Value, json};
 
@@ -67,7 +67,8 @@ fn describe_repair(stack: &Stack, guard: &Guard, repair: Repair) -> String {
 ///
 /// # Errors
 ///
-/// Fails if the mandate is for other plan semantics, if the file is invalid, or if its hash does not match.
+/// Fails if the mandate records a different `PLAN_SEMANTICS` version, if the file is invalid, or if its hash does not
+/// match.
 pub fn approved(text: &str, mandate: &Object) -> Result<Stack, String> {
     let key = &mandate.key;
     let data = &mandate.body["data"];

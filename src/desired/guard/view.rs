@@ -15,8 +15,8 @@ pub fn repairs_needing_cluster_view(stack: &Stack) -> impl Iterator<Item = Repai
     stack.guard.iter().flat_map(|guard| &guard.repairs).copied().filter(|repair| repair.replaces())
 }
 
-/// Returns a sentence with the commands that grant the permissions. They create a separate ClusterRole for this
-/// stack, so they work even if `deploy/guard.yaml` was applied for another stack.
+/// Returns a sentence with the commands that grant the permissions. The commands create a separate ClusterRole for
+/// this stack, so they work even if `deploy/guard.yaml` was applied for another stack.
 pub fn how_to_grant(names: &Names) -> String {
     let namespace = &names.namespace;
     let account = names.guard(Kind::ServiceAccount).name;

@@ -8,9 +8,9 @@
 //!           the change log, and deletes expired backups
 //! ```
 //!
-//! These pods have no Kubernetes permissions. The CronJob may run an earlier release's image, so we only pass a
-//! newer flag if the stack file needs it. An old image then fails on the unknown flag, instead of storing
-//! unencrypted data or deleting daily snapshots.
+//! These pods have no Kubernetes permissions. The CronJob may run an earlier release's image, so we only pass a newer
+//! flag if the stack file needs it. If such a flag is needed, an old image rejects it and fails. That is safer than
+//! storing unencrypted data or deleting daily snapshots.
 
 use serde_json::{Value, json};
 
@@ -138,7 +138,7 @@ pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     let mut arguments = connection_arguments(stack, names, &endpoints(stack, names));
     arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
     arguments.push(format!("--delay={}", MINIMUM_AGE.as_secs()));
-    // Only a streamer has to decrypt.
+    // Only test the encryption keys if the stack has a streamer, because only a streamer has to decrypt.
     let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
     if is_streamed {
         arguments.extend(tool::public_keys(backup));

@@ -1,7 +1,7 @@
 //! Sizes the disk space of pods that hold a snapshot.
 //!
-//! Without a request, a pod may be scheduled on a node that has no room. Without a limit, it gets the default from
-//! a LimitRange, and is evicted if it uses more.
+//! Without a request, a pod may be scheduled on a node that has no room. Without a limit, the pod gets a LimitRange's
+//! default limit, and is evicted if it exceeds that default.
 
 use serde_json::{Value, json};
 
@@ -32,8 +32,8 @@ pub fn needed(spec: &Value, bytes: u64) -> Quantity {
     Quantity::in_mebibytes(total.saturating_add(total / 64).saturating_add(OVERHEAD_BYTES))
 }
 
-/// Sets the size of the pod's ephemeral volume or, if it has none, its `ephemeral-storage` request and limit.
-/// Setting these on one container is enough, because they count for the whole pod.
+/// Sets the size of the pod's ephemeral volume. If the pod has no such volume, sets the first container's
+/// `ephemeral-storage` request and limit instead, which count for the whole pod.
 pub fn request(spec: &mut Value, size: Quantity) {
     match spec.pointer_mut("/volumes/0/ephemeral/volumeClaimTemplate/spec") {
         // Cloud providers allocate volumes in whole gibibytes.

@@ -50,15 +50,14 @@ pub struct Sender<'a> {
     pub namespace: &'a str,
     /// `None` if the probe uses the admin certificate, or if the stack has no TLS.
     pub user: Option<&'a User>,
-    /// The pod's only labels. We add none ourselves, because a controller could adopt a pod that has an
-    /// application's labels.
+    /// The pod's only labels. We never add an application's labels ourselves, because the application's controller
+    /// could then adopt the pod.
     pub labels: BTreeMap<String, String>,
 }
 
 impl<'a> Sender<'a> {
-    /// Chooses among the users with a Secret in `namespace`: the `named` user, or else the only one. Returns
-    /// `Ok(None)` if the probe needs no user, and an error message if there is no match or the choice is
-    /// ambiguous.
+    /// Chooses the probe's user among those with a Secret in `namespace`. Without `named`, there must be only one such
+    /// user. Returns `Ok(None)` if the probe needs no user, and an error message if no user matches or several do.
     pub fn choose(
         desired: &'a Desired,
         namespace: &'a str,
@@ -66,7 +65,8 @@ impl<'a> Sender<'a> {
     ) -> Result<Option<&'a User>, String> {
         let is_stack_namespace = namespace == desired.names.namespace;
         let mut candidates = desired.users_in(namespace);
-        // The stack's namespace also has every user's certificate, but those Secrets contain no passwords.
+        // In the stack's namespace, the probe can also mount a user's certificate Secret. That Secret has no password,
+        // so the user must log in by certificate.
         let by_certificate =
             |user: &&User| user.login == Login::Certificate && Some(user.name.as_str()) == named;
         if is_stack_namespace {
@@ -108,7 +108,8 @@ impl<'a> Sender<'a> {
         self.user?.mounted.as_ref().filter(|key| key.namespace.as_deref() == Some(self.namespace))
     }
 
-    /// A key that the stack file lets this user read; `None` if auth is on, and no role of the user may read one.
+    /// Returns a key that the stack file lets this user read. Returns `None` if auth is on and none of the user's
+    /// roles allows reading.
     pub fn readable_key(&self, desired: &Desired) -> Option<String> {
         self.readable_ranges(desired).into_iter().find_map(|keys| match keys.start.as_slice() {
             b"\0" => Some(ANY_KEY.to_owned()),

@@ -54,7 +54,8 @@ pub fn shared_mount() -> Value {
 
 /// Builds a pod with only the receiver sidecar. The caller adds the main containers.
 pub fn pod(stack: &Stack, names: &Names, suffix: &str) -> Object {
-    // The second WAL file does not fit in 64 MiB. That would only matter if etcd filled or reread the first.
+    // etcd cannot preallocate its second WAL file in 64 MiB. That would only matter if etcd filled or reread the first
+    // WAL file.
     let (log, log_mount, log_flag) = disk::in_memory_wal("receiver-log", "64Mi");
     let receive = json!([
         "--name=receiver",

@@ -5,8 +5,8 @@
 //! restore   etcdutl, which starts once the upload is complete
 //! ```
 //!
-//! The directory is named after the pod's UID, so no two attempts share one. The new cluster ID is also derived
-//! from that UID, so members of the old cluster cannot join.
+//! The directory is named after the pod's UID, so no two attempts share a directory. The new cluster ID is also
+//! derived from that UID, so members of the old cluster cannot join.
 
 use serde_json::{Value, json};
 
@@ -42,7 +42,8 @@ pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
     restore_pod_past(stack, names, former, 0)
 }
 
-/// Like [`restore_pod`], but clients may have seen up to `ahead` revisions more than the snapshot has.
+/// Like [`restore_pod`], but also bumps the revision past those that clients may have seen. `ahead` is the most that
+/// clients can be ahead of the snapshot, in revisions.
 pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
     // Bumping the revision avoids reusing revisions that clients have seen. Marking them as compacted makes old
     // watches fail, so that clients read everything again. The snapshot may predate any earlier restore, so each
@@ -78,7 +79,8 @@ fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
     restorer["resources"]["requests"] = restore_requests;
     pod.body["spec"]["containers"] = json!([restorer]);
     append(&mut pod.body["spec"]["volumes"], [json!({ "name": "data", "persistentVolumeClaim": claim })]);
-    // This pod may be the volume's first consumer, in which case it decides where the member can run.
+    // Use the members' affinity. If this pod is the volume's first consumer, its node determines where the member can
+    // run.
     if let Some(affinity) = &stack.placement.affinity {
         pod.body["spec"]["affinity"] = affinity.clone();
     }
@@ -90,8 +92,8 @@ pub fn moving_pod(stack: &Stack, names: &Names) -> Object {
     restore_pod_with(stack, names, &[])
 }
 
-/// Returns the receiver's resources and the restore container's requests. The two run at the same time and must
-/// fit on the member's node, so they split the member's requests.
+/// Returns the receiver's resources and the restore container's requests. Both containers run at the same time and
+/// must fit on the member's node, so they split the member's requests.
 fn split_resources(stack: &Stack) -> (Value, Value) {
     let mut requests = json!({});
     let mut limits = json!({});

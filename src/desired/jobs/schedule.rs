@@ -35,7 +35,7 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, schedule: &str, mu
     labels::object(stack, names, key, json!({ "spec": spec }))
 }
 
-/// Configures a pod spec to run once, with the members' node placement and security context. We omit their pod
+/// Configures a pod spec to run once, with the members' node placement and security context. We omit the members' pod
 /// affinity rules, because members may already occupy every node that those rules allow.
 pub fn run_once(pod: &mut Value, stack: &Stack) {
     stateful_set::apply_member_settings(pod, stack);

@@ -84,8 +84,8 @@ pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup
         container["envFrom"] = json!([{ "secretRef": { "name": secret } }]);
         let mount = json!({ "name": "bucket", "mountPath": BUCKET_SECRET, "readOnly": true });
         append(&mut container["volumeMounts"], [mount]);
-        // The volume is optional so that a missing Secret fails on `envFrom` instead. That error appears in the
-        // container's status, whereas a failed mount does not.
+        // The volume is optional, so that a missing Secret causes an `envFrom` error instead of a failed mount. Only
+        // the `envFrom` error appears in the container's status.
         let files = json!({ "secretName": secret, "defaultMode": 0o440, "optional": true });
         append(&mut pod["spec"]["volumes"], [json!({ "name": "bucket", "secret": files })]);
     }
@@ -104,7 +104,7 @@ pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup
 }
 
 /// Adds an init container that downloads the snapshot from the bucket, so that we need not upload it to the pod.
-/// Returns `None` if the stack's pods cannot fetch from that address.
+/// Returns `None` if the stack's pods cannot fetch from the address `snapshot`.
 pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Option<Object> {
     let (base, revision) = point::in_address(snapshot).unzip();
     let from = base.unwrap_or(snapshot).parse::<Address>().ok().filter(|from| stack.can_fetch(from))?;

@@ -1,7 +1,7 @@
 //! The certificate expiry alert for stacks without a guard.
 //!
-//! Without a guard, no metric has the expiry dates. However, only `apply` renews the certificates, so it writes
-//! the earliest date directly into the rule.
+//! Without a guard, no metric has the expiry dates. However, only `apply` renews the certificates, so `apply` can
+//! write the earliest date directly into the rule.
 
 use jiff::Timestamp;
 use serde_json::{Value, json};

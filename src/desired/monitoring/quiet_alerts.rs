@@ -56,8 +56,8 @@ fn backup_alerts(stack: &Stack, names: &Names) -> [Value; 2] {
     ]
 }
 
-/// Also matches `exported_namespace`, because Prometheus renames the `namespace` label unless `honorLabels` is
-/// set.
+/// Alerts if cert-manager is late in renewing a certificate. The query also matches `exported_namespace`, because
+/// Prometheus renames the `namespace` label unless `honorLabels` is set.
 fn cert_manager_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let secrets = names
         .provided()

@@ -93,9 +93,9 @@ fn tls(stack: &Stack) -> Vec<String> {
 /// We match on the first member's host name. All members share one certificate, and every renewal must include
 /// that name, whereas the common name may change or be missing.
 ///
-/// Adopted clusters are exempt, because their members may have individual certificates until they restart, and
-/// would be cut off. We also omit the argument if the user sets such an option, because etcd does not start with
-/// two.
+/// Adopted clusters are exempt, because their members may have individual certificates until they restart, and would
+/// be cut off. We also omit the argument if the user sets a `--peer-cert-allowed-*` option, because etcd refuses to
+/// start with two of them.
 pub fn allowed_peers(stack: &Stack, names: &Names) -> Option<String> {
     let is_shared = stack.tls.existing.peer.is_some() && stack.tls.peers != PeerTls::Off;
     let is_safe = stack.inherited.is_nothing() && !stack.version.is_before_3_5();

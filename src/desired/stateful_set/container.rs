@@ -103,8 +103,8 @@ fn environment(stack: &Stack, names: &Names) -> Value {
         value("ETCDCTL_CERT", &format!("{SERVER_TLS}/tls.crt")),
         value("ETCDCTL_KEY", &format!("{SERVER_TLS}/tls.key")),
     ];
-    // etcdctl fails if an option is set by both a flag and a variable. We therefore only set the endpoint if the
-    // default, TLS on port 2379, is wrong.
+    // etcdctl fails if an option is set by both a flag and a variable. We therefore only set `ETCDCTL_ENDPOINTS` if
+    // the member does not use the default of TLS on port 2379.
     let is_plain = stack.tls.clients == ClientTls::Off;
     let scheme = if is_plain { "http" } else { "https" };
     let endpoints = (is_plain || names.ports.client != 2379)

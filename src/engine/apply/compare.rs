@@ -20,8 +20,8 @@ pub fn matches_approved(approved: &Planned, fresh: &Planned, steps_before: usize
     has_same_digest && action_hashes(&fresh.plan.steps) == action_hashes(&approved.plan.steps[steps_before..])
 }
 
-/// Returns true if the approved plan resumes an interrupted run and the fresh plan is a subset of it. Steps
-/// can disappear because work that the interrupted run started may have taken effect since.
+/// Returns true if the approved plan resumes an interrupted run and the fresh plan is a subset of it. Steps can
+/// disappear after approval, when the interrupted run's last changes take effect.
 pub fn is_remainder_of_approved(approved: &Planned, fresh: &Planned, time: Timestamp) -> bool {
     let is_interrupted = unfinished(&approved.plan, &approved.observed.live, time).is_some();
     let approved_removals: BTreeSet<Id> = removed(&approved.plan.steps).collect();

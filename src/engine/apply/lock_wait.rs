@@ -30,8 +30,8 @@ pub struct LockWait<'a> {
 }
 
 impl LockWait<'_> {
-    /// Retries `attempt` while the lock is held. No timeout applies if the holder has stopped renewing the
-    /// lock, so that we can find out whether it has died. `announce` is called once, before the first retry.
+    /// Retries `attempt` while the lock is held. No timeout applies if the holder has stopped renewing the lock, so
+    /// that we can find out whether the holder has died. `announce` is called once, before the first retry.
     pub async fn until<T>(
         &self,
         mut attempt: impl AsyncFnMut() -> Result<T, Error>,

@@ -144,8 +144,8 @@ impl<W: World> Run<'_, W> {
             Expects::Uid(uid) if live.uid() != Some(uid) => {
                 Err(Halt::because(format!("`{key}` was recreated after the plan was made")))
             }
-            // An object with the stack's label is accepted. It was created by an earlier step, or by a request whose
-            // response was lost.
+            // An object with the stack's label is accepted. Such an object was created by an earlier step, or by a
+            // request whose response was lost.
             Expects::Absent | Expects::MadeBefore if live.label(STACK_LABEL) != stack => {
                 Err(Halt::because(format!("`{key}` exists and does not belong to this stack")))
             }
@@ -287,8 +287,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Returns true if writes to this kind of object need a `resourceVersion` precondition. Without one, a run with stale
-/// data could unseal the bootstrap list or undo a scale-up.
+/// Returns true if writes to this kind of object need a `resourceVersion` precondition. Without that precondition, a
+/// run with stale data could unseal the bootstrap list or undo a scale-up.
 fn needs_version_precondition(kind: Kind) -> bool {
     matches!(kind, Kind::ConfigMap | Kind::StatefulSet)
 }

@@ -104,8 +104,9 @@ impl<W: World> Run<'_, W> {
 
     /// Asks etcd to promote a learner. Returns `None` on success, or the error message if a retry may help.
     ///
-    /// The request goes to the leader. A follower would forward it without the user name from our certificate, so it
-    /// would be rejected when auth is enabled. See <https://github.com/etcd-io/etcd/issues/20757>.
+    /// The request goes to the leader. A follower would forward the request without the user name from our
+    /// certificate, and with auth enabled the leader would reject it. See
+    /// <https://github.com/etcd-io/etcd/issues/20757>.
     async fn request_promotion(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
         let voter = self.via().await?;
         let status = self.answer(voter).await?;

@@ -10,7 +10,7 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Records the cluster ID in the journal, which makes the stack its owner. Fails if the members or the
+    /// Records the cluster ID in the journal, which makes the stack the cluster's owner. Fails if the members or the
     /// journal have a different ID than the plan.
     pub(super) async fn adopt_cluster(&mut self, cluster_id: Id) -> Result<(), Halt> {
         let live_id = self.list().await?.cluster_id;
@@ -44,8 +44,8 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Creates a member's PVC and pod if they are missing. The StatefulSet controller will not create them,
-    /// because it stops at the first pod that lacks the PVC from its template.
+    /// Creates a member's PVC and pod if they are missing. The StatefulSet controller will not create them, because it
+    /// stops at the first pod that does not mount the PVC from the volume claim template.
     pub(super) async fn create_pod(
         &mut self,
         ordinal: usize,

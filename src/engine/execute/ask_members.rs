@@ -136,8 +136,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Chooses the voter to try next after etcd has rejected a membership change `refusals` times, in round-robin
-    /// order.
+    /// Selects the next voter to send a membership change to, in round-robin order. `refusals` is how many times etcd
+    /// has rejected the change so far.
     ///
     /// Another voter may accept the change, because each voter checks it against its own peer connections. After a
     /// peer restarts, a voter can go on treating that peer as disconnected indefinitely.

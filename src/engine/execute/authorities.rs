@@ -14,8 +14,8 @@ use crate::value::{
 const HANDSHAKE_INTERVAL: Duration = Duration::from_secs(5);
 
 impl<W: World> Run<'_, W> {
-    /// Fails unless every member has loaded this CA, because a member without it would reject the certificates that it
-    /// signs. Members that do not ask for a client certificate pass the check.
+    /// Fails unless every member has loaded this CA. A member that has not would reject certificates signed by the CA.
+    /// Members that do not ask for a client certificate pass the check.
     pub(super) async fn accepts(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
         let has_loaded = |handshake: &Handshake| {
             handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))

@@ -86,7 +86,7 @@ impl<W: World> Run<'_, W> {
         self.why_not_ready(ordinal).await
     }
 
-    /// Handles a member that cannot authenticate this tool, because its data has auth enabled but it does not check
+    /// Handles a member that cannot authenticate this tool: auth is enabled in the data, but the member does not check
     /// client certificates. A newer pod template may fix that, so an outdated pod is deleted and the wait continues.
     /// Fails if the pod already uses the current template.
     async fn handle_auth_rejection(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
@@ -218,7 +218,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Checks that a restarted member is healthy and has caught up with the voter that returned the member list. Fails
-    /// if its ID differs from the one in the list, which means that it no longer has its original data.
+    /// if the restarted member reports a different ID than etcd lists, because it has then lost its original data.
     async fn why_not_caught_up(
         &mut self,
         ordinal: usize,
@@ -256,7 +256,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns the first voter in `ordinals` that is unresponsive, disagrees about the leader, or is not Ready. If the
-    /// member list cannot be read, all of them are treated as voters.
+    /// member list cannot be read, every ordinal is treated as a voter.
     async fn first_unready_voter(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
         let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
         let mut leader = None;
@@ -300,7 +300,7 @@ mod tests {
         value::member::{Id, Role},
     };
 
-    /// Deletion is not immediate. A PVC remains while it is in use, and a pod until its kubelet has stopped it.
+    /// Deletion is not immediate. A PVC remains while it is in use, and a pod remains until its kubelet stops it.
     #[test]
     fn deletion_waits_tell_old_and_new_objects_apart_by_uid() {
         let fake = Fake::of(3);
