@@ -66,8 +66,8 @@ impl Draft {
 
     /// Renders and validates the stack file.
     ///
-    /// If a row is invalid and `origin` returns a name for it, the row is dropped and listed as not carried over.
-    /// Fails if errors remain that cannot be removed this way.
+    /// An invalid row is dropped and listed as not carried over, under the name that `origin` returns for the row. If
+    /// `origin` returns `None`, the row cannot be dropped. Fails if any error remains.
     pub fn finish(mut self, origin: impl Fn(&str, &Row) -> Option<String>) -> Result<String, String> {
         loop {
             let text = self.render();
@@ -86,14 +86,14 @@ impl Draft {
         }
     }
 
-    /// Describes an error, prefixed with the source setting of its row if that is known.
+    /// Describes an error. If the invalid row was imported, the text starts with the name of the original setting.
     fn error_with_source(&self, error: &Finding) -> String {
         let row = self.find_row(&error.key).map(|(table, position)| &self.tables[table].1[position]);
         let from = row.map(|row| row.from.as_str()).filter(|from| !from.is_empty());
         from.map(|from| format!("{from}: ")).unwrap_or_default() + &describe_error(error)
     }
 
-    /// Returns the table index and row index of the first row whose path equals, contains or lies inside `key`.
+    /// Finds the first row that sets `key`, or a parent or child of `key`. Returns the table index and the row index.
     fn find_row(&self, key: &str) -> Option<(usize, usize)> {
         self.tables.iter().enumerate().find_map(|(index, (table, rows))| {
             let matches_key = |row: &Row| {

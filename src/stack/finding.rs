@@ -164,7 +164,7 @@ pub(super) struct Finder {
     pub places: Places,
     /// Zero-based ranges of lines that were misparsed after a syntax error. Findings about their keys are dropped.
     pub misparsed_lines: Vec<Range<usize>>,
-    /// The severity that the `unworkable` method uses: a warning for stored files, and otherwise an error.
+    /// The severity of a value that can never work. It is a warning in a stored file, and an error elsewhere.
     pub unworkable: Severity,
     /// The findings collected so far.
     pub found: Vec<Finding>,
@@ -194,7 +194,7 @@ impl Finder {
         }
     }
 
-    /// Adds a finding from the check of the merged tree, and attributes it to this file.
+    /// Attributes a finding about the merged tree to this file, and adds the finding.
     pub fn add_from_merged(&mut self, finding: Finding) {
         self.found.push(Finding { file: self.file.clone(), ..finding });
     }
@@ -205,8 +205,9 @@ impl Finder {
         self.add(Severity::Error, code, key, span, message.into())
     }
 
-    /// Reports a value that can never work, but that earlier releases accepted and may have stored. Use this for
-    /// every new rule, because [`parse_stored`](super::parse_stored) downgrades these errors to warnings.
+    /// Reports a value that can never work. This is an error, except in [`parse_stored`](super::parse_stored), where it
+    /// is a warning. Use this method for every new rule, because an earlier release might have stored a file that
+    /// breaks the rule.
     pub fn unworkable(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
         let severity = self.unworkable;
         let finding = self.error(code, key, message);
@@ -246,8 +247,8 @@ impl Finder {
         self.found.last_mut().expect("one was pushed")
     }
 
-    /// Returns true if no error has been reported for these keys, their parent tables or their children. Callers
-    /// use this to skip a rule that compares keys when one of them is already invalid.
+    /// Returns true if no error has been reported for these keys, their parent tables or their children. Rules that
+    /// compare keys call this first, so that one invalid key does not cause a second error.
     pub fn right(&self, keys: &[&str]) -> bool {
         let errors = || self.found.iter().filter(|finding| finding.severity == Severity::Error);
         !keys
@@ -284,7 +285,8 @@ impl Finder {
         (found, self.places)
     }
 
-    /// Names any invisible or lookalike character in a rejected key or string, which may look correct to the user.
+    /// Points out invisible and lookalike characters in rejected keys and strings. Without this hint, the rejected text
+    /// would look correct to the user.
     fn explain_odd_characters(&mut self) {
         let errors = self
             .found

@@ -22,7 +22,7 @@ pub struct Guard {
     pub sizes: BTreeSet<u8>,
     /// The maximum number of members that the guard may replace in a day.
     pub max_replacements: u32,
-    /// The number of seconds that the evidence of a failure must persist before the guard deletes data.
+    /// How long a failure must persist before the guard deletes data, in seconds.
     pub wait: u32,
     /// Whether the guard may delete data without saving a snapshot first.
     pub skip_snapshot: bool,

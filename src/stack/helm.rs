@@ -1,7 +1,7 @@
 //! Reads and writes the header that our Helm chart adds to a stack file.
 //!
-//! The header consists of TOML comments, so an older version of the tool in the chart's Jobs can still apply the
-//! file, and the journal stores the header along with it.
+//! The header consists of TOML comments, so the chart's Jobs can apply the file even if they run an older version of
+//! the tool. The journal stores the header as part of the file.
 //!
 //! ```text
 //! # Applied by the Helm release shop.
@@ -20,12 +20,12 @@ use crate::value::{
 
 /// The path of the stack file inside the chart's Jobs.
 pub const IN_JOBS: &str = "/values/stack.toml";
-/// The file name prefix that marks a stack file as read from the output of `helm template`.
+/// A stack file's name gets this prefix if the file was extracted from the output of `helm template`.
 pub const RENDERED: &str = "helm:";
 
 const CREATED: &str = "# Applied by the Helm release ";
-/// The header for a stack that existed before its release. The uninstall hook of an earlier chart does not
-/// recognize this line, so that hook also leaves the stack running.
+/// The header for a stack that existed before its Helm release. Uninstalling the release leaves such a stack running.
+/// This also holds for earlier charts, because their uninstall hook does not recognize this line.
 const ADOPTED: &str = "# Taken over by the Helm release ";
 
 /// A Helm release's stack file, split into its header and body.
@@ -52,9 +52,10 @@ pub struct Settings {
     /// The allowances that the `allow.once` token granted, stored so that an interrupted run can resume.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub granted: Option<Allow>,
-    /// For each unset key that Helm's `global` values can supply, the global value, or null if there is none.
+    /// Helm's `global` values, indexed by the stack file key that each can supply. Only lists keys that the user left
+    /// unset. A null means that there is no global value.
     defaults: BTreeMap<String, Value>,
-    /// The value that each key in `defaults` received when it was first unset. A rollback reuses these values.
+    /// The value chosen for each key the first time that it appeared in `defaults`. A rollback reuses these values.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     kept: BTreeMap<String, Value>,
 }
@@ -94,8 +95,8 @@ impl Release {
 
     /// Completes this file from `last`, the stack's previously applied file, if there is one.
     ///
-    /// This records whether the stack existed before the release, and fills in the keys that Helm's `global` values
-    /// can supply. Only a new stack uses the global values. An existing stack keeps what it had.
+    /// This records whether the stack existed before the release, and fills in the keys that Helm's `global` values can
+    /// supply. Only a new stack uses the global values. An existing stack keeps its current settings.
     pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
         let before = last.and_then(Release::of);
         self.has_found |= is_running
@@ -196,8 +197,8 @@ impl Release {
     }
 }
 
-/// Reads the settings that Helm's `global` values can supply from a StatefulSet, and returns them as TOML. This
-/// stands in for the last applied stack file, which a recording does not contain.
+/// Returns a StatefulSet's storage class, image repository and pull secrets as TOML. These are the settings that Helm's
+/// `global` values can supply. A recording lacks the last applied stack file, so this text is used instead.
 pub fn as_running(set: &Object) -> String {
     let spec = &set.body["spec"];
     let image =

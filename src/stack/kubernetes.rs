@@ -1,7 +1,7 @@
 //! The parts of a stack file that use Kubernetes' own structures and `camelCase` keys.
 //!
-//! They have types so that we can report a misspelt key, which the API server would reject later or silently
-//! ignore. The schema requires the same keys as Kubernetes does.
+//! We define Rust types for these structures so that we can report a misspelt key. The API server would reject such a
+//! key later, or silently ignore it. The schema requires the same keys as Kubernetes does.
 
 use std::collections::BTreeMap;
 

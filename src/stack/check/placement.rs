@@ -128,7 +128,7 @@ fn check_duplicate_spread(
     }
 }
 
-/// Defaults a spread constraint's selector to the stack's label. Without a selector, it would count no pods.
+/// Makes a spread constraint select the stack's pods if it has no selector. It would otherwise count no pods.
 fn with_default_selector(stack: &str, spread: TopologySpread) -> TopologySpread {
     let members = || LabelSelector {
         match_labels: Some(BTreeMap::from([(STACK_LABEL.to_owned(), stack.to_owned())])),

@@ -14,7 +14,7 @@ use crate::{
     value::object::DATA_MOUNT,
 };
 
-/// The volume names that the tool uses in member pods, besides that of the data volume.
+/// The names of the certificate volumes in member pods. The data volume's name is checked separately.
 const RESERVED_VOLUMES: [&str; 4] = ["tls-server", "tls-peer", "existing-server", "existing-peer"];
 
 /// The directories where the tool mounts the data and the certificates.
@@ -46,8 +46,8 @@ pub(super) fn pod(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod
         service_account: section.service_account,
         run_as_user: section.run_as_user.unwrap_or(NONROOT),
         is_user_explicit: section.run_as_user.is_some(),
-        // Kubernetes only updates file ownership if the group changes. Using group 0 for root ensures that it
-        // does when the user later switches back to non-root.
+        // Kubernetes only updates file ownership when the group changes. Root gets group 0, so that a later switch to a
+        // non-root user changes the group and triggers that update.
         fs_group: section.fs_group.unwrap_or(if section.run_as_user == Some(0) { 0 } else { NONROOT }),
         platform_ids,
         termination_grace: parse_seconds(

@@ -20,7 +20,7 @@ pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
         [("ports.client", ports.client), ("ports.peer", ports.peer), ("ports.metrics", ports.metrics)];
     for (index, (key, port)) in named.iter().enumerate() {
         for (other, _) in named[..index].iter().filter(|(_, earlier)| earlier == port) {
-            // Point to a key that is in the file: the other may be a default.
+            // One of the two ports might be a default, so report the error on a key that the file sets.
             let (blamed, conflicting) = if f.given(key) { (key, other) } else { (other, key) };
             if f.right(&[key, other]) {
                 f.contradiction(blamed, format!("`{key}` and `{other}` are both {port}"))

@@ -1,7 +1,7 @@
 //! Validates embedded Kubernetes structures, such as affinities and volumes.
 //!
-//! These rules catch values that have the right type, but that the API server or the kubelet always rejects.
-//! They match on the names of a key and its parent table, at any depth.
+//! These rules catch values that have the right type, but that the API server or the kubelet always rejects. A rule is
+//! chosen by the key's name and its parent table's name, however deeply the table is nested.
 
 use std::net::IpAddr;
 
@@ -63,7 +63,7 @@ fn check_table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
 }
 
 fn report_rejected(f: &mut Finder, key: &str, reason: String) {
-    // Skip selectors that the tool added. They are only invalid if `stack.name` is, which has its own error.
+    // Skip selectors that the tool added. Only an invalid `stack.name` can break them, and that is reported separately.
     if f.right(&[key]) && (f.given(key) || !key.contains(".matchLabels.")) {
         f.unworkable("stack::bad_text", key, format!("Kubernetes does not accept this `{key}`"))
             .label(reason);

@@ -138,7 +138,7 @@ fn parse_users(f: &mut Finder, stack: &str, stack_namespace: &str, sections: Vec
     users
 }
 
-/// Derives a Secret name from a user name, for Secrets in the stack's namespace that the file does not name.
+/// Returns the default name of a user's Secret in the stack's namespace: `STACK-user-USER`.
 pub(super) fn derived_secret_name(stack: &str, user: &str) -> String {
     format!(
         "{stack}-user-{}",

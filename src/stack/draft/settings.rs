@@ -8,7 +8,7 @@ use crate::value::{
     version::{Known, Version, flag_known},
 };
 
-/// Maps the name of an etcd option, without the leading dashes, to its value and the setting it was imported from.
+/// etcd options by name, without the leading dashes. Each entry is (value, setting that the value came from).
 pub type Options = BTreeMap<String, (String, String)>;
 
 /// Removes the options that have a dedicated key in `[etcd]`, and returns them as rows.

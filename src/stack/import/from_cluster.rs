@@ -48,7 +48,7 @@ pub struct Theirs {
     pub asks_for_certificates: bool,
 }
 
-/// Labels that change between chart versions or name the previous manager, and so are unfit for a selector.
+/// Labels that are unfit for a selector, because they change between chart versions or name the previous manager.
 const UNSTABLE_LABELS: [&str; 6] =
     ["chart", "heritage", "helm.sh/chart", "app.kubernetes.io/version", MANAGED_BY, "pod-template-hash"];
 
@@ -127,7 +127,7 @@ fn version_after_adoption(running: Version) -> Result<Version, String> {
     Ok(newest.max(running))
 }
 
-/// Builds the stack file, except for the `[etcd]` tables and the volumes that their options need.
+/// Builds most of the stack file. The caller adds the `[etcd]` tables, and any volumes that etcd's options need.
 fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) -> Draft {
     let key = &theirs.stateful_set.key;
     let body = &theirs.stateful_set.body;
@@ -322,7 +322,7 @@ const MANAGED_OPTION_PREFIXES: [&str; 10] = [
     "strict-reconfig-check",
 ];
 
-/// Flags of `etcdctl`. They show up among etcd's options because the scripts of older charts call it.
+/// Flags of `etcdctl`. Older charts call `etcdctl` in their start scripts, so these flags get parsed as etcd options.
 const ETCDCTL_FLAGS: [&str; 8] =
     ["endpoints", "endpoint", "peer-urls", "command-timeout", "dial-timeout", "cacert", "cert", "key"];
 

@@ -53,14 +53,14 @@ pub struct Chart {
     renamed: &'static [(&'static str, &'static str)],
     /// Values that only older chart versions have, and that a stack does not need.
     retired: &'static [&'static str],
-    /// Values that only an etcd chart is likely to have. They identify a subchart that has an alias.
+    /// Values that only an etcd chart is likely to have. They let us recognise an etcd subchart under an alias.
     etcd_specific: &'static [&'static str],
-    /// The chart's defaults, in YAML. They are carried over for values that the user did not set, and an
-    /// unsupported value is not reported if it equals its default.
+    /// The chart's defaults, in YAML. A default is carried over if the user did not set the value. An unsupported value
+    /// is only reported if it differs from its default.
     ///
-    /// Every value that a converter reads must appear here, even if it is empty, to count as a known value.
+    /// List every value that a converter reads, even if its default is empty. Otherwise the value counts as unknown.
     defaults: &'static str,
-    /// How comments in the stack file refer to those defaults. It names the chart's version if versions differ.
+    /// The phrase for `defaults` in generated comments. It names the chart version if the defaults vary by version.
     default_label: &'static str,
 }
 

@@ -1,5 +1,5 @@
-//! Chooses the image for adopted members. A private registry is kept, because the nodes may be unable to
-//! reach any other.
+//! Chooses the image for adopted members. A private registry is kept, because it might be the only registry that the
+//! nodes can reach.
 
 use serde_json::Value;
 
@@ -25,8 +25,8 @@ const PUBLIC_REGISTRIES: [&str; 14] = [
     "registry.k8s.io/",
 ];
 
-/// Path components that indicate a third-party image, whose etcd binary is not where the official image has
-/// it.
+/// Path components that indicate a third-party image. Such images keep the etcd binary at a different path than the
+/// official image does.
 const THIRD_PARTY_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "rancher"];
 
 /// Builds the `[image]` table.
@@ -54,7 +54,7 @@ pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     repository.into_iter().chain(secrets).collect()
 }
 
-/// Returns the repository that should mirror the official etcd image, or `None` if `image` is public.
+/// Guesses where the official etcd image is mirrored in the registry of `image`. Returns `None` for a public registry.
 fn private_repository(image: &str) -> Option<String> {
     let (host, rest) = image.split_once('/').filter(|(host, _)| host.contains(['.', ':']))?;
     let path = rest.split([':', '@']).next()?;

@@ -42,7 +42,7 @@ pub fn pod_settings(spec: &Value) -> Vec<String> {
         .collect()
 }
 
-/// Lists the sources that may set etcd options, but were not read because no member could be queried.
+/// Lists the unread sources that might set etcd options. Sources stay unread if no member could be queried.
 pub fn unread_sources(etcd: &Value) -> Vec<String> {
     // The start script in Bitnami's image looks for a configuration file in `/opt/bitnami/etcd/conf`.
     let mounts = items(&etcd["volumeMounts"]).filter(|mount| mount["name"] != "empty-dir");
@@ -84,7 +84,7 @@ const SCRIPT_FEATURES: [(&str, &str); 2] = [
     ("start-from-snapshot", "to start from a snapshot, use `apply --restore SNAPSHOT`"),
 ];
 
-/// Removes the variables of Bitnami's scripts from the options. Returns a line for each feature that was switched on.
+/// Removes the variables of Bitnami's scripts from `options`. Returns a note for each enabled feature that is lost.
 pub fn take_script_settings(options: &mut Options) -> Vec<String> {
     options.retain(|name, _| !SCRIPT_SETTINGS.contains(&name.as_str()));
     let mut lost = Vec::new();

@@ -140,8 +140,8 @@ fn secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)
     Some((secret, renamed.or(path_in_volume.rsplit('/').next())?.to_owned()))
 }
 
-/// Guesses the certificate's Secret when etcd's options are not visible, as when a script in the image sets
-/// them. Returns `None` unless the container mounts exactly one Secret.
+/// Returns the container's only mounted Secret, or `None` unless there is exactly one. We assume that this Secret holds
+/// the certificate if we cannot see etcd's options, for example because a script in the image sets them.
 fn only_mounted_secret(etcd: &Value, pod: &Value) -> Option<String> {
     let mut secrets = items(&etcd["volumeMounts"]).filter_map(|mount| mounted_secret(pod, mount));
     let (only, _) = secrets.next()?;

@@ -7,11 +7,11 @@ use crate::{stack::DEFAULT_REPOSITORY, value::version::Version};
 /// <https://kubernetes.io/blog/2023/03/10/image-registry-redirect/>.
 const FROZEN_REGISTRIES: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"];
 
-/// Sets the image and etcd version. `from` holds the values paths of the repository and the tag.
+/// Sets the image and etcd version. `from` says which Helm values the repository and the tag came from.
 ///
-/// With a custom repository the tag is kept, since it may be the only one there. In other cases, or if
-/// members cannot run that version, the cluster gets the newest patch release. An unknown minor version falls
-/// back to the default version.
+/// A custom repository might have no other tags, so its tag is kept if members can run that version. Otherwise the
+/// cluster gets the newest patch release of the tag's minor version. An unknown minor version falls back to the default
+/// version.
 pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
     let (tag, digest) = tag.split_once('@').unwrap_or((tag, ""));
     if !digest.is_empty() {

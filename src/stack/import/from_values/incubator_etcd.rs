@@ -91,8 +91,8 @@ fn image(values: &mut Transfer) {
     image::choose(values, &repository, &tag, from);
 }
 
-/// Chooses the storage kind. Members get a volume unless `memoryMode` explicitly asks for memory, because the
-/// chart's default of keeping data in the pod loses it when the pod is deleted.
+/// Chooses the storage kind. By default, the chart loses a member's data when its pod is deleted. We therefore give
+/// members a volume, unless `memoryMode` explicitly asks for memory.
 fn storage(values: &mut Transfer) {
     let has_volume = values.take_switch("persistentVolume.enabled");
     let in_memory = values.take_switch("memoryMode");

@@ -16,8 +16,8 @@ pub struct KnownValues<'c> {
     paths: Vec<String>,
 }
 
-/// A table's keys, split by whether the chart accepts them. Empty values, YAML anchor holders and generic
-/// keys such as `global` and `enabled` are left out.
+/// A table's keys, split by whether the chart accepts them. Omits keys that are empty or only hold YAML anchors, and
+/// generic keys such as `global` and `enabled`.
 pub struct Keys<'v> {
     /// The keys that the chart accepts.
     pub known: Vec<&'v str>,
@@ -82,8 +82,8 @@ impl<'c> KnownValues<'c> {
 
     /// Returns true if the chart accepts the key `name` of `table`, or anything below that key.
     pub fn accepts_key(&self, table: &Value, name: &str) -> bool {
-        // `etcd` is usually a parent chart's key for the subchart. Treating it as one of the etcd chart's own
-        // values needs more evidence.
+        // A key named `etcd` usually holds a subchart's values. Only accept it as the etcd chart's own key if the rest
+        // of the table clearly belongs to that chart.
         if name == "etcd" {
             return self.has_only_retired(table, name)
                 && (self.is_etcd_specific(table) || self.has_old_member_count(table));
@@ -120,7 +120,7 @@ impl<'c> KnownValues<'c> {
         older.any(|(path, _)| at(table, path).is_some())
     }
 
-    /// Returns the key that sets the table's member count, if only other charts use that key.
+    /// If the table sets the member count only through another chart's key, returns that key.
     pub fn other_chart_count_key(&self, table: &Value) -> Option<&'static str> {
         let mut all = CHARTS.into_iter().flat_map(member_count_paths);
         let path = all.find(|path| at(table, path).is_some())?;

@@ -51,8 +51,8 @@ fn image(values: &mut Transfer) {
     image::choose(values, repository, tag, ["image", "image"]);
 }
 
-/// Carries over the node selector. When both values are set, the chart also puts each member on its own node,
-/// which a stack does by default.
+/// Converts `affinity_key` and `affinity_selector` to a node selector. If both are set, the chart also puts each member
+/// on its own node. A stack does that by default.
 fn node_placement(values: &mut Transfer) {
     let names = ["affinity_key", "affinity_selector"];
     match names.map(|name| values.take(name)) {

@@ -133,8 +133,8 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
     })
 }
 
-/// Returns the key that sets the member count the way a different chart does. Nested keys are only considered
-/// if the table is named after etcd.
+/// If the table sets the member count through another chart's key, returns that key. Nested keys are only considered if
+/// the table is named after etcd.
 fn other_chart_count_key(known: &KnownValues, path: &ValuePath, table: &Value) -> Option<String> {
     let nested = || if is_etcd_name(path.name()) { known.nested_count_key(table) } else { None };
     known.other_chart_count_key(table).map(str::to_owned).or_else(nested).map(|key| shell::inert(&key))
@@ -174,8 +174,8 @@ fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<Va
     }
 }
 
-/// Returns the paths to suggest: tables inside the candidates that could be an aliased etcd chart, or else
-/// the candidates themselves.
+/// Returns the paths to suggest. Prefers tables inside the candidates that look like an etcd subchart under an alias.
+/// If there are none, returns the candidates' own paths.
 fn suggested_paths(known: &KnownValues, candidates: &[&Section], all: &[Section]) -> Vec<ValuePath> {
     let is_inside = |section: &&Section| {
         section.path.parents().any(|parent| candidates.iter().any(|candidate| candidate.path == parent))
@@ -270,8 +270,8 @@ impl Section<'_> {
             && known.keys(self.table).are_mostly_known()
     }
 
-    /// Returns true if the table looks like etcd's values. Some unknown keys are tolerated, because parent
-    /// charts add their own, such as the key prefix that they use in etcd.
+    /// Returns true if the table looks like etcd's values. Some unknown keys are tolerated, because parent charts add
+    /// their own settings to the table, such as a prefix for their etcd keys.
     fn is_etcd(&self, known: &KnownValues) -> bool {
         let keys = known.keys(self.table);
         let fits = if keys.is_empty() {

@@ -14,7 +14,7 @@ pub fn keep_memory_unlimited(values: &mut Transfer) {
     values.set_missing("resources.limits", json!({ "memory": "none" }), "the chart sets no limit");
 }
 
-/// Gives members a persistent volume although the chart did not, and adds a guard if possible.
+/// Gives persistent volumes to members that had none under the chart, and adds a guard if possible.
 pub fn use_volume_storage(values: &mut Transfer, from: &str) {
     let note = "without volumes, members lost their data when their pods were deleted";
     values.set("storage.kind", "volume", from, note);

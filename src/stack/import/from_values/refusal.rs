@@ -9,8 +9,8 @@ use super::{
 };
 use crate::value::shell;
 
-/// Advice for values stored outside the given files. They must come first, because inline values override
-/// them.
+/// Advice for values stored outside the given files. The user must pass those values first, because a resource's inline
+/// values override them.
 pub const UNREAD_VALUES_HELP: &str = "save those values to a file, and pass that file with an extra \
     --from before the current --from";
 

@@ -20,7 +20,7 @@ pub struct Release {
     pub resource: Option<String>,
     /// The chart's name, path or URL. Falls back to the resource's name.
     pub chart: String,
-    /// Whether `values` is a whole Kubernetes object, of a kind that is not known to hold values.
+    /// Whether `values` is a whole Kubernetes object, because we do not know where its kind keeps Helm values.
     pub is_other_object: bool,
     /// The release's merged values.
     pub values: Value,

@@ -36,7 +36,7 @@ pub struct Resource {
     pub values: Vec<Value>,
     /// Individual values, as passed to `--set`. They override `values`.
     pub settings: Vec<(ValuePath, Value)>,
-    /// The indexes of the files that contain objects which this resource refers to.
+    /// The indexes of the input files that hold the objects this resource refers to.
     pub referenced_files: Vec<usize>,
     /// The files and objects that hold more values, but were not read.
     pub unread: Vec<String>,
@@ -229,8 +229,8 @@ fn read_k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
     Ok(chart)
 }
 
-/// Returns true if the names are equal or either is empty, since a patch omits the fields that it does not
-/// change.
+/// Returns true if the names are equal or either is empty. An empty name matches because a patch omits the fields that
+/// it does not change.
 pub fn may_be_same(left: &str, right: &str) -> bool {
     left == right || left.is_empty() || right.is_empty()
 }

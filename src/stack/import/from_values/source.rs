@@ -187,8 +187,8 @@ fn search<'r>(
     }
 }
 
-/// Builds the error for files that only contain unrecognised objects. These may still hold values, but the
-/// user has to say where.
+/// Builds the error for files that only contain unrecognised objects. Such an object might hold Helm values, but the
+/// user has to give their path.
 fn unrecognised_objects_error(known: &KnownValues, first: &Release, all: &[&Release]) -> UnusableValues {
     let objects = join_list(all.iter().filter_map(|object| object.resource.clone()), "and");
     let help = if all.iter().any(|object| object.values["kind"] == "StatefulSet") {

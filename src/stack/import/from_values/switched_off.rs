@@ -11,7 +11,7 @@ use super::{
 /// Keys that parent charts commonly use as a subchart's `condition`.
 const CONDITION_KEYS: [&str; 5] = ["enabled", "enable", "deploy", "deployChart", "install"];
 
-/// Returns true if a value enables or disables a chart. A table with such a name holds ordinary values.
+/// Returns true if a value enables or disables a chart. A table never does, even under a key such as `deploy`.
 pub fn is_switch(name: &str, value: &Value) -> bool {
     CONDITION_KEYS.contains(&name) && !value.is_object()
 }

@@ -29,8 +29,8 @@ pub fn clients(values: &mut Transfer) {
     existing_certificates(values, "client", is_secure);
 }
 
-/// Carries over `auth.peer`. A stack's default of mutual TLS with its own CA covers both `useAutoTLS` and
-/// `enableAuthentication`.
+/// Carries over `auth.peer`. `useAutoTLS` and `enableAuthentication` need no keys in the stack file, because peers use
+/// mutual TLS with a generated CA by default.
 pub fn peers(values: &mut Transfer) {
     let is_secure = values.take_switch("auth.peer.secureTransport");
     let tls_features =

@@ -38,8 +38,8 @@ const UNRENDERED_TEMPLATE: &str = "only Helm can evaluate this template; write t
 /// The reason reported for a value of the wrong type, such as a string where the chart expects a list.
 pub const WRONG_FORM: &str = "it does not have the form that the chart expects";
 
-/// Defaults in which a stack differs from every chart, as (table, key, chart's behaviour, stack's behaviour).
-/// Each is reported unless the stack file sets the key.
+/// Settings whose default in a stack differs from that of every chart. Each entry is (table, key, chart's behaviour,
+/// stack's behaviour). The difference is reported unless the stack file sets the key.
 const DIFFERENT_DEFAULTS: [(&str, &str, &str, &str); 4] = [
     ("etcd", "auto_compaction", "no compaction", "a stack keeps 1h of history; see `etcd.auto_compaction`"),
     ("etcd", "quota", "a quota of 2Gi", "a stack derives the quota from `storage.size`; see `etcd.quota`"),
@@ -85,7 +85,7 @@ impl Transfer {
         }
     }
 
-    /// Whether any value was given under an older path.
+    /// Returns true if the user set any value under its name from an older chart version.
     pub fn has_older_paths(&self) -> bool {
         !self.renamed.is_empty()
     }
@@ -115,7 +115,7 @@ impl Transfer {
         self.given.get(path).is_some()
     }
 
-    /// Returns the paths below `table` that were given, but that the chart's known defaults do not have.
+    /// Returns the paths below `table` that the user set, except those listed in the chart's defaults.
     pub fn unknown_below(&self, table: &str) -> Vec<String> {
         let known = self.defaults.paths();
         let mut paths = self.given.paths();
@@ -123,7 +123,7 @@ impl Transfer {
         paths
     }
 
-    /// Returns true if a value was not given, so that the chart's default was taken.
+    /// Returns true if the chart's default was used for `path`, because the user set no value.
     pub fn is_defaulted(&self, path: &str) -> bool {
         self.defaulted.contains(path)
     }
@@ -133,7 +133,7 @@ impl Transfer {
         self.given.is_cleared(path)
     }
 
-    /// Consumes a value, falling back to the chart's default. A cleared boolean is false, as in Helm.
+    /// Consumes a value, falling back to the chart's default. A boolean set to `null` or `""` is false, as in Helm.
     pub fn take(&mut self, path: &str) -> Option<Value> {
         let is_cleared = self.is_cleared(path);
         self.given.take(path).or_else(|| match self.defaults.get(path)? {
@@ -237,8 +237,8 @@ impl Transfer {
 
     /// Renders the stack file, listing the unconsumed values as not carried over.
     pub fn finish(mut self, chart: &Chart, has_parent: bool) -> Result<String, String> {
-        // The members probably ran with etcd's default quota. A stack derives its quota from the volume size, and a
-        // larger database might exceed the memory limit.
+        // If memory is limited, keep etcd's default quota, which the members probably ran with. A stack would derive
+        // its quota from the volume size, so the database could outgrow the memory limit.
         let limits = self.draft.get("resources", "limits");
         if limits.is_some_and(|row| row.value.contains("memory") && !row.value.contains("\"none\"")) {
             let default = (

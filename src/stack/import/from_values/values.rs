@@ -39,7 +39,7 @@ impl Values {
         ValuePath::of_keys(path).set(&mut self.0, value);
     }
 
-    /// Removes the top-level keys that contain a dot. Returns their names, except for YAML anchor holders.
+    /// Removes the top-level keys that contain a dot. Returns their names, omitting keys that only hold YAML anchors.
     pub fn take_dotted(&mut self) -> Vec<String> {
         let Some(table) = self.0.as_object_mut() else { return Vec::new() };
         let dotted = table.keys().filter(|name| name.contains('.') && !holds_anchors(name));
@@ -85,7 +85,7 @@ pub fn is_within(path: &str, outer: &str) -> bool {
     path.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// Returns true if a key is named like those that by convention only hold YAML anchors.
+/// Returns true if a key starts with `.`, `_` or `x-`. By convention, such keys only hold YAML anchors.
 pub fn holds_anchors(name: &str) -> bool {
     name.starts_with(['.', '_']) || name.starts_with("x-")
 }

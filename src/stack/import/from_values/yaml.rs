@@ -58,7 +58,7 @@ pub fn table(text: &str) -> Result<Value, String> {
     Ok(table)
 }
 
-/// Reads values that are embedded in a field, as a table or as a YAML string. `field` names it in errors.
+/// Reads Helm values from a field that holds a table or a YAML string. `field` is the field's name, for errors.
 pub fn embedded(value: &Value, field: &str) -> Result<Value, String> {
     match value {
         Value::Null => Ok(Map::new().into()),

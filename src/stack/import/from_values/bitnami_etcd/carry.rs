@@ -62,8 +62,8 @@ pub fn defragment(values: &mut Transfer) {
 
 /// Chooses the memory limit if the values set none.
 ///
-/// Without explicit resources, the chart applies a preset with low limits, so the stack's default is used
-/// instead. If no preset applies, the members stay unlimited.
+/// Without explicit resources, the chart applies a preset. Its limits are low, so we use the stack's default limit
+/// instead. If no preset applies, the members' memory stays unlimited.
 pub fn memory_limit(values: &mut Transfer) {
     let has_amounts = ["requests", "limits"].iter().any(|key| values.draft.get("resources", key).is_some());
     match values.take("resourcesPreset").filter(|preset| !has_amounts && preset != "none") {
