@@ -6,10 +6,10 @@
 //! 1Gi               460Mi           230Mi                 153                   3
 //! ```
 //!
-//! The quota does not include the WAL. etcd keeps every entry since its last Raft snapshot, and takes a snapshot
-//! after a fixed number of entries, however large they are. We therefore choose that number as if every entry had
-//! the maximum size. It is derived from the quota rather than the volume size, so that a volume can grow without a
-//! restart.
+//! The quota does not include the WAL. etcd keeps every entry since its last Raft snapshot, and takes a snapshot every
+//! `snapshot_count` entries, however large they are. We therefore choose the count as if every entry had the maximum
+//! size. The count depends on the quota rather than the volume size, so that growing a volume does not restart the
+//! members.
 //!
 //! Obsolete WAL files can still pile up, because etcd only purges them every 30 s and no option changes that
 //! (`purgeFileInterval` in `server/etcdserver/server.go`). See `.github/internals/figures.md` for measurements.
@@ -29,8 +29,8 @@ const WAL_FILE_BYTES: u64 = 64_000_000;
 /// Disk space for the WAL that is written between two purges. This covers more than 250 MiB per second.
 const WAL_BURST_BYTES: u64 = 8 << 30;
 
-/// Returns the bytes available for the WAL: half the quota, and at least one file. We also cap it at a quarter of
-/// the volume, because an adopted cluster may have a quota that its volume cannot hold.
+/// Returns the bytes available for the WAL, normally half the quota. An adopted cluster's quota can exceed its volume,
+/// so the budget is capped at a quarter of the volume. It is never less than one WAL file.
 fn wal_budget(quota: u64, size: Quantity) -> u64 {
     (quota / 2).min(size.bytes() / 4).max(WAL_FILE_BYTES)
 }
@@ -65,8 +65,7 @@ impl Stack {
         self.etcd.largest_log().saturating_add(self.etcd.quota) > self.storage.size.bytes()
     }
 
-    /// Returns the configured `ephemeral-storage` limit if it is so low that a member's data could get its pod
-    /// evicted.
+    /// Returns the configured `ephemeral-storage` limit if a member's data could exceed it and get the pod evicted.
     pub(crate) fn evicting_disk_limit(&self) -> Option<Quantity> {
         let limit = *self.resources.limits.get("ephemeral-storage")?;
         (self.storage.is_on_node() && limit < self.lowest_disk_limit()).then_some(limit)

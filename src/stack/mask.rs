@@ -49,7 +49,7 @@ fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
     let mut section = String::new();
     let mut in_secret = false;
     let mut start = 0;
-    // The closing quotes of the multi-line string that we are inside, if any.
+    // Inside a multi-line string, this holds the quotes that will close the string.
     let mut open_quotes: Option<&str> = None;
     for line in text.split_inclusive('\n') {
         let at = start;

@@ -5,9 +5,9 @@
 //! 8Gi               3686Mi          16Gi                         4608MiB
 //! ```
 //!
-//! etcd maps its database into memory, but the kernel can reclaim those pages. It cannot reclaim the heap, which
-//! holds the recent writes and an index of all keys. The writes can be about as large as the quota. The index has a
-//! fixed cost per key, so with tiny values it grows to several times the quota. See `.github/internals/figures.md`
+//! etcd maps its database into memory, but the kernel can reclaim those pages. The kernel cannot reclaim the heap,
+//! which holds the recent writes and an index of all keys. The writes can be about as large as the quota. The index has
+//! a fixed cost per key, so with tiny values it grows to several times the quota. See `.github/internals/figures.md`
 //! for measurements.
 
 use super::{Stack, Storage, StorageKind};
@@ -33,7 +33,7 @@ pub(super) fn needed(quota: u64, in_memory: Quantity) -> Quantity {
     memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA) + in_memory
 }
 
-/// Returns the memory limit that `needed` computes, but rounds up to whole GiB before adding `in_memory`.
+/// Returns the smallest memory limit for `quota`, rounded up to whole GiB, plus `in_memory`.
 pub(super) fn rounded_up_limit(quota: u64, in_memory: Quantity) -> Quantity {
     in_gibibytes(memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
@@ -43,7 +43,8 @@ pub(super) fn default_limit(quota: u64, in_memory: Quantity) -> Quantity {
     in_gibibytes(memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
-/// Returns the memory limit for a heap of `percent` of the quota plus overhead, rounded down to whole MiB.
+/// Returns the memory limit that a heap needs, rounded down to whole MiB. The heap's size is `percent` of the quota,
+/// plus a fixed overhead.
 fn memory_limit_for(quota: u64, percent: u64) -> Quantity {
     let heap = (quota / 100).saturating_mul(percent).saturating_add(HEAP_OVERHEAD_BYTES);
     let bytes = (heap / HEAP_PERCENT_OF_LIMIT).saturating_mul(100);
@@ -89,8 +90,8 @@ impl Stack {
         Some(rounded_up_limit(quota, self.storage.in_memory()).max(self.resources.former_memory_limit?))
     }
 
-    /// Returns true if the stack file sets no memory limit, and members still have an earlier release's lower
-    /// default.
+    /// Returns true if the members still have the lower default memory limit of an earlier release. Always false if the
+    /// stack file sets a limit.
     pub(crate) fn has_less_than_default_memory(&self) -> bool {
         let default = default_limit(self.etcd.quota, self.storage.in_memory());
         self.resources.former_memory_limit.is_some()
@@ -100,9 +101,9 @@ impl Stack {
     /// Returns `GOMEMLIMIT` in bytes, or `None` if the container has no memory limit. Without this setting, Go lets
     /// the heap grow to twice the live data, and uncollected garbage can get a member OOM-killed.
     ///
-    /// We exclude the headroom that the default limit adds for tiny values. A node may not have that much memory,
-    /// and garbage must not get members evicted. `GOMEMLIMIT` is a soft limit, so live data can still use the
-    /// headroom.
+    /// The default memory limit includes headroom for a database of tiny values. `GOMEMLIMIT` excludes that headroom,
+    /// because garbage would otherwise fill it and could get a member evicted from a small node. `GOMEMLIMIT` is a soft
+    /// limit, so live data can still use the headroom.
     pub fn heap_limit(&self) -> Option<u64> {
         let limit = *self.resources.limits.get("memory")?;
         let usual = self.limit_without_tiny_values(self.etcd.quota).unwrap_or(limit);

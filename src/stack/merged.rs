@@ -8,7 +8,7 @@ use super::{
     places::{Places, join},
 };
 
-/// The first line of a merged text. It names no path, so that the text is the same on every machine.
+/// The first line of a merged stack file. It names no path, so that the file is the same on every machine.
 const MERGED_HEADER: &str = "# Merged from a stack file and the files that it extends.\n";
 
 /// Merges `later` into `tree`. Tables are merged key by key, and all other values are replaced. A `null` is kept,
@@ -55,7 +55,7 @@ fn write_table(
 ) {
     let (tables, values): (Vec<_>, Vec<_>) =
         tree.as_object().into_iter().flatten().partition(|(_, value)| value.is_object());
-    // Keep the header of an empty table, because it can matter: `[auth]` alone enables authentication.
+    // Keep the header of an empty table, because it can matter: `[auth]` alone makes the tool manage users and roles.
     if !header.is_empty() && (tables.is_empty() || !values.is_empty()) {
         text.push_str(&format!("\n[{header}]\n"));
     }

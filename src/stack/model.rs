@@ -37,8 +37,8 @@ pub struct Stack {
     pub labels: BTreeMap<String, String>,
     /// Annotations for the same objects as `labels`.
     pub annotations: BTreeMap<String, String>,
-    /// The number of voting members, 1 to 7. If [`Stack::sizes`] allows several, this is the smallest until the
-    /// stack is adjusted to a live cluster.
+    /// The number of voting members, 1 to 7. If [`Stack::sizes`] allows several sizes, this starts as the smallest size
+    /// and is later adjusted to the running cluster.
     pub members: u8,
     /// Whether all members should be stopped. Their volumes are kept.
     pub hibernate: bool,
@@ -48,7 +48,7 @@ pub struct Stack {
     pub version_pinned: bool,
     /// The cluster's DNS domain, for certificate names.
     pub domain: String,
-    /// The cluster token's fixed part; generated at bootstrap if `None`.
+    /// The value of `cluster.token`. If `None`, a token is generated at bootstrap.
     pub token: Option<String>,
     /// The members' container image.
     pub image: Image,
@@ -277,8 +277,8 @@ pub struct Resources {
     /// The default memory limit of earlier releases. `None` if the file sets or disables the limit.
     #[serde(skip)]
     pub former_memory_limit: Option<Quantity>,
-    /// The ephemeral storage that a member requests for data on its node's disk, unless the file sets that
-    /// request. It is separate from `requests` because the tool's own pods do not need it.
+    /// The default `ephemeral-storage` request of a member that keeps its data on the node's disk. Not used if the file
+    /// sets that request. It is separate from `requests` because the tool's own pods do not need the space.
     #[serde(skip)]
     pub disk_for_data: Option<Quantity>,
 }
@@ -494,7 +494,7 @@ pub struct Placement {
     pub affinity: Option<Value>,
     /// `spec.priorityClassName`.
     pub priority_class: Option<String>,
-    /// `spec.topologySpreadConstraints`, after the one that `zones` creates.
+    /// Entries for `spec.topologySpreadConstraints`. They follow the constraint that `zones` creates.
     pub topology_spread: Vec<Value>,
 }
 
@@ -537,7 +537,7 @@ pub struct Probes {
     pub liveness_threshold: u32,
     /// Failures in a row before a member is removed from the client Service.
     pub readiness_threshold: u32,
-    /// Failures in a row, one second apart, that are allowed during a start.
+    /// How many checks in a row can fail while a member starts. Checks are one second apart.
     pub startup_threshold: u32,
     /// Whether the file omits `startup_threshold`.
     #[serde(skip)]
@@ -600,7 +600,7 @@ pub struct Etcd {
     pub max_request: u64,
     /// `--log-level`.
     pub log_level: String,
-    /// Compare data with peers before serving; adds 7 s per peer to each start.
+    /// Whether a member compares its data with its peers before serving clients. Adds 7 s per peer to each start.
     pub initial_corrupt_check: bool,
     /// Additional flags, without the leading dashes. All exist in this etcd version, and none is reserved.
     pub extra_args: BTreeMap<String, String>,

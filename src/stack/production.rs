@@ -10,7 +10,7 @@ pub struct Gap {
     pub key: &'static str,
     /// What can go wrong with the current setting.
     pub risk: String,
-    /// What to set, and what that costs.
+    /// The setting to change, and the cost of changing it.
     pub remedy: &'static str,
 }
 

@@ -28,8 +28,8 @@ pub struct Shared {
 }
 
 impl Shared {
-    /// Returns true if the file sets nothing and has no errors that could hide a key. An empty `[stack]` is
-    /// ignored.
+    /// Returns true if the file sets no keys. An empty `[stack]` table does not count as a key. Returns false if the
+    /// file has errors that could hide a key.
     pub(crate) fn is_empty(&self) -> bool {
         let (_, finder) = walk::walk(&self.name, &self.text);
         finder.places.keys.keys().all(|key| key == "stack") && finder.found.iter().all(is_missing_key)
@@ -134,8 +134,8 @@ pub fn parse_extended(
     }
     let has_read_all_files = finder.right(&["extends"]);
     layers.push((tree, finder));
-    // If a file is unreadable or has syntax errors, skip the checks for missing and conflicting keys. That file may
-    // set or override them.
+    // Skip the checks for missing and conflicting keys if any file is unreadable or has syntax errors. The broken file
+    // might set or override those keys.
     if !has_read_all_files
         || layers.iter().any(|(_, finder)| finder.found.iter().any(|finding| finding.key.is_empty()))
     {
@@ -181,8 +181,8 @@ fn parse_shared_file(Shared { name, text }: &Shared) -> Layer {
                 .help(help);
         }
     }
-    // `[inherited]` has been reported above. Drop it, or its keys would cause different follow-up errors in each
-    // stack.
+    // `[inherited]` was already rejected above. Drop the table, because its keys would cause different follow-up errors
+    // in each stack that extends this file.
     if let Some(tables) = tree.as_object_mut() {
         tables.shift_remove("inherited");
     }
@@ -206,7 +206,7 @@ fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
     }
     let file_of = |key: &str| places.file_of(places.nearest_key(key).unwrap_or(key));
     for (_, Finder { found, places: own, .. }) in &mut layers {
-        // Report a missing key only if no file sets it, and only in the last file that has its table.
+        // A key is only missing if no file sets it. Report it once, in the last file that has the key's table.
         found.retain(|finding| {
             !is_missing_key(finding)
                 || !places.keys.contains_key(&finding.key) && file_of(&finding.key) == own.file

@@ -1,5 +1,5 @@
-//! The source text that diagnostics quote. We index its lines once, because a file can have thousands of errors and
-//! miette would scan from the start for each of them.
+//! The source text that diagnostics quote. We index its lines once. Otherwise miette would rescan the file for each
+//! error, and a file can have thousands of errors.
 
 use std::ops::Range;
 

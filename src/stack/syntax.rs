@@ -163,7 +163,7 @@ fn require_characters(text: &str, what: &str, allowed: impl Fn(char) -> bool) ->
     }
 }
 
-/// Returns the error message for a forbidden character, describing it by name if it is hard to recognize.
+/// Returns the error message for a forbidden character. The message names any character that is hard to recognize.
 pub(super) fn not_allowed(c: char) -> String {
     match OddCharacter::of((0, c)) {
         _ if c == ' ' => "spaces are not allowed".to_owned(),

@@ -120,7 +120,7 @@ impl PositionRecorder<'_> {
 struct SchemaValidator<'a> {
     text: &'a str,
     finder: Finder,
-    /// Whether the file parsed without errors. If not, a key that seems to be missing may just be unparsed.
+    /// Whether the file parsed without errors. After a syntax error, keys can seem missing because they were skipped.
     is_valid_toml: bool,
 }
 

@@ -16,7 +16,7 @@ pub(super) fn detect_yaml(name: &str, text: &str) -> Option<Finder> {
     if text.lines().any(|line| line.starts_with('[')) {
         return None;
     }
-    // Print only the first key. The file may be Helm values with passwords that we would not know to mask.
+    // Print only the first key. The file might be Helm values, and our masking would not recognize their passwords.
     let shown = format!("{}{key}", "\n".repeat(number));
     let span = number..shown.len();
     let lines = Lines::of(&shown);

@@ -12,7 +12,7 @@ use std::{
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-/// The name of etcd's superuser and of its role. Both must exist before auth can be enabled. The operator's client
+/// The name of etcd's superuser and of its role. Both must exist before auth can be enabled. This tool's admin
 /// certificate is issued for this user.
 pub const ROOT: &str = "root";
 
@@ -307,7 +307,7 @@ pub struct SecretVersion {
 }
 
 impl SecretVersion {
-    /// The placeholder for a user that was restored from a snapshot, and whose password is therefore unknown.
+    /// The placeholder version for a user that was restored from a snapshot. Such a user's password is unknown.
     pub const UNKNOWN: Self = SecretVersion { uid: String::new(), version: String::new() };
 }
 

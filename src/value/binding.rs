@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 
 use super::object::{Kind, Object, ObjectKey};
 
-/// The annotation on a user's Secret that points to its copy in another namespace, as `NAMESPACE/NAME`. It lets us find
-/// the copy after the stack file stops mentioning it.
+/// If a user's Secret is copied to another namespace, this annotation on the original names the copy
+/// (`NAMESPACE/NAME`). We use it to find a copy that the stack file no longer lists.
 pub(crate) const COPY: &str = "etcdctl-stack/copy";
-/// The annotation on a copied Secret that names the stack allowed to write it, as `NAMESPACE/NAME`.
+/// This annotation on a copied Secret names the stack that is allowed to write the copy (`NAMESPACE/NAME`).
 pub(crate) const COPY_OF: &str = "etcdctl-stack/copy-of";
 
 /// The Secret key for the Service's fully qualified domain name. Earlier releases did not write this key.
@@ -89,7 +89,7 @@ impl Binding {
     }
 }
 
-/// Returns the copy that the `COPY` annotation on a user's Secret points to, if the annotation is valid.
+/// Reads the `COPY` annotation of a user's Secret. Returns `None` if the annotation is missing or invalid.
 pub(crate) fn copy_of(original: &Object) -> Option<ObjectKey> {
     let (namespace, name) = original.annotation(COPY)?.split_once('/')?;
     let is_name = |text: &str| {

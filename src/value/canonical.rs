@@ -65,7 +65,7 @@ pub fn readable(value: &Value) -> String {
     text
 }
 
-/// Appends `value` to `text`, on several lines if it does not fit after the indentation and its key.
+/// Appends `value` to `text`. Splits the value over several lines if the indentation, key and value are too wide.
 fn write_pretty(value: &Value, indent: usize, key_width: usize, text: &mut String) {
     let inline = format_inline(value);
     if indent + key_width + inline.len() < COLUMNS {

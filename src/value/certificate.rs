@@ -69,7 +69,7 @@ pub struct Request {
 /// A certificate and its private key.
 ///
 /// To keep the key private, this type is not serializable and its `Debug` output omits the key. The key is not zeroed
-/// on drop, because the copies made for the body of a Secret could not be zeroed anyway.
+/// on drop. Writing a Secret makes copies of the key, and we could not zero those anyway.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Pair {
     /// The certificate in PEM format. If an intermediate CA signed it, that CA's certificate follows.
@@ -151,7 +151,7 @@ pub struct Handshake {
     pub issuer: Option<String>,
     /// The name of each CA certificate that the member trusts, or `None` if it does not request a client certificate.
     pub accepts: Option<Vec<String>>,
-    /// Why the member rejected the client certificate used by its peers or by this tool.
+    /// Why the member rejected the certificate presented to it: the peer certificate, or this tool's certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refused: Option<Refused>,
 }

@@ -1,8 +1,8 @@
 //! The labels and annotations that a stack file sets on its PVCs.
 //!
-//! The StatefulSet controller copies them to each PVC and becomes their field manager, so `managedFields` cannot tell
-//! us which ones are ours. We list their names in an extra annotation, so that a later plan can remove them without
-//! touching anyone else's.
+//! The StatefulSet controller copies this metadata to each PVC and becomes its field manager. `managedFields` therefore
+//! cannot tell us which entries came from the stack file. We list our entries in an extra annotation, so that a later
+//! plan can remove them and keep all other entries.
 
 use std::collections::BTreeMap;
 

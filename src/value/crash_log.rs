@@ -14,8 +14,8 @@ pub(crate) use hindrance::Hindrance;
 /// A kind of data loss that a crash log proves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Loss {
-    /// The volume is empty, or its WAL was deleted. A joining member logs the same error if its bootstrap list is
-    /// outdated.
+    /// The volume is empty, or its WAL was deleted. The error that shows this is also logged by a joining member whose
+    /// bootstrap list is outdated.
     VolumeEmpty,
     /// The volume has lost Raft entries that the member had acknowledged.
     VolumeBehind,
@@ -95,7 +95,7 @@ const CRASH_PATTERNS: &[Pattern] = &[
     ("no match found for existing member", BOOTSTRAP_LIST_MISMATCH, None),
     ("unmatched member while checking PeerURLs", BOOTSTRAP_LIST_MISMATCH, None),
     (CANNOT_JOIN, "it cannot join the cluster because the other members do not respond", None),
-    // Both sides log this, so it does not say whose volume is wrong.
+    // Both members log the mismatch, so it does not show which member has the wrong volume.
     (ID_MISMATCH, OTHER_CLUSTER, None),
     ("detected disallowed v2 WAL", V2_KEYS, None),
     // A stack frame, in case the message before it is cut off.
@@ -121,11 +121,11 @@ const CRASH_PATTERNS: &[Pattern] = &[
     ("failed to verify flags", BAD_FLAGS, None),
 ];
 
-/// Warnings that healthy members also log. We never use them to explain a fatal error on another line.
+/// Warnings that healthy members also log. They are ignored if another line of the log has a fatal error.
 const COMMON_WARNINGS: &[Pattern] =
     &[("match any of DNSNames", "a peer's certificate does not match its address", None)];
 
-/// Returns the data loss that a crash log proves. A log that contains an operating system error proves none.
+/// Returns the data loss that a crash log proves. Always returns `None` if the log has an operating system error.
 pub fn loss(log: &str) -> Option<Loss> {
     let (_, _, loss) = find_pattern(log)?;
     if hindrance(log).is_some() { None } else { *loss }
@@ -170,7 +170,7 @@ pub fn said(log: &str) -> String {
         .or_else(|| line_before(&lines, "Usage:").map(str::to_owned))
         .or_else(|| last(&["error", "warn"]))
         .or_else(|| last(&[]))
-        // etcdutl separates the fields of a line by tabs, and only the last of them is JSON.
+        // Skip etcdutl's tab-separated lines. Their last field is JSON, so they would look like truncated JSON lines.
         .or_else(|| {
             lines
                 .iter()
@@ -225,8 +225,8 @@ fn error_from_truncated_json(line: &str) -> Option<String> {
     Some(text.replace("\\\"", "\""))
 }
 
-/// Extracts the reason for a Go panic, which is printed above the stack traces. If the reason was cut off, names the
-/// innermost function outside the runtime and the logger instead.
+/// Extracts the reason for a Go panic, which is printed above the stack traces. If the reason was cut off, the result
+/// names the innermost function on the stack, skipping the Go runtime and the logger.
 ///
 /// ```text
 /// panic: runtime error: invalid memory address or nil pointer dereference

@@ -100,8 +100,8 @@ pub fn owners(body: &Value) -> Vec<Owner> {
     owners_where(body, |_| true)
 }
 
-/// Parses the `managedFields` entries that match `is_wanted`. The predicate sees an empty `fields`, because parsing the
-/// fields is the slow part.
+/// Parses the `managedFields` entries that match `is_wanted`. Parsing an entry's `fields` is slow, so `is_wanted` is
+/// called while `fields` is still empty.
 pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> Vec<Owner> {
     let with_fields = |entry: &Value| {
         let owner = parse_owner_without_fields(entry);

@@ -1,7 +1,7 @@
 //! Recognizes the tracking labels and annotations that Argo CD and Flux put on the objects they apply.
 //!
-//! These markers remain after the tool stops managing an object. Only the Application, Kustomization or HelmRelease
-//! shows whether the object is still managed.
+//! These markers remain after Argo CD or Flux stops managing an object. Only the Application, Kustomization or
+//! HelmRelease shows whether the object is still managed.
 
 use std::fmt;
 
@@ -30,7 +30,8 @@ pub(crate) enum Applier {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Mark {
     pub applier: Applier,
-    /// The resource's name. `None` if Argo CD tracks objects by a label that Helm charts also set.
+    /// The resource's name. `None` if Argo CD tracks objects by its default label. Helm charts set that label too, so
+    /// it does not identify an Application.
     pub name: Option<String>,
     pub namespace: Option<String>,
 }
@@ -61,9 +62,9 @@ impl Mark {
         flux(Applier::HelmRelease).or_else(|| flux(Applier::Kustomization)).or_else(argo)
     }
 
-    /// Returns true if the given Application, Kustomization or HelmRelease may apply the StatefulSet again.
+    /// Returns true if the given Application, Kustomization or HelmRelease might apply the StatefulSet again.
     ///
-    /// A HelmRelease is matched by name alone, because its objects are only listed in the Helm release's manifest.
+    /// A HelmRelease is matched by name alone, because it does not list its objects. Only Helm's manifest does.
     pub fn is_held_by(&self, resource: &Value, set: &ObjectKey) -> bool {
         let status = &resource["status"];
         let namespace = set.namespace.as_deref().unwrap_or_default();
@@ -79,7 +80,8 @@ impl Mark {
                     || items(&status["inventory"]["entries"]).any(|entry| entry["id"] == id)
             }
             Applier::Application => {
-                // If Argo CD cannot read Git, it marks every object for pruning, so that flag means nothing.
+                // Only trust `requiresPruning` after a comparison with Git. If Argo CD cannot read Git, it sets that
+                // flag on every object.
                 let has_compared =
                     ["Synced", "OutOfSync"].iter().any(|state| status["sync"]["status"] == *state);
                 let is_stateful_set = |entry: &&Value| {
@@ -109,8 +111,7 @@ impl fmt::Display for Mark {
     }
 }
 
-/// Returns true if Argo CD is one of the object's field managers. With its default tracking method, that is the only
-/// trace that Argo CD 2 leaves.
+/// Returns true if Argo CD is one of the object's field managers. By default, Argo CD 2 leaves no other trace.
 pub(crate) fn is_written_by_argo(object: &Object) -> bool {
     takeover::others(&object.body).iter().any(|owner| owner.manager.starts_with("argocd-"))
 }

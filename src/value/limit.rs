@@ -81,7 +81,8 @@ limits! {
     FORGE_LIST = 500, Some("pages"), "a list from GitHub or GitLab";
     /// A page of a listing has 1,000 names of at most 1 KiB. Snapshots are streamed instead.
     BUCKET_REPLY = 16 * MIB, None, "a reply from a bucket";
-    /// A watch that is catching up receives up to 1,000 revisions per message, which may cover a whole key restore.
+    /// A watch that is catching up receives up to 1,000 revisions per message. One message can therefore hold all the
+    /// writes made by restoring keys.
     ETCD_HISTORY = 512 * MIB, None, "a message with past changes from etcd";
     /// The uncompressed size. A segment is closed at 8 MiB, but can grow larger because a revision is never split.
     SEGMENT = 160 * MIB, None, "a segment of the change log";

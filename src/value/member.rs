@@ -137,8 +137,8 @@ impl Membership {
         self.members.iter().filter(|member| member.role == Role::Voter).count()
     }
 
-    /// Returns true if `status` is from a voter that has not yet applied Raft index `due`, the commit index from
-    /// [`KEEPS_UP`] ago. Learners never count as lagging, because no write waits for them.
+    /// Returns true if `status` is from a voter that has not yet applied Raft index `due`. Callers pass the index that
+    /// was committed [`KEEPS_UP`] earlier. Learners never count as lagging, because no write waits for them.
     pub fn lags(&self, status: &Status, due: u64) -> bool {
         let votes = |member: &Member| member.id == status.member_id && member.role == Role::Voter;
         status.raft_applied_index < due && self.members.iter().any(votes)
@@ -147,8 +147,8 @@ impl Membership {
 
 /// How long a voter may take to apply a committed entry before it counts as lagging.
 ///
-/// Once the quorum depends on a lagging voter, every write waits until it catches up. The limit is a duration because
-/// an entry count says little about that wait: 100 small entries arrive at once, but 100 large ones can take minutes
+/// If the quorum needs a lagging voter, every write waits for that voter to catch up. The limit is a duration, because
+/// an entry count says little about the delay. 100 small entries arrive at once, but 100 large entries can take minutes
 /// over a slow connection.
 pub const KEEPS_UP: Duration = Duration::from_secs(2);
 
@@ -224,7 +224,8 @@ pub struct DataHash {
     pub compacted: i64,
 }
 
-/// Describes the problem that a member's status shows, as a phrase to follow its name. Returns `None` if it is healthy.
+/// Describes the problem in a member's status, as a phrase to follow the member's name. Returns `None` if the member is
+/// healthy.
 ///
 /// `leader` is the leader that the other members report. `due` is the Raft index that the member must have applied: see
 /// [`Membership::lags`].
@@ -278,8 +279,8 @@ pub fn can_lose(voters: usize) -> usize {
 
 /// Checks whether it is safe to remove a voter. If not, the error is the number of healthy voters required.
 ///
-/// Removing a healthy voter requires all voters to be healthy. Removing an unhealthy one requires a healthy quorum,
-/// which is then also a quorum of the smaller cluster. The last voter can never be removed.
+/// Removing a healthy voter requires all voters to be healthy. Removing an unhealthy voter requires a quorum of healthy
+/// voters, and those voters are still a quorum after the removal. The last voter can never be removed.
 pub fn removal_needs(voters: usize, healthy: usize, target_is_healthy: bool) -> Result<(), usize> {
     let needs = match voters {
         0 | 1 => 2,
@@ -297,7 +298,7 @@ impl DataHash {
     }
 }
 
-/// The properties of a cluster that are stored in its snapshot.
+/// The cluster settings that a snapshot records.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Contents {
     /// The minor version of the storage format. `None` for etcd 3.5, which does not record it.

@@ -9,10 +9,10 @@ use serde_json::Value;
 
 use super::crash_log;
 
-/// Lines are dropped if they were written more than this long before the last relevant line.
+/// The maximum age of the lines that we keep, measured from the last relevant line of the log.
 const MAX_LINE_AGE: SignedDuration = SignedDuration::from_secs(60);
 
-/// Generic errors that almost any fault can cause, and that therefore say little about it.
+/// Generic errors that say little about a fault, because almost any fault can cause them.
 const VAGUE_ERRORS: [&str; 4] = ["context deadline exceeded", "context canceled", "etcdserver: ", "EOF"];
 
 /// The log fields that identify a peer.
@@ -82,7 +82,7 @@ pub fn lines(log: &str, shown: impl Fn(&str) -> String) -> Vec<Line> {
     let timed: Vec<(Timestamp, &str)> = timed.collect();
     let mut lines: Vec<Line> =
         timed.iter().filter_map(|(at, rest)| parse_json_line(*at, rest, &shown)).collect();
-    // A panic or a usage text takes many lines, and is not JSON.
+    // Panics and usage messages are multi-line plain text, so look for them after the last JSON line.
     let last_json = timed.iter().rposition(|(_, rest)| rest.starts_with('{'));
     let plain = &timed[last_json.map_or(0, |index| index + 1)..];
     let words = plain.iter().map(|(_, rest)| shown(rest)).collect::<Vec<_>>().join("\n");
@@ -107,7 +107,7 @@ fn parse_json_line(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) ->
     }
     let message = entry["msg"].as_str()?.trim();
     let error = entry["error"].as_str().or(entry["environment-variable"].as_str());
-    // This tool's own handshakes come through the loopback interface, and some are meant to be rejected.
+    // Skip connections from the loopback interface. They are this tool's own handshakes, some of which fail on purpose.
     let from = entry["remote-addr"].as_str().unwrap_or_default();
     if from.starts_with("127.0.0.1:") || from.starts_with("[::1]:") || message == "Health check error" {
         return None;
@@ -134,8 +134,8 @@ pub(crate) fn end(log: &str) -> Option<Timestamp> {
     log.lines().next_back()?.split_once(' ')?.0.parse().ok()
 }
 
-/// Returns true if a member is still failing to publish itself to the cluster. etcd retries every few seconds and may
-/// not log a success, so only a recent failure counts.
+/// Returns true if a member is still failing to publish itself to the cluster. etcd retries every few seconds and does
+/// not always log a success, so only a recent failure counts.
 pub(crate) fn is_unpublished(log: &str, now: Timestamp) -> bool {
     let last = log.lines().rfind(|line| line.contains(" local member to cluster through raft"));
     last.filter(|line| line.contains("failed to publish"))

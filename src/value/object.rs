@@ -164,8 +164,8 @@ pub const CONTAINER: &str = "etcd";
 
 /// Finds the etcd container in the list of containers or container statuses at `pointer`.
 ///
-/// It may not come first, because webhooks can inject sidecars. Other tools may name it differently, so we fall back to
-/// matching the image.
+/// The etcd container is not always first, because webhooks can inject sidecars. Other tools can give the container a
+/// different name, so we fall back to matching the image.
 pub fn etcd_container<'a>(body: &'a Value, pointer: &str) -> Option<&'a Value> {
     let all = body.pointer(pointer)?.as_array()?;
     let runs_etcd =

@@ -1,5 +1,5 @@
 //! Reads etcd's options from a container spec. They can be set as arguments, as environment variables or in a shell
-//! script. This tool uses arguments, but older charts use all three.
+//! script. This tool uses arguments, but older charts use all three methods.
 //!
 //! ```text
 //! args:    --data-dir=/var/lib/etcd/data
@@ -53,12 +53,13 @@ pub const LIMITS_ON_ACCESS: [&str; 5] = [
     "peer-crl-file",
 ];
 
-/// Options whose values a plan reads from another tool's StatefulSet. None is secret.
+/// The options that a plan reads from another tool's StatefulSet. Their values are never secret.
 const READ_BY_PLANS: [&str; 5] =
     ["data-dir", "listen-client-urls", "peer-auto-tls", "quota-backend-bytes", "wal-dir"];
 
-/// Returns the names of the environment variables that a plan may read: those that set an option in `READ_BY_PLANS`,
-/// and those that the data directory's path is built from. All other values are redacted before planning.
+/// Returns the names of the environment variables that a plan is allowed to read. A variable qualifies if it sets an
+/// option in `READ_BY_PLANS`, or holds a prefix of the data directory's path. All other values are redacted before
+/// planning.
 pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     let path = data_path(container).unwrap_or_default();
     let variables = container["env"].as_array().into_iter().flatten();
@@ -112,8 +113,8 @@ pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
     path_on_volume(container, volume, &literal_data_path(container)?)
 }
 
-/// Returns a separate WAL directory relative to `volume`. Returns `None` if it is not on that volume or contains the
-/// data directory, because a stack supports neither layout.
+/// Returns the path of a separate WAL directory, relative to `volume`. Returns `None` if the WAL directory is outside
+/// `volume`, or if the data directory is inside the WAL directory. A stack supports neither layout.
 pub(crate) fn log_folder(container: &Value, volume: &str) -> Option<String> {
     let wal_path = separate_log(container).filter(|path| is_literal(path))?;
     let folder = path_on_volume(container, volume, &wal_path)?;
@@ -217,7 +218,8 @@ pub fn runs_etcd_directly(container: &Value) -> bool {
     command_line(container).next().is_some_and(|program| program.rsplit('/').next() == Some("etcd"))
 }
 
-/// Returns true if an `env` entry sets an etcd option, or is referenced as `$(NAME)` and so may be part of one.
+/// Returns true if an `env` entry sets an etcd option. An entry that is referenced as `$(NAME)` also counts, because it
+/// might be part of an option's value.
 pub fn may_set_an_option(container: &Value, variable: &Value) -> bool {
     let name = variable["name"].as_str().unwrap_or_default();
     let values = items(&container["env"]).filter_map(|entry| entry["value"].as_str());

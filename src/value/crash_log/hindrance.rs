@@ -1,8 +1,8 @@
 //! Recognizes operating system errors, such as a full disk, in a member's log.
 //!
 //! etcd wraps these errors in messages that suggest data loss, such as "failed to read WAL, cannot be repaired: no
-//! space left on device". They therefore take precedence over everything else in the log, and a log that contains one
-//! is never proof of data loss.
+//! space left on device". An operating system error therefore takes precedence over the rest of the log, and such a log
+//! never proves data loss.
 
 /// An operating system error that keeps etcd from working.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,8 +38,8 @@ impl Hindrance {
         OS_ERROR_MESSAGES.iter().copied().find(|(message, _)| text.contains(message))
     }
 
-    /// Finds an operating system error in a log line of a running member. Ignores file permission errors, because etcd
-    /// would have exited on those.
+    /// Finds an operating system error in a running member's log line. Ignores file permission errors, because etcd
+    /// would no longer be running if it could not open its files.
     pub(crate) fn lasting(line: &str) -> Option<Hindrance> {
         let (_, hindrance) = Hindrance::in_text(line)?;
         let is_fatal = matches!(hindrance, Hindrance::CertificatesUnreadable | Hindrance::VolumeUnwritable);

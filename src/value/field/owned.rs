@@ -43,7 +43,7 @@ impl Owned {
         Ok(Owned { kind, name, field, manager: manager.to_owned() })
     }
 
-    /// Returns the reason why the stack must own this field, or `None` if another manager may keep it.
+    /// Returns the reason why the stack must own this field, or `None` if it can be left to another manager.
     pub fn needed(&self) -> Option<&'static str> {
         let within = |whole: &str| is_in(&self.field, whole);
         match self.kind {
@@ -56,7 +56,7 @@ impl Owned {
             Kind::StatefulSet if IMMUTABLE_STATEFUL_SET_FIELDS.into_iter().any(within) => {
                 Some("the field is immutable, so the StatefulSet would have to be recreated without it")
             }
-            // The name of a stack's client Service never ends in `-peer`.
+            // This only matches the headless Service, because a client Service's name never ends in `-peer`.
             Kind::Service if self.name.ends_with("-peer") && within("spec.clusterIP") => {
                 Some("the field is immutable, and members need a headless Service to find each other")
             }

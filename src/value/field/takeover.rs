@@ -40,7 +40,7 @@ impl Predecessor {
         }
     }
 
-    /// Returns true if `other` has the same manager and operation, and its fields are a subset of this one's.
+    /// Returns true if `other` has the same manager and operation, and `self` owns every field that `other` owns.
     pub fn covers(&self, other: &Predecessor) -> bool {
         (&self.manager, &self.operation) == (&other.manager, &other.operation)
             && other.fields.iter().all(|field| self.fields.contains(field))
@@ -63,7 +63,7 @@ pub fn others(body: &Value) -> Vec<Predecessor> {
     owners.filter(is_other).map(|owner| Predecessor::of(&owner)).collect()
 }
 
-/// Returns the other managers that own a field of `live` that applying `wanted` would also set.
+/// Returns the predecessors of `live`. These are the other managers that own a field that `wanted` also sets.
 pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
     let owners = owners(live);
     if owners.is_empty() {
@@ -80,8 +80,8 @@ pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
 
 /// Returns true if applying `wanted` sets the field at `path`.
 ///
-/// The label and annotation maps are shared between managers, so only their entries count. A Secret's `data` always
-/// counts: it is missing from `wanted`, but is sent with every apply.
+/// Managers share the label and annotation maps, so an apply sets their entries but not the maps themselves. Every
+/// apply of a Secret sets `data`, even though `wanted` omits it.
 fn is_set_by_apply(path: &Path, wanted: &Value) -> bool {
     let shared = [Path::of(&["metadata", "labels"]), Path::of(&["metadata", "annotations"])];
     let is_value = wanted["kind"] == "Secret" && path.is_within(&Path::of(&["data"]));
@@ -111,8 +111,8 @@ pub fn handed_over(body: &Value, predecessors: &[Predecessor]) -> Value {
     [ours].into_iter().chain(others).collect()
 }
 
-/// Merges two `fieldsV1` trees. An empty node means that the field itself is owned, so a node that gains children needs
-/// a `.` entry to keep that meaning.
+/// Merges two `fieldsV1` trees. An empty node means that the manager owns the field itself. If the merge adds children
+/// to such a node, the node needs a `.` entry to record that ownership.
 fn merge_field_sets(mut merged: Map<String, Value>, other: Map<String, Value>) -> Map<String, Value> {
     for (key, child) in other {
         let existing = merged.remove(&key).and_then(|existing| existing.as_object().cloned());
@@ -133,7 +133,7 @@ fn merge_field_sets(mut merged: Map<String, Value>, other: Map<String, Value>) -
 
 /// Predicts the object after adoption, when our apply has removed the fields that only the predecessors set.
 ///
-/// `forced` is the result of a forced apply, so it contains both our fields and theirs.
+/// `forced` is the result of a forced apply, so it contains both our fields and the predecessors' fields.
 pub fn succeeded(forced: &Value, predecessors: &[Predecessor]) -> Value {
     let owners = owners(forced);
     let (theirs, kept): (Vec<&Owner>, Vec<&Owner>) = owners
@@ -152,7 +152,7 @@ pub fn succeeded(forced: &Value, predecessors: &[Predecessor]) -> Value {
     body
 }
 
-/// Returns the names of the object's annotations that kubectl and Helm use to track it.
+/// Returns the names of the tracking annotations that kubectl and Helm have put on the object.
 pub fn release_annotations(body: &Value) -> Vec<String> {
     let all = body.pointer("/metadata/annotations").and_then(Value::as_object);
     let names = all.into_iter().flatten().map(|(name, _)| name);

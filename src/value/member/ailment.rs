@@ -1,4 +1,4 @@
-//! The reasons why a member can be unhealthy. Make decisions on the variant, and use its text only for output.
+//! The reasons why a member can be unhealthy. Code should match on the variant, and use the text only for output.
 
 use std::fmt;
 
@@ -20,7 +20,7 @@ pub enum Ailment {
     Errors(Vec<String>),
     /// The member belongs to a different cluster. Contains that cluster's ID.
     OtherCluster(Id),
-    /// The member is not the one that etcd lists at its address.
+    /// The member that responds at this address has a different ID than the member list shows.
     OtherMember {
         /// The ID in the member's status.
         reported: Id,
@@ -37,7 +37,7 @@ pub enum Ailment {
     Behind(u64),
     /// The member is unhealthy because its volume holds the data of another member or cluster. Contains a description.
     Mixup(String),
-    /// The member's data differs from that of the others. It still takes part in raft.
+    /// The member's data differs from its peers' data. The member still takes part in Raft.
     Corrupt,
 }
 

@@ -106,7 +106,7 @@ impl Kind {
         if self == Kind::RbacRole { Kind::Role } else { self }.to_string()
     }
 
-    /// Returns true for the kinds that make up a guard, other than ConfigMap. The streamer is also a Deployment.
+    /// Returns true for the kinds of a guard's objects, except ConfigMap. The streamer's Deployment matches too.
     pub(crate) fn is_of_guards(self) -> bool {
         matches!(self, Kind::Deployment | Kind::ServiceAccount | Kind::RbacRole | Kind::RoleBinding)
     }

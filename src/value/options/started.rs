@@ -1,4 +1,4 @@
-//! The options that the members of a cluster created by another tool are actually running with.
+//! The options that members are actually running with, for clusters that another tool created.
 //!
 //! The StatefulSet is not enough: options may come from a ConfigMap, a configuration file or a script, and those may
 //! have changed since etcd started. So we inspect the running member, and turn the result into [a container
@@ -28,13 +28,15 @@ pub struct Started {
     /// because the template may have changed since the pod was created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_mounts: Option<Vec<Value>>,
-    /// The user ID of the process, which the image may have chosen. `None` if it was not read. It is never stored.
+    /// The user ID of the etcd process, or `None` if it was not read. The ID can come from the image instead of the pod
+    /// spec. This field is not serialized.
     #[serde(skip)]
     pub user: Option<i64>,
 }
 
 impl Started {
-    /// Returns a copy of the container `declared` that runs etcd directly, with each option as an environment variable.
+    /// Returns a rewritten copy of the container `declared`. The copy runs etcd directly, and sets each option through
+    /// an environment variable.
     pub fn container(&self, declared: &Value) -> Value {
         let options = self.options.iter().map(|(name, value)| (variable_name(name), value.clone()));
         let known: BTreeMap<String, String> = options.chain(self.variables.clone()).collect();
@@ -121,8 +123,8 @@ pub struct Refusal {
     pub help: String,
 }
 
-/// Returns the reasons to refuse adoption because running members' options are unknown. Pods with the same kind of
-/// problem share one `Refusal`.
+/// Returns a `Refusal` for the running members whose options are unknown, since they block adoption. Pods with the same
+/// kind of problem share one `Refusal`.
 pub fn unseen(namespace: &str, starts: &Starts) -> Vec<Refusal> {
     let mut kinds: Vec<(&Unseen, Vec<&str>)> = Vec::new();
     for (pod, why) in starts.iter().filter_map(|(pod, start)| Some((pod, start.as_ref().err()?))) {
