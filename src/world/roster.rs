@@ -1,8 +1,8 @@
 //! Collects everything that is known about each member of a stack.
 //!
-//! Kubernetes provides a member's pod and PVC, etcd its member list entry and status, and the journal what earlier
-//! runs verified. This module joins them for the planner and for `status`. `diagnosis` works out what is wrong with
-//! a member.
+//! Kubernetes provides a member's pod and PVC. etcd provides its member list entry and status. The journal records what
+//! earlier runs verified. This module combines the three sources for the planner and for `status`. `diagnosis` works
+//! out what is wrong with a member.
 //!
 //! A member *responds* if it has returned its status to this tool. An *unknown member* is in etcd's member list,
 //! but its address matches none of this stack's pods.
@@ -49,7 +49,8 @@ pub struct Known<'a> {
     pub status: Option<&'a Result<Status, String>>,
     /// The member's pod.
     pub pod: Option<&'a Pod>,
-    /// Why the API server refuses to create the member's pod, if the StatefulSet wants that pod and it is missing.
+    /// Why the API server refuses to create the member's pod. Only set if the pod is missing and the StatefulSet wants
+    /// it.
     pub refusal: Option<&'a str>,
     /// The node of the member's pod. `None` if there is no scheduled pod, or the node was not found.
     pub node: Option<&'a Node>,
@@ -138,7 +139,8 @@ impl<'a> Roster<'a> {
         listed.filter(|member| self.with_id(member.id).is_none())
     }
 
-    /// If a member's peer URL no longer matches its pod, finds its member list entry by the ID in the journal.
+    /// Finds the member list entry of a member whose peer URL no longer matches its pod. Looks the entry up by the
+    /// member ID in the journal.
     pub(crate) fn moved(&self, known: &Known<'_>) -> Option<&'a Member> {
         self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
     }
@@ -159,8 +161,8 @@ impl<'a> Roster<'a> {
         self.reading.is_some_and(|reading| reading.linearizable)
     }
 
-    /// Whether the cluster has a quorum even though too few voters respond to form one. If so, at least one
-    /// unresponsive voter is still voting.
+    /// Whether the cluster has a quorum even though fewer than a quorum of voters respond to this tool. If so, at least
+    /// one unresponsive voter is still voting.
     pub(crate) fn relies_on_silent_voters(&self) -> bool {
         self.reading.is_some_and(|reading| {
             reading.linearizable && links::answering(reading).count() < quorum(self.voters())
@@ -172,8 +174,8 @@ impl<'a> Roster<'a> {
         self.members().any(|known| known.answer().is_some())
     }
 
-    /// Whether some member appears to serve clients even though this tool could not query any. Such a cluster must
-    /// not be treated as down, because the fault may be in our own connection.
+    /// Whether some member appears to serve clients even though this tool could not query any member. Such a cluster
+    /// must not be treated as down, because the fault may be in our own connection.
     pub fn serves_unseen(&self) -> bool {
         let serves =
             |known: &Known<'_>| known.seems_to_serve() && known.pod.is_some_and(|pod| !pod.terminating);
@@ -195,7 +197,8 @@ impl<'a> Roster<'a> {
     /// Describes what is wrong with a member, as a phrase to put after its name. If the member has the wrong
     /// volume, reports that instead of the symptom.
     ///
-    /// Returns `None` if the member is healthy, but also if etcd does not list it or the list was not read.
+    /// Returns `None` if the member is healthy. Also returns `None` if etcd does not list the member, or the member
+    /// list was not read.
     pub fn complaint(&self, known: &Known<'_>) -> Option<String> {
         self.ailment(known).as_ref().map(Ailment::to_string)
     }

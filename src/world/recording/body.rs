@@ -18,8 +18,8 @@ pub fn without_volatile_fields(object: &Object) -> Value {
     for field in ["resourceVersion", "creationTimestamp", "selfLink"] {
         metadata.remove(field);
     }
-    // The generation changes with every spec update. We only need a StatefulSet's, to tell whether its controller
-    // has seen the latest update.
+    // The generation changes with every spec update. We only keep a StatefulSet's generation, which tells us whether
+    // the controller has seen the latest update.
     if object.key.kind != Kind::StatefulSet {
         metadata.remove("generation");
     }

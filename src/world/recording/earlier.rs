@@ -7,8 +7,8 @@
 //! signed_by_authority: true        ->  signed_by: the key of that CA
 //! ```
 //!
-//! It did not record key hashes, so we substitute the certificate's hash. That is safe because plans only compare
-//! key hashes with each other, and each CA had only one certificate at the time.
+//! The first release did not record key hashes, so we substitute the certificate's hash. That is safe because plans
+//! only compare key hashes with each other, and each CA had only one certificate at the time.
 
 use jiff::Timestamp;
 use serde::Deserialize;

@@ -62,8 +62,8 @@ struct Finished {
 }
 
 impl Past {
-    /// Extracts the part of the journal to record. The last run's snapshot is only included if `has_snapshot`
-    /// says that it is on this machine.
+    /// Extracts the part of the journal to record. The last run's snapshot is only included if `has_snapshot` says that
+    /// the file is on this machine.
     pub fn of(journal: &Journal, has_snapshot: bool) -> Past {
         // No `..` here, so that adding a journal field forces a decision on whether to record it.
         let Journal {

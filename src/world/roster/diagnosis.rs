@@ -1,8 +1,8 @@
 //! Works out what is wrong with one member, and defines how much evidence each decision requires.
 //!
-//! The thresholds differ on purpose: the guard needs stronger evidence to delete a PVC than we need to suggest that
-//! to the user. `src/world/roster/diagnosis/table.txt` lists the result for each combination of evidence. The pod, the PVC and
-//! the etcd status are read at different times, so any combination of their states can occur.
+//! The thresholds differ on purpose. Letting the guard delete a PVC takes stronger evidence than advising the user to
+//! delete it. `src/world/roster/diagnosis/table.txt` lists the result for each combination of evidence. The pod, the
+//! PVC and the etcd status are read at different times, so any combination of their states can occur.
 //!
 //! Terms:
 //!
@@ -45,7 +45,8 @@ pub struct Diagnosis<'a> {
     cannot_grow: bool,
     /// The name of the member's volume, if it is pinned to a node that no longer exists.
     volume_without_node: Option<&'a str>,
-    /// Whether the member keeps its data in the pod, and the pod was recreated after the journal recorded it.
+    /// Whether the member keeps its data in the pod, and the pod was recreated after the member was recorded in the
+    /// journal.
     is_new_pod: bool,
     /// The data loss that etcd reported when it crashed. `None` if the log also shows an operating system error,
     /// because the data may then be intact but unreadable.
@@ -158,15 +159,15 @@ impl Known<'_> {
         self.diagnosis.mixup.as_ref()
     }
 
-    /// Returns the volume mixup that caused the member to stop, if any. Either the user stopped the member by
-    /// setting a pod image that names the mixup, or etcd exited because it found none of its own data.
+    /// Returns the volume mixup that caused the member to stop, if any. There are two cases. The user stopped the
+    /// member with an image tag that describes the mixup, or etcd exited because it found none of its own data.
     pub(crate) fn stopped_for(&self) -> Option<Mixup> {
         let detected_by_etcd = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
         detected_by_etcd.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
     }
 
-    /// Whether a recorded member is down and its volume could belong to someone else. A newly provisioned volume
-    /// cannot, and is recognised by its name, which ends in the new PVC's UID.
+    /// Whether a recorded member is down and might have the volume of another member or cluster. Returns `false` for a
+    /// newly provisioned volume, which we recognise because its name ends in the new PVC's UID.
     fn may_have_wrong_volume(&self) -> bool {
         self.claim.zip(self.record).is_some_and(|(claim, record)| {
             let is_new = claim.uid != record.claim_uid
@@ -180,14 +181,14 @@ impl Known<'_> {
         matches!(self.mixup(), Some(Mixup::Foreign(_)))
     }
 
-    /// Whether the pod is Ready, unless the member was stopped for having the wrong volume or never opened its
-    /// client port.
+    /// Whether the member appears to serve clients, because its pod is Ready. Returns `false` if the member was stopped
+    /// for having the wrong volume, or never opened its client port.
     pub(crate) fn seems_to_serve(&self) -> bool {
         self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none() && !self.is_only_ready()
     }
 
-    /// Whether the pod is Ready even though the member is unresponsive and its log shows that it has not opened its
-    /// client port.
+    /// Whether the pod's Ready status is misleading. The member is unresponsive, and its log shows that it has not
+    /// opened its client port.
     pub(crate) fn is_only_ready(&self) -> bool {
         self.answer().is_none() && self.shown_cause() == Some(&Cause::Unpublished)
     }
@@ -217,8 +218,8 @@ impl Known<'_> {
 impl Known<'_> {
     /// Returns proof that the member's data is lost, which lets the guard replace the member without asking.
     ///
-    /// Always returns `None` if the member may be running, or if it has the wrong volume, since its data may then
-    /// be intact on another volume.
+    /// Always returns `None` if the member might be running. Also returns `None` if the member has the wrong volume,
+    /// because its own data might be intact on another volume.
     pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
         let is_down = self.answer().is_none() && !self.votes_unseen() && self.mixup().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
@@ -233,7 +234,7 @@ impl Known<'_> {
         }
     }
 
-    /// If etcd's last crash message reports lost data, returns an explanation of it. This applies even if the
+    /// If etcd's last crash message reports lost data, returns an explanation of that message. It does so even if the
     /// process was then killed or now responds again. Removal from the cluster does not count as lost data.
     pub(crate) fn logged_loss(&self) -> Option<&'static str> {
         self.diagnosis.loss.filter(|loss| *loss != Loss::RemovedFromCluster)?;
@@ -295,7 +296,7 @@ impl Known<'_> {
     }
 }
 
-/// Checking that the member could restart from its PVC. A member can keep running even though it could not.
+/// Checking that the member could restart from its PVC. A PVC problem does not always stop a running member.
 impl Known<'_> {
     /// Returns what is wrong with the PVC that the journal records for this member. `apply` does not restart a
     /// member with such a problem, because it might not start again.
@@ -308,9 +309,9 @@ impl Known<'_> {
         self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
     }
 
-    /// Returns a PVC problem that could keep the member from starting when `destroy` restarts its pod to disconnect
-    /// clients. Unlike `lost_claim`, this also reports a PVC that is unreadable or was recorded for a former
-    /// member.
+    /// Returns a PVC problem that could keep the member from starting again. `destroy` checks this before it restarts
+    /// the pod to disconnect clients. Unlike `lost_claim`, this also reports a PVC that is unreadable or was recorded
+    /// for a former member.
     pub(crate) fn doubt_before_last_restart(&self) -> Option<Doubt> {
         self.diagnosis.doubt.filter(|doubt| self.pod.is_some() && *doubt != Doubt::Unrecorded)
     }
@@ -357,8 +358,8 @@ impl Known<'_> {
     /// Whether the member might be serving clients even if this tool cannot reach it. While this is true of any
     /// member, an apparent loss of quorum is not treated as real.
     ///
-    /// A pod that is not Ready does not count if we could read its log. That proves that its kubelet is working, so
-    /// the pod's status is up to date.
+    /// A pod that is not Ready does not count if we could read its log. A readable log proves that the kubelet is
+    /// working, so the pod's status is up to date.
     pub(crate) fn may_serve_unseen(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
         let may_run_unseen = match self.sign_of_life() {
@@ -374,8 +375,8 @@ impl Known<'_> {
         if self.answer().is_none() { self.silent_node() } else { None }
     }
 
-    /// Whether the other voters still hear from an unresponsive member whose node is NotReady or whose volume no
-    /// node can reach.
+    /// Whether the member is unresponsive, but the other voters still hear from it. Only applies if the member's node
+    /// is NotReady, or no node can reach its volume.
     pub(crate) fn votes_unseen(&self) -> bool {
         self.sign_of_life() == SignOfLife::VotesUnseen
     }
@@ -419,16 +420,16 @@ impl Known<'_> {
         self.refusal.is_some() && !self.claim_is_terminating()
     }
 
-    /// Returns the finalizers that we advise the user to remove: those that block the deletion of an unresponsive
-    /// member's pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the list.
+    /// Returns the finalizers that we advise the user to remove. They block the deletion of an unresponsive member's
+    /// pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the member list.
     pub(crate) fn hold_to_lift(&self, has_quorum: bool) -> Option<Hold> {
         let pod = if self.answer().is_none() { self.pod } else { None };
         let claim = if has_quorum && self.listed.is_none() { self.claim } else { None };
         Hold::on_deletion(pod, claim).next()
     }
 
-    /// Describes a finalizer that blocks the deletion of the member's pod or PVC or, failing that, the API server's
-    /// reason for rejecting its pod.
+    /// Describes a finalizer that blocks the deletion of the member's pod or PVC. If there is no such finalizer,
+    /// describes why the API server rejects the member's pod.
     pub(crate) fn held_up(&self) -> Option<String> {
         let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))

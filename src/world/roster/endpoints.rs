@@ -126,8 +126,8 @@ impl<'a> Roster<'a> {
     }
 }
 
-/// Returns the ready endpoints of the client or peer Service, or `None` if EndpointSlices were not read. For the
-/// client Service, skips slices that lack its named port, as kube-proxy does.
+/// Returns the ready endpoints of the client or peer Service, or `None` if EndpointSlices were not read. For the client
+/// Service, skips slices that have no port with the client port's name. kube-proxy skips them too.
 fn endpoints_from_slices<'a>(names: &Names, live: &'a Live, side: Side) -> Option<Vec<Endpoint<'a>>> {
     let service = if side == Side::Client { names.client_service() } else { names.peer_service() };
     let ports =

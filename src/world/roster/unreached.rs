@@ -1,7 +1,7 @@
 //! Distinguishes a member that is down from one that we merely cannot reach.
 //!
-//! This tool connects to members through port-forwards, and the guard through the pod network. If only one of the
-//! two gets no response, its network path is probably at fault.
+//! This tool connects to members through port-forwards, and the guard through the pod network. If a member responds on
+//! only one of these network paths, the other path is probably at fault.
 //!
 //! For example, on an overloaded machine this tool's connections to all five members time out while their pods are
 //! Ready. The cluster's health is then unknown. If instead `orders-1` responds to this tool but not to the guard,
@@ -33,7 +33,8 @@ impl Known<'_> {
 
 impl Roster<'_> {
     /// Whether too few voters respond to assess the cluster, although all voters otherwise look healthy. If the
-    /// rest were really down, the responding voters would report having no leader after an election timeout.
+    /// unresponsive voters were really down, the responding voters would report having no leader after an election
+    /// timeout.
     pub(crate) fn is_out_of_reach(&self) -> bool {
         let Some(reading) = self.reading else { return false };
         let mut unresponsive = self.members().filter(|known| known.is_voter() && known.answer().is_none());

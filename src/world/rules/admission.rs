@@ -1,7 +1,7 @@
 //! Checks whether the API server would admit a member's replacement pod. If not, deleting the current pod would
 //! leave the member down.
 //!
-//! The replacement is dry-run while the current pod still exists, so some rejections can be ignored.
+//! The dry run of the replacement pod happens while the current pod still exists, so some rejections can be ignored.
 //!
 //! For example, a ResourceQuota allows 3 pods and 3 exist, so the dry run is rejected. The replacement still counts
 //! as admitted, because deleting the current pod makes room for it. If 4 pods exist, it counts as rejected.

@@ -1,11 +1,11 @@
 //! Finds out why a member is not serving, from its Events, its log, and what its peers logged about it.
 //!
-//! A cause is certain if etcd or the kubelet reports it directly, and only likely if we infer it from symptoms.
-//! Without evidence, no cause is reported.
+//! A cause is certain if etcd or the kubelet reports it directly, but is only called *likely* if we infer it from
+//! symptoms. Without evidence, no cause is reported.
 //!
-//! For example, five seconds ago `orders-1` logged `dial tcp 10.0.0.7:2380: i/o timeout`, and a running pod has
-//! that address. A network failure between the two is then likely. If no running pod has the address, the line is
-//! ignored, because the peer may simply be down.
+//! For example, five seconds ago `orders-1` logged `dial tcp 10.0.0.7:2380: i/o timeout`, and a running pod has that
+//! address. A network failure between `orders-1` and that pod is then likely. If no running pod has the address, the
+//! line is ignored, because the peer may simply be down.
 
 use std::{fmt, net::SocketAddr};
 
@@ -20,7 +20,8 @@ use crate::{
     world::observed::{Evidence, Pod},
 };
 
-/// A running member repeats a network error every five seconds, so an error older than this has been resolved.
+/// The age at which a logged network error counts as resolved. A running member logs an ongoing error every five
+/// seconds.
 const MAX_ERROR_AGE: SignedDuration = SignedDuration::from_secs(12);
 
 /// How long DNS and NetworkPolicies may take to catch up with a new pod.
@@ -169,15 +170,16 @@ pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> 
         })
         .or_else(logged_fault)
         .or_else(|| evidence.log.iter().flatten().find_map(exit_cause))
-        // Check TLS first: a member that its peers reject also fails to publish itself to the cluster.
+        // Check TLS first. If peers reject a member's TLS handshake, the member also fails to publish itself to the
+        // cluster.
         .or_else(|| link.clone().filter(|link| matches!(link, Cause::Link(Link::Tls, _))))
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
         .or(link)
         .or_else(|| when(current().any(|line| line.text.starts_with("slow fdatasync")), Cause::SlowDisk))
 }
 
-/// Returns the logged peer connection failure that reached the latest stage (DNS, then TCP, then TLS). Reaching a
-/// stage proves that the earlier stages work, even if they failed before.
+/// Among the logged peer connection failures, returns the one that got furthest. The stages are DNS, TCP and TLS.
+/// Reaching a stage proves that the earlier stages work, even if they failed before.
 fn furthest_connection_failure<'a>(lines: impl Iterator<Item = &'a Line>, pods: &[&Pod]) -> Option<Cause> {
     let failures = lines.filter_map(|line| Some((failed_connection_stage(line, pods)?, line)));
     failures.max_by_key(|(link, line)| (*link, line.at)).map(|(link, line)| Cause::Link(link, line.clone()))
@@ -234,8 +236,8 @@ fn join_failure_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<
     Some(furthest_connection_failure(evidence.log.iter().flatten(), pods).unwrap_or(Cause::Unanswered))
 }
 
-/// Whether the error shows that a connection to a running pod was neither accepted nor refused. The kernel does one
-/// or the other even if the process hangs, so the network must be at fault.
+/// Whether the error shows that a connection to a running pod was neither accepted nor refused. The kernel accepts or
+/// refuses a connection even if the process hangs, so the network must be at fault.
 fn is_dropped_by_network(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
@@ -248,8 +250,8 @@ fn is_dropped_by_network(text: &str, pods: &[&Pod]) -> bool {
             .any(|error| dialled.ends_with(error))
 }
 
-/// If the log line shows a DNS lookup of a member outside the namespace of `peer_url`, returns the namespace that
-/// was looked up. Both host names have the form `MEMBER.SERVICE.NAMESPACE.svc`.
+/// If the log line shows a DNS lookup of a member in another namespace, returns that namespace. The member's own
+/// namespace is taken from `peer_url`. Both host names have the form `MEMBER.SERVICE.NAMESPACE.svc`.
 fn foreign_namespace_in_lookup(text: &str, peer_url: &str) -> Option<String> {
     let mut parts = peer_url.split('.').skip(1);
     let service = parts.next()?;

@@ -1,5 +1,5 @@
-//! Checks that the certificates in the Secrets would work for a member that starts now. A running member does not
-//! prove that, because it may have loaded older certificates.
+//! Checks that the certificates in the Secrets would work for a member that starts now. Running members are no proof,
+//! because they might have loaded older certificates.
 //!
 //! A `Flaw` is a problem within one Secret. A `Misfit` is a trust mismatch between the members' server Secret and
 //! the operator Secret, which holds this tool's client certificate.
@@ -58,7 +58,7 @@ impl fmt::Display for Flaw {
 /// A Secret's identity and its parsed contents.
 pub type Held<'a> = (&'a ObjectKey, &'a SecretFacts);
 
-/// A trust mismatch: the certificate in one Secret is not signed by any CA in the other.
+/// A trust mismatch: the certificate in one Secret is not signed by any CA in the other Secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Misfit {
     /// The Secret whose certificate is refused.

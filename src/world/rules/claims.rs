@@ -1,4 +1,5 @@
-//! Checks whether a PVC holds a member's data. Its name is not enough, because a PVC can be deleted and recreated.
+//! Checks whether a PVC holds a member's data. The PVC's name is not enough, because a PVC can be deleted and
+//! recreated.
 //!
 //! We compare the PVC's UID with the journal, and look for the cluster ID in its annotations.
 //!
@@ -13,7 +14,7 @@ use crate::{
     world::observed::{Claim, journal::RecordedMember},
 };
 
-/// Why a PVC may not hold its member's data. Displays as a phrase to put after the PVC's name.
+/// Why a PVC might not hold its member's data. Displays as a phrase to put after the PVC's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum Doubt {
     /// The PVC does not exist.
@@ -34,7 +35,7 @@ pub enum Doubt {
     Unrecorded,
 }
 
-/// Returns why the PVC may not hold the member's data, or `None` if it can be trusted.
+/// Returns why the PVC might not hold the member's data, or `None` if it can be trusted.
 ///
 /// A trusted PVC is not being deleted and has the recorded UID. If the member has no record, the PVC must be
 /// annotated with the ID `cluster` instead.

@@ -78,7 +78,7 @@ pub struct TooFew {
     pub voters: usize,
     /// The change that is refused, such as "restarting orders-0".
     pub change: String,
-    /// How many healthy voters the change needs; more than `voters` if it can never be done.
+    /// How many healthy voters the change needs; this exceeds `voters` if the change is never possible.
     pub needs: usize,
 }
 
@@ -121,8 +121,9 @@ impl Health {
         self.voters.iter().filter_map(Voter::complains).collect()
     }
 
-    /// Returns an error if too few voters are healthy to meet the precondition. Returns `None` if it is met, is not
-    /// about health, or needs a `target` and has none. `forbidding` checks the alarms separately.
+    /// Returns an error if too few voters are healthy to meet the precondition. Returns `None` if the precondition is
+    /// met or is not about health. Also returns `None` if the precondition is about one voter, but `target` returns no
+    /// voter. `forbidding` checks the alarms separately.
     pub fn too_few(&self, precondition: &Precondition) -> Option<TooFew> {
         let healthy = self.healthy();
         let voters = self.voters.len();

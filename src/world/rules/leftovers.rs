@@ -1,5 +1,5 @@
-//! Detects state left by an earlier run or a snapshot that the planner cannot see. The executor cleans it up during
-//! the step that it would otherwise block.
+//! Detects leftover state that the planner cannot see. Such state comes from an earlier run or from a snapshot. If it
+//! would block a step, the executor cleans it up during that step.
 //!
 //! For example, a restore is interrupted and then abandoned. Its pod may still mount the volume that `orders-0`
 //! needs in order to start.
@@ -23,9 +23,9 @@ pub fn abandons_restore(journal: &Journal, steps: &[Step]) -> bool {
 /// Whether the member runs etcd 3.5, which does not report a downgrade in progress. If all voters run 3.5, any
 /// downgrade to 3.5 is complete, and we cancel it before adding a member.
 ///
-/// Such a downgrade may have been restored from a snapshot, or may have been waiting for a member that has since
-/// been removed. In the second case etcd finishes it a few seconds later, but a member added in the meantime cannot
-/// start, which stalls the downgrade again.
+/// A complete downgrade can still be enabled for two reasons. It was restored from a snapshot, or it was waiting for a
+/// member that has since been removed. In the second case, etcd finishes the downgrade a few seconds later. But a
+/// member added in those seconds cannot start, and stalls the downgrade again.
 pub fn hides_downgrade(status: &Status) -> bool {
     minor_of(&status.version) == "3.5"
 }

@@ -25,8 +25,8 @@ use crate::{
 pub struct Gap {
     /// The names of the two voters. The first one reported the failure.
     pub ends: [String; 2],
-    /// Whether the failure is confirmed: both voters report it, it has left one of them without a leader, or the
-    /// first voter has never managed to dial any peer.
+    /// Whether the failure is confirmed. Any of these confirms it: both voters report the failure, the failure has left
+    /// one voter without a leader, or the first voter has never managed to dial a peer.
     pub is_cut: bool,
     /// Whether only the second voter can open a connection.
     pub is_one_way: bool,
@@ -58,8 +58,8 @@ impl fmt::Display for Gap {
     }
 }
 
-/// Returns the connection failures reported between responding voters. A follower is evidently connected to its
-/// leader, so reports about such a pair are ignored, unless one of the two cannot dial any peer.
+/// Returns the connection failures reported between responding voters. Reports about a follower and its leader are
+/// ignored, because those two are evidently connected. The exception is when either voter cannot dial any peer.
 pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
     let voters: Vec<(&String, &Status)> = answering(reading).collect();
     let pairs = voters
@@ -105,13 +105,13 @@ pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Statu
     })
 }
 
-/// Returns the connection failure between two voters, with a voter that reports it listed first. Returns `None` if
-/// neither reports a failure, or if they are leader and follower and both can dial.
+/// Returns the connection failure between two voters. The reporting voter comes first in `ends`. Returns `None` if
+/// neither voter reports a failure. Also returns `None` for a leader and its follower, if both can dial.
 fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
-    // A member that cannot dial still has a leader, because the others dial it. Two such members could not connect
-    // to each other.
+    // A member that cannot dial still has a leader, because the others dial it. This is still a fault, because two
+    // members that cannot dial could not connect to each other.
     let cannot_dial = |(name, status): (&String, &Status)| {
         status.leader != Id(0) && vitals(name).is_some_and(|vitals| vitals.dials_nobody)
     };
@@ -124,7 +124,8 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
         vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
     };
     let [first, second] = if reports_disconnected(first, second) { [first, second] } else { [second, first] };
-    // Having no leader confirms the failure if the peer is the leader, or has no leader either.
+    // A voter without a leader confirms the failure in two cases: the peer is the leader, or the peer has no leader
+    // either.
     let is_leaderless_because_of = |voter: &Status, peer: &Status| {
         voter.leader == Id(0) && (peer.leader == Id(0) || follows(peer, peer))
     };
@@ -142,8 +143,8 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
     })
 }
 
-/// Returns how many of the `healthy` voters can fail, in the worst case, while some remaining voter can still reach
-/// a quorum and become leader. `voters` includes the unhealthy voters.
+/// Returns how many of the `healthy` voters the cluster can lose in the worst case. The cluster survives if a remaining
+/// voter can reach a quorum, and so become leader. `voters` includes the unhealthy voters.
 pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     let reaches = |voter: &str, peer: &str| {
         voter == peer || !cuts.iter().any(|cut| cut.touches(voter) && cut.touches(peer))

@@ -15,10 +15,11 @@ pub enum Outage {
     Possible,
 }
 
-/// Infers an outage from the point at which a run stopped. Returns `None` if there is none, or if it is intended.
+/// Infers an outage from the point at which a run stopped. Returns `None` if there is no outage, or if the outage is
+/// the plan's goal.
 ///
-/// The first `done` steps have finished. `acted` counts the finished actions of the next step, and is `None` if
-/// none has started. `replaces` is true if the plan restores data over an existing cluster.
+/// The first `done` steps have finished. `acted` counts the finished actions of the next step, and is `None` if no
+/// action of that step has started. `replaces` is true if the plan restores data over an existing cluster.
 pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool) -> Option<Outage> {
     let stops = |step: &Step| step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. }));
     let starts = |step: &Step| {

@@ -1,7 +1,7 @@
 //! Works out which nodes can use a PVC's volume.
 //!
-//! For example, the volume of `data-orders-2` is a local disk pinned to `node-c`. As long as `node-c` exists, even
-//! if it is NotReady, the data may come back. Once `node-c` is deleted and no other node matches, the guard may
+//! For example, the volume of `data-orders-2` is a local disk pinned to `node-c`. As long as `node-c` exists, even if
+//! it is NotReady, the data may come back. Once `node-c` is deleted and no other node matches, the guard is allowed to
 //! treat the data as lost.
 
 use serde_json::Value;

@@ -76,8 +76,8 @@ fn may_match_client(peer: &Value, is_local: bool, client: Client<'_>) -> bool {
     peer["ipBlock"].is_object() || is_in_namespace && is_pod
 }
 
-/// Whether a selector could match the namespace `name`. If its `labels` are unknown, a selector that uses any label
-/// other than the name counts as a match.
+/// Whether a selector could match the namespace `name`. If the namespace's `labels` are unknown, only the name label
+/// can be checked. A selector that uses any other label then counts as a match.
 pub fn may_select_namespace(selector: &Value, name: &str, labels: Option<&Value>) -> bool {
     match labels {
         Some(labels) => selects_labels(selector, labels),

@@ -31,7 +31,7 @@ pub(crate) use next::{Next, Task};
 
 pub use crate::value::transfer::DAMAGED;
 
-/// The error to report when the version of this tool in the pod does not recognise its arguments.
+/// The error to report when the pod runs an older release of this tool, which rejects the arguments that we pass.
 pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release";
 
 /// The progress of a pod that saves, verifies or restores a snapshot.
@@ -53,8 +53,8 @@ pub enum Progress {
     Done,
     /// The pod has failed, for this reason.
     Failed(String),
-    /// The pod was evicted, deleted, out of disk or unable to receive, so the snapshot may be fine. The text is a
-    /// phrase to put after the pod's name.
+    /// The pod was evicted or deleted, ran out of disk space, or could not receive the snapshot. The snapshot itself
+    /// might be fine. The text is a phrase to put after the pod's name.
     Evicted(String),
 }
 
@@ -127,7 +127,7 @@ pub fn progress(pod: &Object) -> Progress {
     }
 }
 
-/// Whether a pod `left` by an earlier run can be reused instead of creating `wanted`.
+/// Whether the pod `left`, which an earlier run created, can be reused instead of creating the pod `wanted`.
 ///
 /// Both pods must have the same restore arguments and the same value for `label`, which identifies the snapshot.
 /// The existing pod must be working or finished, and must not be terminating or waiting for an upload.
@@ -210,7 +210,7 @@ fn describe_eviction(pod: &Object) -> Option<String> {
 }
 
 /// Returns the pod's progress if its `fetch` or `save` container has failed. Only the exit code `DAMAGED` counts as
-/// `Failed`, because after any other failure we may still get the snapshot by another route.
+/// `Failed`. After any other failure, we might still get the snapshot by another route.
 fn download_failure(container: &Value) -> Option<Progress> {
     let failed = || match (exit_code(container).filter(|code| *code != 0)?, classify_failure(container)) {
         (code, Progress::Failed(why)) if code != i64::from(DAMAGED) => Some(Progress::NeedsHelp(why)),

@@ -11,8 +11,8 @@ use crate::value::member::{Alarm, Id, Status};
 pub(crate) struct Candidate {
     pub ordinal: usize,
     pub name: String,
-    /// The voter's status, or an error message that starts with its name. `backup` queries the whole cluster, so it
-    /// also passes an error for a member that lags, reports errors or follows a different leader.
+    /// The voter's status, or an error message that starts with the voter's name. `backup` queries the whole cluster,
+    /// so it also passes an error for a member that lags, reports errors or follows a different leader.
     pub status: Result<Status, String>,
 }
 
@@ -53,8 +53,8 @@ pub(crate) fn senders(
     if serving.is_empty() { Err(complaints) } else { Ok(serving.iter().map(|sender| sender.0).collect()) }
 }
 
-/// Given the data saved from each surviving member after a loss of quorum, picks the data with the highest applied
-/// raft index. The first entry wins a tie.
+/// Picks the data with the highest applied raft index. `saved` has one entry for each member that survived a loss of
+/// quorum. The first entry wins a tie.
 pub fn newest<T>(saved: Vec<(Status, T)>) -> Option<T> {
     let newest = saved.into_iter().rev().max_by_key(|(status, _)| status.raft_applied_index);
     newest.map(|(_, saved)| saved)
@@ -69,8 +69,8 @@ pub enum Wanting {
     Older(i64),
 }
 
-/// Returns why a recovery must not use the members' data, or `None` if it may. `best` is the highest revision found
-/// on any member or volume, and `snapshot` is the revision of the cluster's newest snapshot.
+/// Returns why a recovery must not use the members' data, or `None` if the data can be used. `best` is the highest
+/// revision found on any member or volume, and `snapshot` is the revision of the cluster's newest snapshot.
 pub fn wanting(best: Option<i64>, snapshot: Option<i64>) -> Option<Wanting> {
     match best {
         None => Some(Wanting::Nothing),

@@ -106,7 +106,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
 }
 
 /// Returns a problem if the endpoints do not reach each member of `cluster` exactly once. An unresponsive endpoint
-/// could be any member, so it is assumed to be correct.
+/// could be any member, so we assume that it reaches the right member.
 pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     let responds = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let unresponsive = source.endpoints.len() - source.statuses().count();
@@ -148,18 +148,18 @@ fn missing_endpoint_help(source: &SourceReading) -> String {
         return format!("member {id} has never started: start it, or run `etcdctl member remove {id}`");
     }
     let urls: BTreeSet<&str> = source.client_urls.values().map(String::as_str).collect();
-    // Members that advertise the same URL, such as `http://localhost:2379`, cannot be told apart by it.
+    // The advertised URLs are of no use if several members share one, such as `http://localhost:2379`.
     if urls.len() < source.members.len() {
         return format!("in ETCDCTL_ENDPOINTS, {NO_SERVICE}");
     }
     format!("{NO_SERVICE}. Run `export ETCDCTL_ENDPOINTS={}`", quoted(&Vec::from_iter(urls).join(",")))
 }
 
-/// Whether the etcd that responds at an endpoint after a move still belongs to the source `cluster`. The address
-/// may now route to another cluster, such as the stack. Returns `None` if the response is inconclusive.
+/// After a move, checks whether a source endpoint still reaches a member of the source `cluster`. The address may now
+/// route to another cluster, such as the stack. Returns `None` if the response is inconclusive.
 ///
-/// If the response has no cluster ID, we look for its member ID in `read`, which is the status that this run read
-/// from the source before it stopped.
+/// If the response has no cluster ID, we look for its member ID in `read`. That is the source's status, which this run
+/// read before the source stopped.
 pub(crate) fn is_old_member(answerer: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
     if let Some(id) = answerer.cluster_id {
         return Some(id == cluster);

@@ -1,7 +1,7 @@
 //! Works out how to safely stop a pod that another tool created.
 //!
 //! Such a pod may have a `preStop` hook that removes its member from the cluster, even on an ordinary restart. We
-//! *disarm* the hook first, by running a script that breaks something that the hook depends on.
+//! *disarm* the hook first, by running a script that breaks one of the hook's dependencies.
 //!
 //! For example, a hook that runs `etcdctl member remove` is disarmed by wrapping `etcdctl` in that container with a
 //! script that refuses `member` commands.

@@ -97,8 +97,8 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
 }
 
 impl Stop {
-    /// Whether an obstacle should block this stop. It should not if the whole cluster is shutting down permanently
-    /// or hibernating.
+    /// Whether obstacles block this stop. Returns `false` if the whole cluster is hibernating or shutting down
+    /// permanently.
     pub fn is_binding(&self) -> bool {
         self.returns || self.others_serve
     }

@@ -22,8 +22,8 @@
 //! 3. While B has no backup, the snapshot at 100 is chosen. Recommending 200 would bring the mistake back.
 //! 4. Once B has a backup, that backup is chosen.
 //!
-//! If B had instead started empty, with no `Choice`, and had a snapshot at revision 300, that snapshot would not
-//! contain A's at 200, despite its higher revision. Both would be offered, and neither would be chosen.
+//! Now suppose that B had started empty, with no `Choice`, and had a snapshot at revision 300. Despite its higher
+//! revision, B's snapshot would not contain A's snapshot at 200. Both would be offered, and neither would be chosen.
 
 mod lineage;
 mod rehearsal;
@@ -62,8 +62,8 @@ pub struct Judge<'a> {
     /// Why the user must choose even if there is only one candidate: a backup location could not be read, or no
     /// backup has the data that the user last chose.
     reason_to_ask: Option<String>,
-    /// The backup that was last restored. `None` if it has been deleted, or once the restored cluster has a backup
-    /// of its own that includes the restored revision.
+    /// The backup that was last restored. `None` if that backup has been deleted. Also `None` once the restored cluster
+    /// has its own backup of the restored revision.
     pub source: Option<KnownSnapshot>,
     /// The cluster ID in the last `Choice`. `None` once a backup of that cluster includes the chosen revision.
     restored_cluster: Option<Id>,
@@ -77,15 +77,16 @@ impl<'a> Judge<'a> {
 
     /// Assesses the backups, using two facts from the stack's journal.
     ///
-    /// `cluster` is the recorded cluster ID. `rescued` is the time at which an unfinished restore, if there is one,
-    /// started saving the members' data.
+    /// `cluster` is the recorded cluster ID. If a restore is unfinished, `rescued` is the time at which it started
+    /// saving the members' data.
     pub fn knowing(backups: &'a Snapshots, cluster: Option<Id>, rescued: Option<Timestamp>) -> Self {
         let lineage = Lineage::of(backups, rescued);
         let copies = &lineage.copies;
         // Only the user's most recent choice matters.
         let mut choice = backups.ancestry.choice.clone().or_else(|| infer_unrecorded_restore(&lineage));
         let rehearsal = choice.clone().filter(|choice| rehearsal::was_rehearsal(&lineage, choice));
-        // Ignore the choice if the stack still runs, or has returned to, a cluster that the choice abandoned.
+        // Ignore the choice if it abandoned the stack's current cluster. The stack then either never left that cluster,
+        // or has returned to it.
         choice.take_if(|choice| {
             let is_abandoned = copies
                 .iter()
@@ -103,7 +104,7 @@ impl<'a> Judge<'a> {
             restored_cluster: None,
         };
         judge.choices = judge.heads(|index, _| !judge.abandoned[index]);
-        // Only ignore a restore rehearsal if another candidate has the data that it restored. Otherwise treat it as
+        // Only ignore a restore rehearsal if another candidate has the restored data. Otherwise treat the rehearsal as
         // a real restore.
         let rehearsal =
             rehearsal.filter(|rehearsal| rehearsal::restored_data_is_still_offered(&judge, rehearsal));
@@ -118,11 +119,11 @@ impl<'a> Judge<'a> {
         judge
     }
 
-    /// Adds the last restored backup to the candidates, until the restored cluster has a backup of its own that
-    /// includes the chosen revision. This avoids recommending backups that the user rejected.
+    /// Adds the last restored backup to the candidates, to avoid recommending backups that the user rejected. Does
+    /// nothing once the restored cluster has its own backup of the chosen revision.
     ///
-    /// If the restored backup is gone or was not recorded, offers the latest backup of every history, including
-    /// abandoned ones, and makes the user choose.
+    /// If the restored backup is gone or was not recorded, the user must choose. The candidates are then the latest
+    /// backup of every history, even an abandoned history.
     fn offer_last_restored_backup(&mut self, choice: &Choice) {
         let backed_up = self
             .choices
@@ -147,8 +148,8 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Among the restorable backups that match the predicate, returns those that no other contains, newest first.
-    /// The predicate receives each backup with its index in `lineage`.
+    /// Returns the restorable backups that match the predicate, newest first. Omits a backup if another matching backup
+    /// contains it. The predicate receives each backup with its index in `lineage`.
     pub fn heads(&self, include: impl Fn(usize, &KnownSnapshot) -> bool) -> Vec<KnownSnapshot> {
         let heads = self.lineage.heads(|index, copy| copy.known.is_some_and(|known| include(index, known)));
         let mut heads: Vec<_> =
@@ -181,8 +182,8 @@ impl<'a> Judge<'a> {
             .collect()
     }
 
-    /// Returns the candidates that may have writes which are missing from members of `cluster` at `revision`.
-    /// Continuing with the members' data would lose those writes.
+    /// Returns the candidates that might have writes that the members lack. The members belong to `cluster` and are at
+    /// `revision`. Continuing with the members' data would lose those writes.
     pub fn beyond(&self, cluster: Id, revision: i64) -> Vec<&KnownSnapshot> {
         let of_cluster = self.of_cluster(cluster);
         // Comparing revisions only works if the cluster has a single history. With several, we cannot tell which
@@ -237,8 +238,8 @@ impl<'a> Judge<'a> {
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())
     }
 
-    /// Returns a warning for each timeline that cannot be restored because there is no snapshot to replay it on.
-    /// Skips timelines that are abandoned or contained in another backup.
+    /// Returns a warning for each timeline that lacks a base snapshot, and so cannot be restored. Skips timelines that
+    /// are abandoned or contained in another backup.
     pub fn gaps(&self) -> Vec<String> {
         let heads = self
             .lineage
@@ -294,13 +295,13 @@ impl<'a> Judge<'a> {
     /// Fills in `choice.left` with the backups that the user's choice abandons. Call this before recording the
     /// choice.
     ///
-    /// We keep the chosen cluster's backups that come closest to the chosen revision without exceeding it, and
-    /// everything that they contain. Every other backup is abandoned up to its current last revision.
+    /// Among the chosen cluster's backups, we keep those that end at the chosen revision or closest below it. We also
+    /// keep every backup that they contain. Every other backup is abandoned up to its current last revision.
     pub fn settle(&self, mut choice: Choice) -> Choice {
         let copies = &self.lineage.copies;
-        // Restoring keys into a running cluster keeps its ID, so its earlier snapshots hold the overwritten values.
-        // After a restore, we therefore keep a backup that ends before the chosen revision only if it is a
-        // timeline.
+        // Restoring keys into a running cluster does not change the cluster ID. Earlier snapshots then have the chosen
+        // ID, but hold the values that the restore overwrote. So after a restore, a snapshot must end exactly at the
+        // chosen revision. Only a timeline is allowed to end earlier.
         let candidates = copies.iter().enumerate().filter(|(_, copy)| {
             let may_lag = copy.timeline.is_some() || choice.source.is_none();
             copy.cluster_id == choice.cluster_id
@@ -309,8 +310,8 @@ impl<'a> Judge<'a> {
         let closest = candidates.clone().map(|(_, copy)| copy.end.revision).max();
         let kept = candidates.filter(|(_, copy)| Some(copy.end.revision) == closest);
         let kept: Vec<Vec<bool>> = kept.map(|(index, _)| self.lineage.within(index, i64::MAX)).collect();
-        // List every abandoned backup, even if a later one contains it. The later one may be pruned, or may exist
-        // only on one machine.
+        // List every abandoned backup, even if a later backup contains it. The later backup might be pruned, or might
+        // exist only on one machine.
         let left = copies.iter().enumerate().filter(|(index, _)| !kept.iter().any(|within| within[*index]));
         choice.left.extend(left.map(|(_, copy)| (copy.name.to_owned(), copy.end.revision)));
         choice
@@ -323,14 +324,15 @@ pub fn only_in(backups: &[&KnownSnapshot]) -> Option<String> {
     Some(format!("writes {}", each.reduce(|list, next| format!("{list}, and {next}"))?))
 }
 
-/// Returns, for each copy, whether `choice` abandoned it, either by name or through a copy that contains it. A
-/// listed copy no longer counts once it has grown, because the user made no decision about the later writes.
+/// Returns, for each copy, whether `choice` abandoned it. A copy is abandoned if `choice.left` lists it, or if a listed
+/// copy contains it. The entry for a copy that has since grown is ignored, because the user made no decision about the
+/// later writes.
 fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.revision));
     let left: Vec<Vec<bool>> = named.into_iter().map(|index| lineage.within(index, i64::MAX)).collect();
     let is_abandoned = lineage.copies.iter().enumerate().map(|(index, copy)| {
-        // After a rollback, the new timeline is contained in the abandoned one until its first write. It must not
-        // be abandoned, because it is the data that the user chose.
+        // After a rollback, the abandoned timeline contains the new timeline until a client writes. The new timeline
+        // must not count as abandoned, because it holds the data that the user chose.
         let is_chosen = copy.timeline.is_some()
             && (copy.cluster_id, copy.end.revision) == (choice.cluster_id, choice.revision);
         // A backup from well after the choice shows that its cluster kept running. A restore rehearsal elsewhere
@@ -344,8 +346,8 @@ fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     is_abandoned.collect()
 }
 
-/// Infers the `Choice` for a restore by an earlier release, which did not record one. Returns `None` if no cluster
-/// appears to have been restored.
+/// Infers the `Choice` for a restore made by an earlier release. Those releases did not record choices. Returns `None`
+/// if no cluster appears to have been restored.
 ///
 /// A cluster counts as restored if its oldest backup starts above revision `JUMP`, unless that backup is recorded
 /// as the cluster's first timeline. We assume that the user chose the newest such cluster, and abandoned everything

@@ -24,7 +24,7 @@ use crate::{
 const NAME: &str = "orders-0";
 const EMPTY: &str = "couldn't find local name";
 
-/// A name in the table, and how it differs from a healthy member.
+/// A state's name in the table, and a function that puts a healthy member into that state.
 type State = (&'static str, fn(&mut Case));
 
 const CLAIMS: &[State] = &[
@@ -89,7 +89,8 @@ fn member_diagnosis_matches_the_table_for_every_pvc_and_pod_state() {
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 
-/// The verdicts that hold. Only members that etcd lists are replaced.
+/// Returns the table's label for each verdict that applies to the member. Verdicts about replacing the member only
+/// apply if etcd lists it.
 fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
     let roster = Roster::of(&desired.names, observed);
     let it = roster.at(0).unwrap();
@@ -127,7 +128,7 @@ fn stack(rest: &str) -> Desired {
     desired(&parse_and_check("orders.toml", &text).unwrap().stack)
 }
 
-/// Any observation: a case replaces all that a diagnosis looks at.
+/// Returns an arbitrary observed state to start from. Each case overwrites every field that the diagnosis reads.
 fn base() -> Observed {
     let mut observed =
         Recording::read(include_str!("../../../../tests/fixtures/recordings/1.4.json")).unwrap().observed();
@@ -152,7 +153,7 @@ fn table() -> Vec<String> {
     rows
 }
 
-/// What is read about one member.
+/// The observed state of the member under test.
 struct Case {
     claims: Lookup<Vec<Claim>>,
     in_pod: bool,
@@ -254,7 +255,7 @@ impl Case {
         self
     }
 
-    /// The pod shows that a process has ended.
+    /// Sets the pod's status to show that etcd exited with this code and output.
     fn ended(&mut self, code: i64, words: &str) -> &mut Self {
         let (reason, message, last_words) = ("Error".into(), String::new(), Some(words.into()));
         self.pod().trouble = Some(Trouble { reason, message, last_words, exit_code: Some(code) });
@@ -265,7 +266,7 @@ impl Case {
         self.down().ended(code, words);
     }
 
-    /// No node takes the pod, and the scheduler says why.
+    /// Makes the pod unschedulable, with this message from the scheduler.
     fn waits(&mut self, message: &str, node_of_volume: &'static str) {
         self.node_of_volume = node_of_volume;
         let pod = self.down().pod();

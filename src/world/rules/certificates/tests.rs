@@ -1,10 +1,10 @@
-//! Tests when the certificates in two Secrets prove that a TLS handshake between their holders would
-//! fail.
+//! Tests the detection of trust mismatches between two Secrets, and when such a mismatch is certain.
 
 use super::*;
 use crate::{value::certificate::Authority, world::recording::Recording};
 
-/// A Secret that trusts these CAs. The first is at the top of its certificate's chain, and `issuer` at the bottom.
+/// Builds a Secret that trusts the CAs in `trusts`. Its certificate is issued by `issuer`, and chains up to the first
+/// trusted CA.
 fn secret(issuer: &str, trusts: &[&str]) -> (ObjectKey, SecretFacts) {
     let recording = Recording::read(include_str!("../../../../state/quickstart.json")).unwrap();
     let (key, mut held) = recording.observed().live.secrets.pop_last().unwrap();

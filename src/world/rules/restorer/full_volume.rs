@@ -1,4 +1,5 @@
-//! Detects a restore that filled a member's volume. This needs different advice from filling the pod's own disk.
+//! Detects a restore that filled a member's volume. The user needs different advice than when the pod's own disk is
+//! full.
 
 use serde_json::Value;
 
@@ -12,8 +13,8 @@ use crate::{
     world::rules::room::NEW_LOG,
 };
 
-/// If a container failed because the PVC that it restores to is full, returns an explanation and advice, as text to
-/// put after the pod's name. The second argument is the container's status.
+/// If a container failed because the restore filled the member's PVC, returns an explanation and advice. The text goes
+/// after the pod's name. The second argument is the container's status.
 pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> {
     termination_message(failed_container)
         .filter(|message| crash_log::hindrance(message) == Some(Hindrance::DiskFull))?;

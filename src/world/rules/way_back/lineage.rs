@@ -55,7 +55,7 @@ pub struct Copy<'a> {
     pub end: Edge,
     /// `None` for a snapshot.
     pub timeline: Option<&'a KnownTimeline>,
-    /// The backup to restore to get this copy's last revision. `None` for a timeline that cannot be restored.
+    /// The backup that restores this copy up to its last revision. `None` for a timeline that cannot be restored.
     pub known: Option<&'a KnownSnapshot>,
     /// For a snapshot, the indices of the timelines that continue it.
     pub continued_by: Vec<usize>,
@@ -93,7 +93,8 @@ impl<'a> Copy<'a> {
         }
     }
 
-    /// Why the timeline began. `None` for a snapshot, and for a timeline of format 1, which did not record that.
+    /// Why the timeline began. `None` for a snapshot. Also `None` in change log format 1, which does not record the
+    /// reason.
     pub fn origin(&self) -> Option<&'a Origin> {
         self.timeline?.origin.as_ref()
     }
@@ -154,8 +155,8 @@ impl<'a> Lineage<'a> {
         self.copies.iter().rposition(|copy| copy.name == name)
     }
 
-    /// Returns, for each copy, whether it is contained in `copies[index]` as of `revision`. Pass `i64::MAX` to
-    /// compare against all of `copies[index]`.
+    /// Returns, for each copy, whether `copies[index]` contains it. Only the part of `copies[index]` up to `revision`
+    /// counts. Pass `i64::MAX` to compare against all of `copies[index]`.
     pub fn within(&self, index: usize, revision: i64) -> Vec<bool> {
         self.shared_revisions(index, revision)
             .into_iter()
@@ -175,11 +176,11 @@ impl<'a> Lineage<'a> {
         self.shared_revisions(first, revision)[second] >= revision
     }
 
-    /// Among the copies that match the predicate, returns the indices of those that no other contains, highest
-    /// revision first. The predicate receives each copy with its index.
+    /// Returns the indices of the copies that match the predicate, highest revision first. Omits a copy if another
+    /// matching copy contains it. The predicate receives each copy with its index.
     pub fn heads(&self, include: impl Fn(usize, &Copy<'_>) -> bool) -> Vec<usize> {
-        // A snapshot that could belong to several timelines is redundant if all of them can be restored, because
-        // one of them has its data.
+        // If a snapshot could belong to several timelines, one of those timelines has its data. The snapshot is
+        // therefore redundant if all of those timelines can be restored.
         let is_redundant = |copy: &Copy<'_>| {
             !copy.candidate_timelines.is_empty()
                 && copy.candidate_timelines.iter().all(|log| self.copies[*log].known.is_some())
@@ -205,8 +206,8 @@ impl<'a> Lineage<'a> {
 
     /// Returns the indices of the timelines that the streamer could continue for `cluster`, highest revision first.
     ///
-    /// These are the cluster's timelines that no other contains, plus any branch that no later one of them
-    /// continues. A branch needs this special case because an older timeline contains it until its first write.
+    /// A timeline is open if it is a head among the cluster's timelines. A branch is also open, unless a later head
+    /// continues it. This special case is needed because a branch is not a head until its first write.
     pub fn open_timelines(&self, cluster: Id) -> Vec<usize> {
         let heads = self.heads(|_, copy| copy.timeline.is_some() && copy.cluster_id == cluster);
         let is_open = |(index, copy): &(usize, &Copy<'_>)| {
@@ -225,8 +226,8 @@ impl<'a> Lineage<'a> {
         open
     }
 
-    /// Returns, for each copy, the last revision that it is known to share with `copies[from]`, capped at the given
-    /// revision. Unconnected copies get `EMPTY_REVISION`.
+    /// Returns, for each copy, the last revision that it is known to share with `copies[from]`. No result exceeds
+    /// `max_revision`. Unconnected copies get `EMPTY_REVISION`.
     ///
     /// Each path through the graph is limited by the lowest revision of any link or copy on it. We take the path
     /// with the highest limit.
@@ -260,12 +261,12 @@ impl<'a> Lineage<'a> {
 
     /// Links each snapshot to the timelines that it was taken from, and notes which timelines continue it.
     ///
-    /// If a snapshot fits several diverging timelines and none has recorded it, they are stored as candidates but
-    /// not linked. A wrong link would make one history appear to contain another.
+    /// A snapshot can fit several diverging timelines. If none of them lists the snapshot in `saved`, we store them in
+    /// `candidate_timelines` and add no link. A wrong link would make one history appear to contain another.
     fn link_snapshots(&mut self, timelines: &'a [KnownTimeline]) {
         let (logs, snapshots) = self.copies.split_at(timelines.len());
-        // In change log format 1, the streamer saved a snapshot on startup but did not record its name. Assume that
-        // it is the earliest snapshot that the timeline covers.
+        // In change log format 1, the streamer saved a snapshot on startup but did not record its name. Assume that the
+        // earliest snapshot that the timeline covers is that startup snapshot.
         let initial_snapshot = |log: &Copy<'_>| {
             let covered = snapshots.iter().filter(|snapshot| log.origin().is_none() && log.covers(snapshot));
             covered.min_by_key(|snapshot| snapshot.end.time).map(|snapshot| snapshot.name)
@@ -317,8 +318,8 @@ impl<'a> Lineage<'a> {
         }
     }
 
-    /// Links each copy to the previous copy of its cluster in time, unless their histories may differ. Without
-    /// these links, the snapshots of a stack with no change log would all appear unrelated.
+    /// Sorts each cluster's copies by time, and links each copy to its predecessor unless their histories might differ.
+    /// Without these links, the snapshots of a stack with no change log would all appear unrelated.
     ///
     /// Snapshots already matched to a timeline are skipped. A copy with a lower revision than the previous one is
     /// not linked, because the cluster may have been rolled back. Snapshots saved since `rescued` are exempt,
@@ -340,8 +341,8 @@ impl<'a> Lineage<'a> {
                 !grows && copy.timeline.is_none() && rescued.is_some_and(|since| since <= copy.end.time);
             let follows = match (copy.origin(), self.timeline_before_gap(index)) {
                 (Some(Origin::Branch), _) => false,
-                // A timeline that starts after a gap is already linked to its parent. Also link it to a snapshot
-                // saved during the gap, which we recognise because it contains the parent.
+                // A timeline that starts after a gap is already linked to `parent`, the timeline before the gap. Also
+                // link it to a snapshot saved during the gap. Such a snapshot contains `parent`.
                 (_, Some(parent)) => {
                     grows && before.timeline.is_none() && self.within(previous, i64::MAX)[parent]
                 }
@@ -352,8 +353,8 @@ impl<'a> Lineage<'a> {
                 // they have no revision in common.
                 _ => grows && (before.timeline.is_none() || before.end.revision < copy.start.revision),
             };
-            // This copy becomes the baseline for the next one, unless it is a lagging snapshot, or is unrelated to
-            // the current baseline and ends earlier.
+            // Compare the next copy with this copy, except in two cases: this copy is a lagging snapshot, or it is
+            // unrelated to `before` and ends earlier.
             if !lags && (follows || copy.end.time >= before.end.time) {
                 *last = index;
             }

@@ -16,8 +16,8 @@ use crate::{
     world::observed::{EMPTY_REVISION, ancestry::Choice},
 };
 
-/// Returns the clusters that `choice` abandoned but that kept running, as shown by a backup from well after the
-/// choice. May contain duplicates.
+/// Returns the clusters that kept running after `choice` abandoned them. The evidence is a backup saved well after the
+/// choice. The result can contain duplicates.
 fn clusters_that_kept_running<'a>(
     lineage: &'a Lineage<'_>,
     choice: &'a Choice,
@@ -43,8 +43,8 @@ pub fn was_rehearsal(lineage: &Lineage<'_>, choice: &Choice) -> bool {
 /// Whether a candidate from another cluster contains all the data that the rehearsal restored. Only then is it safe
 /// to ignore the rehearsal's backups.
 ///
-/// If the restored snapshot is pruned or unknown, we cannot compare it. We then require that the latest backup of
-/// every other non-empty history is still a candidate.
+/// If the restored snapshot is pruned or unknown, we cannot compare it with the candidates. We then check every
+/// non-empty history outside the rehearsal's cluster: its latest backup must still be a candidate.
 pub fn restored_data_is_still_offered(judge: &Judge<'_>, rehearsal: &Choice) -> bool {
     let mut others = judge.choices.iter().filter(|backup| backup.cluster_id != rehearsal.cluster_id);
     let Some((source, point)) = rehearsal.source.as_ref().and_then(|path| judge.locate(path)) else {

@@ -1,4 +1,5 @@
-//! Tests each rule for choosing a backup on a minimal example. `src/backup/log/tests/histories.rs` tests complete histories.
+//! Tests each rule for choosing a backup on a minimal example. `src/backup/log/tests/histories.rs` tests complete
+//! histories.
 
 use super::*;
 use crate::world::observed::ancestry::{Ancestry, KnownTimeline};
