@@ -12,15 +12,15 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Changes a user or role, or enables or disables auth, retrying after transient errors.
     ///
-    /// Creating a user or role, or enabling auth, is recorded in the journal first. Other changes are recorded
-    /// afterwards. That way, even if the run is killed, the journal lists everything that a later run may need to
-    /// delete.
+    /// A change that creates a user or role, or enables auth, is recorded in the journal before it is made. Other
+    /// changes are recorded afterwards. Even if the run is killed, the journal then lists everything that a later run
+    /// may need to delete.
     pub(super) async fn change_auth(
         &mut self,
         change: &Change,
         password: Option<&SecretVersion>,
     ) -> Result<(), Halt> {
-        // A generated password may not have existed when the plan was made.
+        // Look up the Secret's version now, because a generated password might not have existed at planning time.
         let mut generated = None;
         if let (None, Some(name)) = (password, change.password_secret()) {
             let secret = self.look(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;

@@ -4,8 +4,8 @@
 //! deletion has a UID precondition, so an object that has since been recreated is kept.
 //!
 //! For example, a plan removes orders-3 and deletes its PVC, whose UID is `a1`. If the UID has changed to `b2`, the
-//! PVC is kept and the step continues. If it is still `a1` but etcd lists orders-3 again, the PVC is kept and the run
-//! fails.
+//! PVC is kept and the step continues. If the UID is still `a1` but etcd lists orders-3 again, the PVC is kept and the
+//! run fails.
 
 use super::{Halt, Run, World, until::SECOND};
 use crate::value::object::ObjectKey;

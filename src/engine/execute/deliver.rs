@@ -171,8 +171,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Creates the pod, preferring the variant that fetches from the bucket. Fails if the run has seen the pod before,
-    /// which means that it has been deleted or evicted.
+    /// Creates the pod, preferring the variant that fetches from the bucket. Fails if the pod already existed earlier
+    /// in this transfer, because it must then have been deleted or evicted.
     async fn create_delivery_pod(
         &mut self,
         delivery: &mut Delivery<'_>,

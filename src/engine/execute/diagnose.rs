@@ -26,9 +26,9 @@ impl<W: World> Run<'_, W> {
         format!(" ({})", self.summarize_pod(ordinal).await)
     }
 
-    /// Returns the most useful fact about a member's pod. In order of priority, that is a finalizer that blocks a
-    /// deletion, the reason why the pod is missing, a NotReady node, the pod's error, or its phase. If the error is an
-    /// unbound PVC, an Event about the PVC is preferred.
+    /// Returns the most useful fact about a member's pod. The candidates, in order of priority, are: a finalizer that
+    /// blocks a deletion, the reason why the pod is missing, a NotReady node, the pod's error, or its phase. If the
+    /// error is an unbound PVC, an Event about the PVC is preferred.
     async fn summarize_pod(&self, ordinal: usize) -> String {
         if let Some(hold) = self.blocking_finalizers(ordinal).await.first() {
             return hold.to_string();

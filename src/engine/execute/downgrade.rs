@@ -42,8 +42,9 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Cancels a downgrade that may be active although no voter reports it (see [`hides_downgrade`]). It would keep a
-    /// new member from starting. We cannot check first, so etcd's "no inflight downgrade" error counts as success.
+    /// Cancels a possible hidden downgrade, which is active although no voter reports it (see [`hides_downgrade`]).
+    /// Such a downgrade would keep a new member from starting. We cannot tell whether there is one, so etcd's "no
+    /// inflight downgrade" error counts as success.
     pub(super) async fn cancel_hidden_downgrade(&mut self, membership: &Membership) -> Result<(), Halt> {
         for ordinal in self.voters(membership) {
             if !hides_downgrade(&self.answer(ordinal).await?) {
@@ -73,8 +74,8 @@ impl<W: World> Run<'_, W> {
 
     /// Forces every member to take a Raft snapshot, which clears the log entries that etcd 3.7 cannot read.
     ///
-    /// Members take a snapshot whenever their storage version is lowered, so this downgrades it to 3.5 and back. See
-    /// `ForceSnapshot` in etcd's `server/etcdserver/server.go`.
+    /// Members take a snapshot whenever their storage version is lowered, so we lower that version to 3.5 and raise it
+    /// again. See `ForceSnapshot` in etcd's `server/etcdserver/server.go`.
     pub(super) async fn flush_logs(&mut self) -> Result<(), Halt> {
         for (to, minor) in [(Some("3.5"), "3.5"), (None, "3.6")] {
             self.downgrade(to).await?;

@@ -31,8 +31,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Deletes the journal and then the lock, each only if it has this stack's label. Afterwards the run writes
-    /// neither of them again, and has no lock to release.
+    /// Deletes the journal and then the lock, each only if it has this stack's label. Afterwards the run no longer
+    /// writes the journal, and neither renews nor releases the lock.
     pub(super) async fn delete_records(&mut self) -> Result<(), Halt> {
         self.world.hold_lock().await?;
         self.world.mark_lock_and_journal_deleted();

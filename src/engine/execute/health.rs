@@ -58,7 +58,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns the reason why the precondition does not hold, or `None` if it does. Waits for the member list first,
-    /// except for a restart, which can be checked without it.
+    /// unless the precondition is for a restart. A restart can be checked without the list.
     async fn check_health_precondition(
         &mut self,
         precondition: &Precondition,
@@ -138,8 +138,8 @@ impl<W: World> Run<'_, W> {
         })
     }
 
-    /// Queries all voters concurrently. For each one, determines what is wrong with it, if anything, and whether the
-    /// cluster already works without it.
+    /// Queries all voters concurrently. Determines each voter's problem, if any, and whether the cluster already works
+    /// without that voter.
     async fn assess_voters(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
         let reading = self.reading(membership, alarms).await;
         let mut voters = Vec::new();
@@ -167,8 +167,8 @@ impl<W: World> Run<'_, W> {
     /// Returns true if the cluster appears to work without this member already. Either the member lags behind, or it
     /// has no Ready pod and is unresponsive or leaderless.
     ///
-    /// The member might only be unreachable from this tool, so `rules::health` also checks that its vote is not
-    /// needed.
+    /// A member that this tool cannot reach might still be working. `rules::health` therefore also checks that the
+    /// member's vote is not needed.
     async fn cluster_works_without(&self, reading: &EtcdReading, ordinal: usize) -> bool {
         match reading.statuses.get(&self.names.member(ordinal)) {
             Some(Ok(status)) if reading.membership.lags(status, reading.due) => true,

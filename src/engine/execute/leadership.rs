@@ -31,7 +31,8 @@ pub(super) struct Stopping<'a> {
 
 impl<W: World> Run<'_, W> {
     /// Moves leadership away from `stopping`, and waits until its followers follow the new leader. `candidates` lists
-    /// the ordinals of the candidates in order of preference. Does nothing if another member is already the leader.
+    /// the ordinals of possible new leaders in order of preference. Does nothing if another member is already the
+    /// leader.
     pub(super) async fn transfer_leadership(
         &mut self,
         stopping: &Stopping<'_>,
@@ -87,8 +88,8 @@ impl<W: World> Run<'_, W> {
         self.read_statuses(followers).await.iter().any(|(_, status)| status.leader == status.member_id)
     }
 
-    /// Waits until every former follower of `stopping` follows the new leader, which proves that they can reach it. On
-    /// a timeout, tries to return leadership to `stopping` and then fails.
+    /// Waits until every former follower of `stopping` follows the new leader, which proves that the new leader is
+    /// reachable. On a timeout, tries to return leadership to `stopping` and then fails.
     async fn wait_for_followers(&mut self, stopping: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
         let followed = self.until(Deadline::After(FOLLOW_TIMEOUT), SOON, async |run| {
             let statuses = run.read_statuses(followers).await;

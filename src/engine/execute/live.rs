@@ -58,8 +58,8 @@ pub(crate) use source::Person;
 /// How long the lock stays valid without being renewed, in seconds. The next run waits
 /// this long if a run has died.
 pub const LOCK_SECONDS: u32 = 30;
-/// How long a run continues without renewing its lock, in seconds. The rest of the lock's time is left for the
-/// run's last call to finish.
+/// How many seconds a run keeps writing without a successful lock renewal. This is less than `LOCK_SECONDS`, so that
+/// the run's last call can finish before the lock expires.
 pub const UNRENEWED_SECONDS: u32 = 20;
 /// How often the lock is renewed.
 const RENEW_INTERVAL: SignedDuration = SignedDuration::from_secs(8);
@@ -84,7 +84,8 @@ pub struct LiveWorld {
     /// The cached clients of the members, by ordinal.
     members: Mutex<BTreeMap<usize, etcd::Client>>,
     snapshots: snapshots::SnapshotState,
-    /// The etcd that a move copies, or why its settings in the environment cannot be used. Set on first use.
+    /// The source cluster of `--move-in`, or an error message if its environment variables are unusable. Set on first
+    /// use.
     move_source: std::sync::OnceLock<Result<etcd::Source, String>>,
     /// When this run was told that the source has stopped.
     pub(crate) source_stopped_at: Mutex<Option<tokio::time::Instant>>,
@@ -99,7 +100,7 @@ impl LiveWorld {
     ///
     /// # Errors
     ///
-    /// [`kubernetes::Error::Locked`] while another run holds it.
+    /// Returns [`kubernetes::Error::Locked`] if another run holds the lock.
     pub async fn locked(
         reader: Reader,
         writer: Writer,
@@ -188,8 +189,8 @@ impl LiveWorld {
 
     /// Renews the lock if that is due, and fails if another run has taken the lock.
     ///
-    /// `None` means that the run may keep writing. `Some` is the error of a failed renewal, once the lock has gone
-    /// unrenewed for `UNRENEWED_SECONDS`.
+    /// Returns `None` if the run can keep writing. If the renewal fails and the last successful renewal is at least
+    /// `UNRENEWED_SECONDS` old, returns the error in `Some`.
     async fn renew_lock(&self) -> Result<Option<kubernetes::Error>, Failure> {
         let mut held = self.lock.lock().await;
         let now = self.now();
@@ -202,8 +203,8 @@ impl LiveWorld {
                 Ok(None)
             }
             Err(error) if error.is_stale() => Err(Failure::LockLost(error.to_string())),
-            // A busy API server is no reason to stop while the lock is still valid. The
-            // request itself may have taken long.
+            // Tolerate a busy API server while the lock is still valid. Read the clock again, because the failed
+            // request may have been slow.
             Err(error) => {
                 let valid = SignedDuration::from_secs(i64::from(UNRENEWED_SECONDS));
                 Ok((self.now().duration_since(held.renewed_at) >= valid).then_some(error))
@@ -343,7 +344,7 @@ impl World for LiveWorld {
     }
 
     async fn neighbours(&self) -> Lookup<Neighbours> {
-        // The stack's own objects have been deleted by the time a run asks this, so none is passed.
+        // Pass an empty list of the stack's own objects, because the run has already deleted them.
         match self.reader.neighbours(&self.names, &[]).await {
             Ok(neighbours) => Lookup::Found(neighbours),
             Err(error) => Lookup::Failed(error.to_string()),
@@ -391,7 +392,7 @@ impl World for LiveWorld {
         if writes == Writes::First && claimed.holds_a_certificate {
             return Ok(());
         }
-        // The CA that signs the certificate or, if the request is itself for a CA, the CA to copy.
+        // Normally this CA signs the certificate. If the request is for a CA, this CA is copied instead.
         let named_authority = match authority {
             Some(key) => Some(self.authority(key).await?),
             None => None,
@@ -417,7 +418,7 @@ impl World for LiveWorld {
             .chain(next.into_iter().flatten())
             .map(|(key, value)| (key.to_owned(), value.into_bytes()));
         self.writer.put_secret(object, values.collect(), &claimed, take).await?;
-        // The credentials in use may be the ones that were just renewed.
+        // Drop the cached operator certificate, in case it was just renewed.
         *self.credentials.lock().await = None;
         self.members.lock().await.clear();
         Ok(())
@@ -473,7 +474,7 @@ impl World for LiveWorld {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
             | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
             | (Change::Promote(_), error @ etcd::Error::NotLearner) => Failure::Unknown(error.to_string()),
-            // Within a second of its removal, a member would get the same ID again.
+            // A member that is re-added within a second of its removal would get its old ID, which etcd rejects.
             (Change::AddLearner(_), error @ etcd::Error::MemberNotFound)
             | (Change::MoveLeader(_), error @ etcd::Error::NotLeader) => Failure::NotNow(error.to_string()),
             (_, error) => Failure::from(error),

@@ -40,7 +40,8 @@ impl<W: World> Run<'_, W> {
     /// Waits for the member to finish sending snapshots, then fails if its volume lacks the space for a second copy
     /// of the database.
     ///
-    /// If the free space cannot be measured, the run continues and this returns the reason. Otherwise returns `None`.
+    /// Returns `None` if there is enough space. If the free space cannot be measured, returns the reason instead of
+    /// failing.
     async fn check_ready_to_defragment(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         // Defragmenting a member while it sends a snapshot blocks its clients until the transfer finishes.

@@ -1,7 +1,7 @@
 //! Checks, before an upgrade to etcd 3.6, that no database marks a current member as removed.
 //!
-//! etcd 3.5 sets that mark by mistake when it replays a log from 3.4, and then ignores it, but etcd 3.6 rejects a
-//! marked member. The API does not expose the marks, and they differ between members, so we read every voter's
+//! etcd 3.5 sets that mark by mistake when it replays a log from 3.4, but ignores the mark. etcd 3.6, however, rejects
+//! a marked member. The API does not expose the marks, and they differ between members, so we read every voter's
 //! database. See `CleanupZombieMembersIfNeeded` in etcd's `server/etcdserver/api/membership/cluster.go`.
 //!
 //! For example, if the database of orders-2 marks the ID of orders-1, the run fails and advises replacing orders-1. A

@@ -189,8 +189,8 @@ impl<W: World> Run<'_, W> {
             if self.stop_source_if_unchanged().await? {
                 return Ok(());
             }
-            // Record first that the copy is outdated. If the source has already stopped, the next run has no other
-            // way to find out.
+            // Record first that the copy is outdated. Once the source has stopped, the next run can only learn this
+            // from the journal.
             self.record_move(self.recorded_move()?.fence, Phase::Fenced, None).await?;
             self.note(
                 "the copied data is outdated or missing. The source cluster must be running so that its \
@@ -313,7 +313,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Warns that the run has left a move unfinished, and says whether the source or the stack accepts writes. If the
-    /// journal and the PVC annotation leave that open, the first member's alarms decide.
+    /// journal and the PVC annotation are inconclusive, checks whether the first member still has the fence alarm.
     pub(super) async fn report_unfinished_move(&mut self) {
         if self.journal.moving.is_none() {
             return;

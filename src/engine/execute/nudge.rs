@@ -1,8 +1,8 @@
 //! Unblocks a member that is stuck at startup because the cluster receives no writes.
 //!
-//! After a member receives a snapshot, etcd does not update its applied index until the next Raft entry arrives.
-//! While that index is more than 5,000 entries behind, the member rejects its own request to publish its name, and so
-//! never opens its client port. Any new entry unblocks the member, so we write one that changes no key. See
+//! After a member receives a snapshot, etcd does not update its applied index until the next Raft entry arrives. While
+//! that index is more than 5,000 entries behind, the member rejects its own request to publish its name, and so never
+//! opens its client port. Any new entry unblocks the member, so we write an entry that changes no key. See
 //! `maxGapBetweenApplyAndCommitIndex` in etcd's `server/etcdserver/v3_server.go`.
 
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! Tells the user, after a failed or interrupted run, which members are down and whether the cluster is unavailable.
 //!
-//! `rules::outage` works out from the steps whether an outage is certain or only possible. If it is only possible, we
-//! query the members.
+//! `rules::outage` works out from the steps whether an outage is certain or only possible. If the outage is not
+//! certain, we query the members.
 //!
 //! For example, a restore that fails after stopping the members always leaves the cluster down, so the report says
 //! how to roll back. If a run is aborted while the only member's pod is being recreated, the report just notes that
@@ -22,9 +22,9 @@ impl<W: World> Run<'_, W> {
     /// Reports members that are restarting or cannot pull their image, and emits `Event::ClusterDown` if the cluster
     /// is down. `done` is the number of completed steps.
     ///
-    /// For a restore, the suggested rollback is `--abandon` while the members still use their old data directory, and
-    /// `--restore previous` once this or an earlier restore has switched directories. For other runs, the only
-    /// suggestion is to revert a wrong image.
+    /// After a failed restore, the suggested rollback is `--abandon` if the members still use their old data
+    /// directory. If this restore or an earlier restore has switched directories, the suggestion is
+    /// `--restore previous`. For other runs, the only suggestion is to revert a wrong image.
     pub(super) async fn report_outage(&mut self, plan: &Plan, done: usize) {
         let instead_of = plan.intended.restore.as_ref().and_then(|restored| restored.instead_of.as_deref());
         let acted = self.has_begun.then_some(self.acted.len());
@@ -83,8 +83,8 @@ impl<W: World> Run<'_, W> {
         notes
     }
 
-    /// Returns true if the member's pod is being recreated and shows no errors. A pod that is merely not Ready only
-    /// counts if this run deleted the previous pod (`is_deleted`).
+    /// Returns true if the member's pod is being recreated and shows no errors. Being not Ready only counts as
+    /// restarting if this run deleted the previous pod (`is_deleted`).
     async fn is_restarting(&self, ordinal: usize, is_deleted: bool) -> bool {
         match self.world.pod(ordinal).await {
             Lookup::Found(pod) => pod.terminating || is_deleted && !pod.ready && pod.trouble.is_none(),
@@ -122,8 +122,8 @@ impl<W: World> Run<'_, W> {
     /// Returns true if the cluster may be serving clients: either a quorum confirms the member list, or a member that
     /// we cannot connect to has a Ready pod.
     ///
-    /// A Ready pod does not count if its member has failed to publish itself, because its client port is still
-    /// closed.
+    /// A Ready pod does not count if its member has failed to publish itself, because that member's client port is
+    /// still closed.
     pub(super) async fn may_serve(&self) -> bool {
         let serves = async |via| {
             let is_ready = |pod: &Pod| pod.ready && !pod.terminating;

@@ -79,8 +79,8 @@ impl<W: World> Run<'_, W> {
     /// Fails if a member that was down may be coming back, so that a guard does not repair a member that has
     /// recovered.
     ///
-    /// A member has recovered if it responds. If its data is on a PVC, a pod that shows no errors is enough: the pod
-    /// is starting, so its volume may be available again.
+    /// A member counts as recovered if it responds. A member with a PVC also counts as recovered if its pod shows no
+    /// errors. That pod is starting, so the volume might be available again.
     async fn require_still_down(&mut self, ordinal: usize) -> Result<(), Halt> {
         let name = self.names.member(ordinal);
         if self.world.status(ordinal).await.is_ok() {
@@ -92,8 +92,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Checks that a recovery can still stop the members. Fails if the cluster appears to be serving again, or if the
-    /// data is stored in the pods and a voter has writes that are missing from the saved snapshot.
+    /// Checks that a recovery can still stop the members. Fails if the cluster appears to be serving again. In a stack
+    /// without volumes, also fails if a voter has writes that the saved snapshot lacks.
     async fn require_recovery_still_safe(&mut self) -> Result<(), Halt> {
         let stopped = |why: &str, next: &str| {
             Err(Halt::Stopped {
@@ -189,8 +189,8 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Fails if one of the members' PVCs has an owner or is terminating, because it would then be deleted along with
-    /// its StatefulSet or pod. Missing PVCs are ignored.
+    /// Fails if one of the members' PVCs has an owner or is terminating, because such a PVC would be deleted along
+    /// with the StatefulSet or pod. Missing PVCs are ignored.
     async fn require_pvcs_retained(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
             let Some(Claim { name, owners, terminating, .. }) = self.claim(*ordinal).await? else { continue };
@@ -207,7 +207,7 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Returns the reason why the member's PVC may not hold its data, or `None` if we trust the PVC.
+    /// Returns the reason why the member's PVC might not hold its data, or `None` if we trust the PVC.
     ///
     /// A recreated PVC is trusted if it is annotated with the cluster ID, since it is probably bound to the same
     /// volume. If the volume turns out to be empty, the bootstrap list prevents the member from starting.

@@ -61,7 +61,7 @@ impl<W: World> Run<'_, W> {
     /// `max_request` is the largest request size that the members accept.
     pub(super) async fn put_keys_back(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
         // A recovery is planned before its snapshot is saved, so the plan cannot name the snapshot. By now,
-        // `forget_cluster` has recorded it in the journal.
+        // `forget_cluster` has recorded the snapshot in the journal.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
         let recorded = self.journal.run.as_ref().and_then(|run| run.intended.put_back.clone());
         let keys = match &recorded {

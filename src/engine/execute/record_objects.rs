@@ -12,7 +12,8 @@ impl<W: World> Run<'_, W> {
     /// Records the objects that `step` created or recreated. Objects without this stack's label are skipped, except
     /// for the namespace.
     ///
-    /// This runs before the step's waits, because the objects may be gone from the stack file by the next run.
+    /// This runs before the step's waits, which can fail. The next run's stack file might no longer list the objects,
+    /// so they must be in the inventory by then.
     pub(super) async fn record_created_objects(&mut self, step: &Step) -> Result<(), Halt> {
         let mut has_changed = false;
         let created: Vec<&ObjectKey> =
@@ -30,8 +31,9 @@ impl<W: World> Run<'_, W> {
         if has_changed { self.write_journal().await } else { Ok(()) }
     }
 
-    /// Adds the object that `action` is about to create to the inventory, so that the next run knows about it even if
-    /// this run is killed before recording its UID. The entry can be missing because this run deleted the object.
+    /// Adds an object to the inventory before `action` creates it. The next run then knows about the object, even if
+    /// this run is killed before recording the UID. An object can be missing from the inventory because this run
+    /// deleted it earlier.
     pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
         match self.created_object(action) {
             Some(key) if !self.journal.inventory.has(key) => {

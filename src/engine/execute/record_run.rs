@@ -3,9 +3,9 @@
 //! A run can be killed at any moment, so the journal must tell the next run what was approved and what was saved. A
 //! run *resumes* the previous run if that run is unfinished and has the same approved digest.
 //!
-//! For example, a run with five steps saves `a.db` and is killed in step 3. The run that resumes it plans only
-//! three steps, but keeps the snapshot and the approved actions of all five. A run with another digest inherits
-//! neither.
+//! For example, a run with five steps saves `a.db` and is killed in step 3. The resuming run plans only three steps,
+//! but inherits the snapshot and the approved actions of all five steps. A run with another digest inherits neither
+//! the snapshot nor the approval.
 
 use super::{Failure, Halt, Options, Run, World, record_served::RecordUpdate, until::SECOND};
 use crate::{
@@ -87,8 +87,8 @@ impl<W: World> Run<'_, W> {
     /// Records the end of the run. If the plan was not `complete`, the run stays unfinished, because the next run
     /// must know what was requested.
     ///
-    /// Pass `has_restarted` if the run restarted members. It has then seen them become healthy, so the journal no
-    /// longer needs the pre-upgrade version.
+    /// Pass `has_restarted` if the run restarted members. The run has then seen those members become healthy, so the
+    /// journal no longer needs the pre-upgrade version.
     pub(super) async fn finish(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
         if !complete {
             return Ok(());
@@ -96,7 +96,8 @@ impl<W: World> Run<'_, W> {
         if has_restarted {
             self.journal.from_version = None;
         }
-        // If the stack is destroyed before moved-in data was ever served, no member may start on that data later.
+        // If the stack is destroyed before it has served the data from `--move-in`, members must never start on that
+        // data later.
         let is_destroyed =
             self.journal.run.as_ref().is_some_and(|run| run.intended.end == Some(Ending::Destroy));
         if is_destroyed && self.journal.moving.is_some() {
@@ -188,8 +189,8 @@ impl<W: World> Run<'_, W> {
     }
 }
 
-/// Returns the conflicts to force in order to take a PVC's cluster ID and data directory annotations from other field
-/// managers. A backup tool owns those annotations after it has restored the PVC.
+/// Returns the conflicts on a PVC's cluster ID and data directory annotations. Forcing these conflicts takes the
+/// annotations from other field managers, such as a backup tool that has restored the PVC.
 fn foreign_annotation_conflicts(claim: &Object) -> Vec<Conflict> {
     let annotations = [CLUSTER_ID, FOLDER].map(|name| Path::of(&["metadata", "annotations", name]));
     let owners = field::owners(&claim.body);
@@ -202,7 +203,8 @@ fn foreign_annotation_conflicts(claim: &Object) -> Vec<Conflict> {
     owners.iter().flat_map(conflicts_with).collect()
 }
 
-/// Marks the journal's current run as finished, for cases where only the next plan shows that no work is left.
+/// Marks the journal's current run as finished. Used when the run's plan was not `complete`, but the next plan turns
+/// out to be empty.
 pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
     let mut journal = world.journal().await?;
     if let Some(run) = &mut journal.run {
@@ -223,8 +225,9 @@ fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
 
 /// Makes `run` the journal's current run, and moves the last run to the history.
 ///
-/// If `run` resumes the previous run, it inherits the approval and the saved snapshot, so that the planner still
-/// knows about that snapshot. A `destroy` does not inherit the snapshot, because the planner has already chosen one.
+/// If `run` resumes the previous run, it inherits the approval and the saved snapshot, so that the planner still knows
+/// about that snapshot. A `destroy` does not inherit the snapshot, because the planner has already chosen which
+/// snapshot to use.
 fn set_current_run(journal: &mut Journal, mut run: journal::Run) {
     run.earliest_start = journal.unfinished().map(journal::Run::changing_since);
     if let Some(last) = journal.run.take() {

@@ -49,13 +49,13 @@ pub(super) struct Volumes {
     pub record: VolumeRecord,
     /// The volume record that this run last wrote to the PVCs.
     written: Option<VolumeRecord>,
-    /// Whether the stored record is unreadable, perhaps because a later release wrote it. If so, it is not
+    /// Whether the stored record is unreadable, perhaps because a later release wrote it. An unreadable record is not
     /// overwritten until members start.
     is_stored_unreadable: bool,
 }
 
 impl<W: World> Run<'_, W> {
-    /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, as the plan has done.
+    /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, in the same way as the planner.
     pub(super) async fn reconcile_data_dirs(&mut self) -> Result<(), Halt> {
         let bootstrap_folder = self.folder_of_bootstrap().await?;
         let claims = self.member_pvcs().await?;
@@ -120,7 +120,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Records that members are serving clients from the active data directory. Returns `true` if they previously
-    /// served from a different one. Returns `false` if this run does not maintain a volume record.
+    /// served from a different directory. Returns `false` if this run does not maintain a volume record.
     async fn record_serving(&mut self) -> Result<bool, Halt> {
         if !VolumeRecord::is_kept_for(&self.journal) || self.is_repair {
             return Ok(false);
@@ -130,8 +130,8 @@ impl<W: World> Run<'_, W> {
         Ok(last.is_some_and(|last| last != self.active_data_dir()))
     }
 
-    /// Adds the cluster ID and the voters to the journal, in case an interrupted run did not record them. Their IDs
-    /// cannot be queried once they have stopped. The caller writes the journal.
+    /// Adds the cluster ID and the voters to the journal, in case an interrupted run did not record them. The IDs
+    /// cannot be queried once the members have stopped. The caller writes the journal.
     async fn record_voters(&mut self, etcd: &Etcd) -> Result<(), Halt> {
         if self.journal.cluster_id.is_none() && self.journal.founding.is_some() {
             self.journal.cluster_id = Some(etcd.cluster_id);
@@ -172,17 +172,18 @@ impl<W: World> Run<'_, W> {
         }
     }
 
-    /// Records that the members are serving clients, if `step` has waited for them to do so. If they have switched
-    /// data directories, also records that the user chose that data.
+    /// If `step` has waited for the members to serve clients, records that they are serving. If the members have
+    /// switched data directories, also records that the user chose the data in the active directory.
     pub(super) async fn record_return(&mut self, step: &Step) -> Result<(), Halt> {
         let proves_serving = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
         let has_switched_dirs = step.after.iter().any(proves_serving) && self.record_serving().await?;
-        // A run that chooses data, such as a restore, records its choice itself.
+        // Skip runs that explicitly choose the cluster's data, such as a restore. They record the user's choice
+        // themselves.
         let restores = self.journal.run.as_ref().is_some_and(|run| run.intended.chooses_data());
         if has_switched_dirs && !restores { self.record_choice().await } else { Ok(()) }
     }
 
-    /// Updates the volume record from the journal and `update`, and writes it to the PVCs on which it is outdated.
+    /// Updates the volume record from the journal and `update`, and writes it to each PVC whose copy is outdated.
     pub(super) async fn record_on_volume(&mut self, update: RecordUpdate) -> Result<(), Halt> {
         let folder = self.active_data_dir().to_owned();
         let Volumes { record, written, is_stored_unreadable } = &mut self.volumes;

@@ -1,8 +1,8 @@
 //! Removes a member, first from etcd and then from the journal, and clears alarms.
 //!
-//! Only the member that the plan names is removed. If the plan was made for member `a2` at the peer URL of
-//! `orders-2`, and etcd now lists `b7` there, someone has replaced the member, and the run halts. If etcd lists
-//! nobody there, the removal is done, and only the alarms of `a2` are left to clear.
+//! Only the member that the plan names is removed. For example, the plan names member `a2` at the peer URL of
+//! `orders-2`. If etcd now lists `b7` at that URL, someone has replaced the member, and the run halts. If etcd lists
+//! no member at that URL, the removal is done, and only the alarms of `a2` are left to clear.
 
 use super::{
     Failure, Halt, Run, World,
@@ -59,8 +59,8 @@ impl<W: World> Run<'_, W> {
 
     /// Records that the PVC at `ordinal` holds the data of a member that is about to be removed.
     ///
-    /// This only matters for clusters restored from a snapshot. In those, a PVC that was never recorded, or that is
-    /// restored later, would otherwise be mistaken for an unused one.
+    /// This only matters in a cluster that was restored from a snapshot. Without this entry, the PVC would look unused
+    /// if it was never recorded for its member, or if it is restored later.
     async fn record_removed_member_pvc(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
         if self.journal.is_restored()
             && let Some(ordinal) = ordinal

@@ -4,8 +4,8 @@
 //! we only scale down after the members have been removed from etcd. We only scale up for a new cluster's first
 //! member, for members in etcd's member list, and for members that are known to have existed.
 //!
-//! Users and other controllers can also scale the StatefulSet. A step never overwrites a replica count that it was
-//! not planned for, and a guard repair stops waiting if it sees such a count.
+//! Users and other controllers can also scale the StatefulSet. A step never overwrites a replica count that the plan
+//! did not expect. An unexpected count also makes a guard repair stop waiting.
 //!
 //! For example, a step lowers the replicas from 5 to 4. It goes ahead if etcd no longer lists `orders-4`. It halts
 //! if etcd still lists that member, or if someone has scaled to 3 meanwhile.
@@ -158,7 +158,7 @@ impl<W: World> Run<'_, W> {
     /// member's data to be missing, as with `--replace` or `--restore previous`.
     async fn are_known_members(&mut self, ordinals: Range<usize>) -> Result<bool, Halt> {
         for ordinal in ordinals.clone() {
-            // If the journal was deleted, a higher ordinal's PVC shows that there was such a member.
+            // If the journal was deleted, the PVC of a higher ordinal implies that this ordinal was a member too.
             let is_member = self.journal.members.contains_key(&self.names.member(ordinal))
                 || self.journal.members.is_empty() && ordinal + 1 < ordinals.end;
             let is_replaced = self

@@ -2,8 +2,8 @@
 //! that the restart is still needed and that the member's data will survive it.
 //!
 //! Pods are identified by UID, so that a resumed run does not restart a member twice. For example, a plan restarts
-//! `orders-1`, whose pod has the UID `u1`. If the UID has changed by then, the member has already restarted. If it is
-//! still `u1` but the PVC is terminating, the run fails, because deleting the pod would let the PVC be deleted.
+//! `orders-1`, whose pod has the UID `u1`. If the UID has changed by then, the member has already restarted. If the
+//! UID is still `u1` but the PVC is terminating, the run fails, because deleting the pod would let the PVC be deleted.
 
 use serde_json::Value;
 
@@ -237,8 +237,9 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         match self.pod(ordinal).await? {
-            // The kubelet's first restart is immediate, so a new process may already be joining even though the
-            // status says that it exited. Deleting the pod would lose the entries that the process has acknowledged.
+            // The kubelet's first restart is immediate. A new process might already be joining while the pod's status
+            // still shows the old process's exit. Deleting the pod would lose the entries that the process has
+            // acknowledged.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
             Some(pod) if has_exited(&pod) || self.lacks_its_volume(&pod) => {
                 self.say(format!("{name} to restart, now that it has been added to etcd"));

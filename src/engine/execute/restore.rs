@@ -147,8 +147,8 @@ impl<W: World> Run<'_, W> {
 
     /// Restores a snapshot into a new data directory and records it, unless an earlier run has already done so.
     ///
-    /// If `snapshot` is `None`, the snapshot is looked up in the journal. The restorer pod reads it from the holder
-    /// pod if it is still staged there.
+    /// If `snapshot` is `None`, the snapshot is looked up in the journal. The restorer pod reads the snapshot from the
+    /// holder pod, if the holder still has it.
     pub(super) async fn restore(
         &mut self,
         snapshot: Option<&SnapshotFile>,
@@ -166,7 +166,7 @@ impl<W: World> Run<'_, W> {
                 pod = from_holder(pod, &held);
             }
             let restored = self.deliver(pod, &file, Task::Restore).await;
-            // The holder's volume and the first member's volume may not be usable from the same node. Delete the
+            // The holder's volume and the first member's volume might not be usable from the same node. Delete the
             // holder, so that the next run sends the snapshot again.
             if matches!(restored, Err(Halt::Stopped { .. }))
                 && self.is_waiting_to_start(&restorer(self.names)).await
@@ -202,8 +202,8 @@ impl<W: World> Run<'_, W> {
         Ok(self.journal.set_aside.iter().find(has_snapshot).map(|(folder, _)| folder.clone()))
     }
 
-    /// Returns the UID of the first member's PVC, creating the PVC if it is missing. In that case, any leftover
-    /// restorer pod is deleted first, because its work was lost with the old PVC.
+    /// Returns the UID of the first member's PVC, creating the PVC if it is missing. Before creating the PVC, deletes
+    /// any leftover restorer pod, because that pod's work was lost with the old PVC.
     async fn prepare_restore_pvc(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
         if let Some(existing) = self.claim(0).await? {
             return Ok(Some(existing.uid));
@@ -227,8 +227,8 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Records a restored data directory as a new, unused cluster, replacing any earlier unused one in the journal.
-    /// Fails if the first member's PVC no longer has `claim_uid`.
+    /// Records a restored data directory in the journal as a new, unused cluster. Any earlier unused cluster is
+    /// dropped from the journal. Fails if the first member's PVC no longer has `claim_uid`.
     async fn record_restored(
         &mut self,
         folder: String,
@@ -258,7 +258,7 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await
     }
 
-    /// Returns the data directory that members should use: a newly restored one if there is one, or else the
+    /// Returns the data directory that members should use. A newly restored directory takes priority over the
     /// directory named in `live`, the bootstrap ConfigMap.
     pub(super) fn folder(&self, live: Option<&Object>) -> Option<String> {
         let new = self
@@ -271,7 +271,8 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Switches the journal to the data directory named in the bootstrap ConfigMap. If that directory holds a dormant
-    /// cluster, that cluster becomes active and the current one becomes dormant. The caller writes the journal.
+    /// cluster, that cluster becomes active and the previously active cluster becomes dormant. The caller writes the
+    /// journal.
     pub(super) fn follow_folder(&mut self, bootstrap_folder: Option<String>) {
         let Some(folder) = bootstrap_folder else { return };
         self.journal.use_folder(&folder);

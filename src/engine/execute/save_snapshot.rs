@@ -18,8 +18,8 @@ use crate::{
 };
 
 impl<W: World> Run<'_, W> {
-    /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough,
-    /// so this always saves a new one.
+    /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough, so
+    /// this always saves a new snapshot.
     pub(super) async fn snapshot(&mut self) -> Result<(), Halt> {
         let saved = self.save_from_healthy_voter().await?;
         (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
@@ -35,7 +35,8 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         let mut by_survivor = Vec::new();
         for ordinal in ordinals {
-            // Avoid a file name collision. Names contain the revision, which is often equal, and the time in seconds.
+            // Avoid a file name collision. A name contains the revision and the time in seconds, and survivors often
+            // have the same revision.
             if !by_survivor.is_empty() {
                 self.pause(SECOND).await?;
             }

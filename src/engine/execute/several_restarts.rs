@@ -22,9 +22,9 @@ pub(super) fn are_in(step: &Step) -> bool {
 impl<W: World> Run<'_, W> {
     /// Returns the index of the first remaining restart whose precondition currently holds.
     ///
-    /// If there is none, waits for the restarted members to recover, and then for the first remaining restart's
-    /// precondition. `awaited` collects the indices of completed waits. These must not be repeated, because a second
-    /// wait would expect the member's new pod to be deleted too.
+    /// If no restart can go ahead, waits for the restarted members to recover, and then for the first remaining
+    /// restart's precondition. `awaited` collects the indices of completed waits. These must not be repeated, because
+    /// a second wait would expect the member's new pod to be deleted too.
     pub(super) async fn next_restart(
         &mut self,
         step: &Step,
@@ -34,8 +34,8 @@ impl<W: World> Run<'_, W> {
             (0..step.actions.len()).filter(|index| !self.acted.contains(index)).collect();
         for index in &remaining {
             let precondition = &step.before[*index];
-            // A member whose pod was just deleted may still look healthy. So after the first restart, skip members
-            // that have recovered, however healthy the others appear.
+            // A member whose pod was just deleted can still look healthy, so the health check is unreliable after the
+            // first restart. From then on, skip members that have recovered.
             if (self.acted.is_empty() || !self.has_recovered(precondition).await)
                 && self.holds_now(precondition).await?
             {

@@ -1,7 +1,7 @@
 //! Describes what a run is waiting for when a request to a member has failed.
 //!
-//! The member is not always to blame. A Job's pod may connect to the API server before a NetworkPolicy applies to
-//! it. That connection stays open, but every port-forward needs a new one.
+//! The member is not always to blame. A Job's pod may connect to the API server before a NetworkPolicy applies to it.
+//! That connection stays open, but every port-forward needs a new connection, which the policy can block.
 
 use super::Failure;
 use crate::value::policy_delay::may_be_filtered;
@@ -14,7 +14,7 @@ pub(super) fn describe(member: &str, failure: &Failure) -> String {
         Some((_, cause)) if may_be_filtered(cause) => {
             format!("the API server to accept a new connection ({cause}; {hint}), in order to reach {member}")
         }
-        // Dropped packets do not show where they were lost.
+        // A timeout does not show where the packets were dropped.
         _ if error.contains("no connection within") => {
             format!("{member} to answer (new connections time out; {hint})")
         }

@@ -22,8 +22,8 @@ const UNHEALTHY_TIMEOUT: Duration = Duration::from_secs(60);
 /// How many times `repeated` retries a call, for example after a write conflict.
 const RETRIES: u32 = 8;
 
-/// The number of probes between checks for a quorum that was lost through pod deletion. That check costs one request
-/// per member, so it does not run on every probe.
+/// How many probes to run between checks for lost pods, whose deletion can cost the quorum. Each check makes one
+/// request per member, so it does not run on every probe.
 const PROBES_PER_LOSS_CHECK: u32 = 10;
 
 /// When a polling loop gives up.

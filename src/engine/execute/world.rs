@@ -51,8 +51,8 @@ pub trait World {
     async fn claim(&self, ordinal: usize) -> Lookup<Claim>;
     /// Reads a node.
     async fn node(&self, name: &str) -> Lookup<Node>;
-    /// Returns the warning Events for a member's pod, newest first, followed by those for its PVC if that is unbound.
-    /// If the pod does not exist, returns the Events that explain why.
+    /// Returns the warning Events for a member's pod, newest first. If the member's PVC is unbound, the PVC's Events
+    /// follow. If the pod does not exist, returns the Events that explain why.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
     /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
     async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
@@ -114,8 +114,8 @@ pub trait World {
     /// Deletes the object, provided that its UID and resource version are unchanged. The deletion may take a while to
     /// complete.
     async fn delete_as_read(&self, object: &Object) -> Result<(), Failure>;
-    /// Stops managing the object, provided that it is unchanged since it was read. Removes this tool's
-    /// `managedFields` entries and, except on PVCs, its two labels.
+    /// Stops managing the object, provided that it is unchanged since it was read. Removes this tool's `managedFields`
+    /// entries and, except on PVCs, this tool's two labels.
     async fn release(&self, object: &Object) -> Result<(), Failure>;
     /// Lists the other objects in the stack's namespace.
     async fn neighbours(&self) -> Lookup<Neighbours>;
@@ -204,7 +204,7 @@ pub trait World {
         Err(Failure::Refused("keys cannot be watched".to_owned()))
     }
     /// Sends writes in one request through one voter. Returns `true` for each write that happened, and `false` for
-    /// each whose key had changed.
+    /// each write that was skipped because its key had changed.
     async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
         Err(Failure::Refused("keys cannot be written".to_owned()))
     }
@@ -253,8 +253,8 @@ pub trait World {
     /// Asks the user to approve blocking writes to the `--move-in` source, or to stop the source. Fails if they
     /// decline.
     ///
-    /// Returns the source positions observed while waiting for the answer. If these show that the source has changed,
-    /// they are returned regardless of the answer.
+    /// Returns the source positions observed while waiting for the answer. If the source has changed, the positions
+    /// are returned even if the user declined.
     async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
         no_source()
     }
@@ -278,8 +278,8 @@ pub trait World {
     async fn read_volume(&self, pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
         Err(Failure::Refused(format!("`{}` cannot be run", pod.key)))
     }
-    /// Reads a whole snapshot, from the same machine or pod as a restore would. An implementation may do nothing if
-    /// its snapshots cannot change after they are verified.
+    /// Reads a whole snapshot on the machine or in the pod where a restore would read it. An implementation can skip
+    /// this if its snapshots cannot change after they are verified.
     async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
         Ok(())
     }

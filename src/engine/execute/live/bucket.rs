@@ -30,14 +30,16 @@ impl LiveWorld {
     /// Records next to the backups that the user chose the data on member `via`, so that later advice does
     /// not suggest abandoned backups. `source` is the snapshot or point in time that was restored, if any.
     ///
-    /// The record goes to the bucket, through a pod if this machine cannot list the backups or write there. For a
-    /// stack without a bucket it goes to the snapshot folder, and only if there are backups.
+    /// The record is written to the bucket. If this machine cannot list the backups or write to the bucket, a pod
+    /// writes the record. A stack without a bucket uses the local snapshot directory instead, but only if backups
+    /// exist.
     pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
         let stack = &self.pods()?.desired.stack;
         let folder = self.snapshot_folder().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
             let backups = store::everywhere(stack, folder).await;
-            // The revision is read after the listing, so that no listed backup of this cluster is ahead of it.
+            // Read the revision after listing the backups, so that no listed backup of this cluster has a higher
+            // revision.
             let (cluster_id, revision) = self.client(via).await?.revision().await?;
             let choice = Judge::of(&backups).settle(Choice {
                 at: self.now(),
@@ -64,8 +66,8 @@ impl LiveWorld {
         match left_to_a_pod.await? {
             None => Ok(()),
             Some((mut choice, why)) => {
-                // The choice is passed to the pod as an argument of limited length. The pod adds the backups
-                // that it finds in the bucket.
+                // Truncate the list, because the choice is passed to the pod as an argument of limited length. The pod
+                // adds the backups that it finds in the bucket.
                 choice.left = choice.left.into_iter().take(500).collect();
                 let pod = recording_pod(stack, &self.names, &serde_json::json!(choice));
                 self.ask_pod(&pod.ok_or_else(|| refused(why))?).await
@@ -75,11 +77,12 @@ impl LiveWorld {
 
     /// Tests the backup for at most three minutes, or until `stop`, and records the result for `status`.
     ///
-    /// Returns a warning if the test has failed, or if `backup.image` is too old to run it. `None` if the test has
-    /// passed, or there is nothing to test from here.
+    /// Returns a warning if the test fails, or if `backup.image` is too old to run the test. Returns `None` if the
+    /// test passes, or if this machine has nothing to test.
     pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
         let stack = &self.pods().ok()?.desired.stack;
-        // Without pods, `backup` may run on another machine, which has credentials.
+        // Skip the test if backups use no pods and this machine has no bucket credentials. The user might run `backup`
+        // on another machine.
         if stack.bucket_for_pods().is_none()
             && Store::in_bucket(stack).is_some_and(|store| !store.has_credentials())
         {
@@ -117,7 +120,8 @@ impl LiveWorld {
         failed.as_ref().map(describe)
     }
 
-    /// Names the NetworkPolicies that may explain a failed test; `None` also if they cannot be listed.
+    /// Names the NetworkPolicies that might explain a failed test. Returns `None` if there are no such policies, or if
+    /// policies cannot be listed.
     async fn read_egress_hint(&self, why: &str) -> Option<String> {
         let desired = self.pods().ok()?.desired;
         let pod = testing_pod(&desired.stack, &self.names)?;
@@ -136,7 +140,8 @@ impl LiveWorld {
             return self.while_renewing_lock(listed).await;
         };
         if let Err(failure) = self.ask_pod(&pod).await {
-            // An older image may still find wrong credentials, although it can outrun a NetworkPolicy.
+            // Retry without `--delay`, so that an older image can still detect wrong credentials. The test might then
+            // finish before a NetworkPolicy applies to the pod.
             if failure.to_string() == OLDER_IMAGE && older_image_failure(self.pods()?.desired).is_none() {
                 self.ask_pod(&without_delay(pod)).await?;
             }
@@ -180,7 +185,7 @@ impl LiveWorld {
     }
 }
 
-/// Removes the argument of the test pod that older images do not know.
+/// Removes the test pod's `--delay` argument, which older images do not support.
 fn without_delay(mut pod: Object) -> Object {
     if let Some(arguments) = pod.body["spec"]["containers"][0]["args"].as_array_mut() {
         arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with("--delay=")));

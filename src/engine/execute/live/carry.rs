@@ -1,7 +1,7 @@
 //! Gets a snapshot into the bucket when the plan says that it will be stored there.
 //!
-//! If it can, a pod takes the snapshot straight from a member. Otherwise the snapshot takes a *detour*: this
-//! machine saves it in the snapshot folder, and a *carrier*, which is a pod or this machine, uploads it from there.
+//! If possible, a pod takes the snapshot straight from a member. Otherwise the snapshot takes a *detour*: this machine
+//! saves it locally, and a *carrier* then uploads the file. The carrier is either a pod or this machine.
 
 use super::{LiveWorld, snapshots::refused};
 use crate::{
@@ -82,8 +82,8 @@ impl LiveWorld {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
 
-    /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If all fail, the
-    /// route's fallback decides whether the run stops, or the snapshot stays in the folder.
+    /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If every carrier fails,
+    /// the route's fallback decides whether the run fails or continues with only the local file.
     async fn take_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
         let pods = self.pods()?;
         let local_path = saved.path.display().to_string();

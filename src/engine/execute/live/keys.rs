@@ -1,4 +1,4 @@
-//! The reads for a run that puts keys back: which keys it has to write, and which keys have changed since the plan.
+//! Finds out which keys a run must write to restore them, and which keys have changed since the plan.
 
 use std::collections::BTreeSet;
 
@@ -15,8 +15,8 @@ use crate::{
 };
 
 impl LiveWorld {
-    /// Compares the keys to put back with those that the member `via` had at the plan's revision, and returns the
-    /// writes that put them back.
+    /// Returns the writes needed to restore the requested keys. Compares those keys with the data that the member
+    /// `via` had at the plan's revision.
     pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
         let member = self.client(via).await?;
         let stack = &self.pods()?.desired.stack;

@@ -45,8 +45,8 @@ pub(super) struct SnapshotState {
     /// The sizes of the snapshots that this run has saved, by address. We keep them because this machine may
     /// have no access to the bucket.
     sizes: Mutex<BTreeMap<String, u64>>,
-    /// The snapshot of a move's fenced source, which this run has just saved and verified. Clients cannot write
-    /// meanwhile, so the file is sent once without checking its SHA-256 again.
+    /// The snapshot that this run has just saved from the `--move-in` source and verified. Client writes are blocked
+    /// meanwhile, so the first transfer of this file skips the SHA-256 check to save time.
     pub(super) fresh: Mutex<Option<SnapshotFile>>,
 }
 
@@ -99,7 +99,7 @@ impl LiveWorld {
         folder.ok_or_else(|| refused("no snapshot folder is set: choose one with --snapshot-dir"))
     }
 
-    /// The folder and the names under which a snapshot of this stack is saved on this machine.
+    /// Returns the directory, namespace and stack name that determine a local snapshot's path.
     pub(super) fn place(&self) -> Result<Place<'_>, Failure> {
         let namespace = &self.names.namespace;
         let stack = &self.names.stack;
@@ -118,8 +118,9 @@ impl LiveWorld {
 
     /// Saves a snapshot of the member `via`, following the run's route.
     ///
-    /// If the route uses a pod, the pod tries first, unless the member is closed to clients and would reject
-    /// it. Otherwise this machine downloads the snapshot, which is then uploaded if the route requires it.
+    /// If the route uses a pod, the pod tries first. The pod is skipped if the member is closed to clients, because
+    /// the pod could not connect. If no pod saves the snapshot, this machine downloads it, and it is then uploaded if
+    /// the route requires that.
     pub(super) async fn save_snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
         let saved_at = self.now();
         let mut route = *self.snapshots.route.lock().await;
@@ -144,7 +145,7 @@ impl LiveWorld {
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
 
-    /// Remembers the size of a stored snapshot for `with_disk_for_snapshot`, and returns the journal's entry for the snapshot.
+    /// Returns the journal entry for a stored snapshot, and remembers its size for `with_disk_for_snapshot`.
     async fn journal_entry(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
         self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
         stored.recorded(saved_at)
@@ -181,8 +182,8 @@ impl LiveWorld {
         }
     }
 
-    /// Runs `work`, which creates the pod `key`, while renewing the lock. First deletes any existing pod of
-    /// that name, but starts the work anyway if that takes more than a minute.
+    /// Runs `work`, which creates the pod `key`, while renewing the lock. First deletes any existing pod of that name,
+    /// but starts the work anyway if the deletion takes more than a minute.
     pub(super) async fn in_pod<T>(
         &self,
         key: &ObjectKey,
@@ -202,8 +203,8 @@ impl LiveWorld {
         .await
     }
 
-    /// Gives the pod the disk space that it needs for this snapshot. If the snapshot's size is not known, the pod
-    /// may use enough for a full database, but reserves nothing.
+    /// Gives the pod the disk space that it needs for this snapshot. If the snapshot's size is not known, the pod's
+    /// disk limit allows for a full database, and its disk request is zero.
     pub(super) async fn with_disk_for_snapshot(&self, pod: Object, file: &SnapshotFile) -> Object {
         let Some(Desired { stack, .. }) = &self.snapshots.desired else { return pod };
         let saved = self.snapshots.sizes.lock().await.get(&file.path).copied();
@@ -223,7 +224,7 @@ impl LiveWorld {
         backup::with_schedulable_disk_request(&self.reader, &pod).await
     }
 
-    /// Checks that a restore could read the whole snapshot, by reading it where the restore would.
+    /// Checks that a restore could read the whole snapshot. Like the restore, the check runs locally or in a pod.
     ///
     /// For a stack without volumes, this machine writes the keys back, so we read them locally. Volumes are
     /// restored by a pod, so we run a drill in a pod. If no pod can fetch the snapshot or the drill fails, we

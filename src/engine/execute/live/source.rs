@@ -44,8 +44,8 @@ impl LiveWorld {
         self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
 
-    /// Saves a snapshot of a member of the source, and sends it to `pod` at the same time if a pod is given. `true`
-    /// means that the pod has the whole snapshot too.
+    /// Saves a snapshot from one of the source's members. If `pod` is given, also streams the snapshot to that pod.
+    /// The returned flag is true if the pod has received the whole snapshot.
     ///
     /// These snapshots go in a separate directory, because they belong to another cluster and contain its
     /// fence.
@@ -101,7 +101,7 @@ impl LiveWorld {
     }
 
     /// Saves a snapshot of the fenced source, and returns it with the hash of the source's data. Refuses if the
-    /// members' hashes differ. `true` means that `pod` has received the snapshot too.
+    /// members' hashes differ. The returned flag is true if `pod` has received the snapshot too.
     pub(super) async fn save_fenced(
         &self,
         cluster_id: Id,
@@ -128,8 +128,8 @@ impl LiveWorld {
         Some(source.answerers().await)
     }
 
-    /// Puts `question` to the user. While waiting for them to stop the source, this also watches the source
-    /// and warns if it changes or loses its fence, because the snapshot may then be missing writes.
+    /// Puts `question` to the user. While waiting for the user to stop the source, also watches the source. Warns if
+    /// the source changes or loses its fence, because the snapshot might then be missing writes.
     ///
     /// Returns the source positions that were observed. Fails if the user did not do what was asked, unless
     /// the source has changed.
@@ -164,8 +164,8 @@ impl LiveWorld {
             never = watch => never,
         };
         *self.source_stopped_at.lock().await = (question == Question::StopSource).then(Instant::now);
-        // A failed command may still have stopped the source, after which the change could not be detected
-        // again. Reporting the change therefore takes priority over the failure.
+        // If the source has changed, report that even if the stop command failed. The command might still have stopped
+        // the source, and a later run could then no longer detect the change.
         if has_changed(&seen) { Ok(seen) } else { answer.map(|()| seen).map_err(refused) }
     }
 }
@@ -173,9 +173,9 @@ impl LiveWorld {
 /// Returns the hash that all source members have at `revision`, while the source is still serving. Fails if
 /// the hashes show that their data differs.
 ///
-/// `None` if there is no common hash, as after a compaction in between. If the members cannot hash that revision,
-/// they are asked to hash all their data instead, so that a source which cannot be hashed at all fails before the
-/// fence.
+/// Returns `None` if there is no common hash, for example after a compaction between two requests. If the members
+/// cannot hash `revision`, we ask them to hash all their data. A source that cannot be hashed at all then fails the
+/// move before writes are blocked.
 async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
     let Ok(hashes) = source.hashes_in_turn(revision).await else {
         return Ok(source.hashes_in_turn(0).await.map(|_| None)?);
@@ -186,8 +186,8 @@ async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<D
     Ok(hashes.first().copied().filter(|first| hashes.iter().all(|peer_hash| peer_hash == first)))
 }
 
-/// Warns if the snapshot has a key and value that are together larger than `max_request`: the stack would refuse
-/// such a write from a client.
+/// Warns if a key and its value in the snapshot add up to more than `max_request` bytes. The stack would reject such a
+/// write from a client.
 async fn warn_of_large_values(snapshot: PathBuf, max_request: u64) {
     let scan = move || {
         let mut largest = 0;

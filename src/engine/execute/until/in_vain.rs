@@ -1,4 +1,5 @@
-//! Fails a wait early if the members store their data in their pods and too many pods were lost to regain a quorum.
+//! Fails a wait early if so many pods were lost that the quorum cannot recover. This only applies to members that
+//! store their data in their pods.
 //!
 //! Without this check, the run would hold the lock until it times out, possibly with the bootstrap list unsealed.
 //!
