@@ -150,8 +150,8 @@ impl Backup {
         Ok(Backup { saved, member, hash })
     }
 
-    /// Describes how the restored cluster's hash differs from the member's. Returns `None` if they match or cannot
-    /// be compared. Compaction changes the hash, so both must have the same compaction revision.
+    /// Describes how the restored cluster's hash differs from the member's hash. Returns `None` if the hashes match or
+    /// cannot be compared. Compaction changes a hash, so a comparison needs equal compaction revisions.
     pub fn differs_from(&self, copy: &Copy) -> Option<String> {
         let hash = self.hash.filter(|hash| hash.compacted == copy.hash.compacted && *hash != copy.hash)?;
         let member = &self.member;
@@ -182,7 +182,7 @@ pub struct Source<'a> {
     pub reader: Reader,
     /// Creates and deletes the pod of a drill.
     pub writer: Writer,
-    /// The desired stack, with its version set to that of the running cluster.
+    /// The desired stack, with its version replaced by the running cluster's version.
     pub desired: &'a Desired,
 }
 

@@ -41,8 +41,8 @@ pub enum Snapshot {
 }
 
 impl Asked {
-    /// Returns a placeholder without reading any snapshot. It is enough to print the flag and to work out the
-    /// required allowances, but must not be used in a plan that is applied.
+    /// Returns a placeholder `Restore` without reading any snapshot. The placeholder is enough to print the flag and to
+    /// work out the required allowances. Never apply a plan that was made from it.
     pub fn assumed(&self) -> Restore {
         match self {
             Asked::Previous => Restore::Previous,

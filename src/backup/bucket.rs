@@ -56,7 +56,7 @@ pub enum Error {
         /// The server's error message.
         reason: String,
     },
-    /// The server is named only by a stack file stored in the cluster, and the user has not confirmed it.
+    /// The server's address comes from a stack file stored in the cluster, and the user has not confirmed it.
     #[error(
         "refusing to send {what} to `{value}`, because that address comes from the stack file stored in \
          the cluster and has not been confirmed on this machine. If you trust that server, set \
@@ -97,13 +97,14 @@ pub struct Bucket {
     keys: Keys,
     /// Whether new snapshots are compressed.
     compresses: bool,
-    /// A client that sends checksums, created once the server has rejected a write without them.
+    /// A client that sends checksums. It is created when the server first rejects a write for lacking a checksum.
     with_checksums: OnceLock<Box<dyn Server>>,
 }
 
 impl Bucket {
-    /// Creates a client without sending any request. The credentials come from the environment. So does the server's
-    /// location, unless the stack's settings in `of` specify it for this bucket.
+    /// Creates a client without sending any request. The credentials and the server's location come from the
+    /// environment. If the stack's backup settings (`of`) give a location for this bucket, that location is used
+    /// instead.
     ///
     /// # Errors
     ///
@@ -295,7 +296,7 @@ impl Bucket {
         Ok(found)
     }
 
-    /// Searches below an address recursively, and returns the first object name that `parse` accepts, parsed.
+    /// Searches below an address recursively. Calls `parse` on each object name, and returns the first `Some` result.
     pub(crate) async fn first_below<T>(
         &self,
         below: &Address,

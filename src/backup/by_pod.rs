@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-/// The result that a container running this tool reports in its pod's status.
+/// The result of a container that runs this tool. The container reports it in the pod's status.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Reported {
     /// The transfer that the container performed.

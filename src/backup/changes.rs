@@ -66,15 +66,15 @@ pub struct Changes {
     pub worst: Option<Row>,
     /// The revisions searched: the start is exclusive and the end inclusive.
     pub range: Option<(i64, i64)>,
-    /// The first and last revision that were skipped between the end of the log and the history read from etcd.
+    /// The inclusive range of revisions that were skipped when switching from the change log to etcd's history.
     pub skipped: Option<(i64, i64)>,
     /// The first and last revision of a gap in the log just before `range`.
     pub gap: Option<(i64, i64)>,
 }
 
 impl Changes {
-    /// Collects changes from one timeline of the change log. If `cluster` is `None`, it may be any cluster's
-    /// timeline.
+    /// Collects changes from one timeline of the change log. If `cluster` is `None`, the timelines of all clusters are
+    /// candidates.
     pub async fn read_log(
         &mut self,
         log: &Log<'_>,
@@ -140,7 +140,7 @@ impl Changes {
         Ok(())
     }
 
-    /// Collects the changes after those that `read_log` found from etcd's history, skipping compacted revisions.
+    /// Collects changes from etcd's history, starting where `read_log` stopped. Skips compacted revisions.
     pub async fn read_history(&mut self, member: &Client, since: Option<i64>) -> Result<(), Ended> {
         let now = member.revision().await?.1;
         let prefix = self.prefix.clone();

@@ -68,8 +68,8 @@ impl Source<'_> {
         self.prove(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time).await
     }
 
-    /// Runs a drill in a pod that already requests enough disk. If `unsent` is `None`, the pod fetches the snapshot
-    /// itself.
+    /// Runs a drill in `pod`, which must already request enough disk. `unsent` is the snapshot to send to the pod, or
+    /// `None` if the pod fetches the snapshot itself.
     pub(crate) async fn prove(
         &self,
         pod: &Object,

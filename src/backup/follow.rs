@@ -36,8 +36,8 @@ pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
     tokio::time::timeout(PROGRESS_TIMEOUT, ask).await.ok()?
 }
 
-/// Returns the pod, minus its ephemeral storage request if the nodes report no such capacity. With the request, the
-/// pod could never be scheduled.
+/// Returns a copy of the pod. If the nodes report no ephemeral storage capacity, removes the pod's request for that
+/// storage, because the pod could never be scheduled with it.
 pub async fn with_schedulable_disk_request(reader: &Reader, pod: &Object) -> Object {
     let mut pod = pod.clone();
     if !reader.nodes_count_disk().await {
@@ -160,8 +160,8 @@ impl Source<'_> {
                 report(Update::Waits(what));
             }
             let is_moving = stage == Some(discriminant(&Progress::Moves));
-            // Until the first byte, the pod may be waiting for a NetworkPolicy to admit it. Allow it time to report
-            // that failure itself.
+            // A pod that has transferred nothing might be waiting for a NetworkPolicy to admit it. Extend the timeout,
+            // so that the pod can report a blocked connection itself.
             let time = if is_moving && bytes_moved == 0 { time + POLICY_DELAY } else { time };
             if last_progress_at.elapsed() >= time {
                 let last = if is_moving && task != Task::Ask {

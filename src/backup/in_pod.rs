@@ -70,7 +70,7 @@ pub async fn store(
         None => None,
     };
     let location = store.keep(&backup.saved.path, say).await.map_err(|error| match error {
-        // The file disappears with the pod, so avoid the advice that says where it was kept.
+        // `NotStored` would tell the user where the file was kept, but the file is deleted with the pod.
         store::Error::NotStored { error, .. } => Failure::Bucket(error),
         other => other.into(),
     })?;
@@ -92,8 +92,8 @@ async fn prove(members: &Members<'_>, backup: &Backup, clock: &Clock) -> Result<
     Ok(now)
 }
 
-/// Proves the change log up to the snapshot that was just stored, and describes the outcome. The local snapshot is
-/// deleted first, to make room for the previous snapshot, on which the log is replayed.
+/// Proves the change log up to the newly stored snapshot, and describes the outcome. This replays the log on the
+/// previous snapshot. To make room for that download, the new snapshot's local file is deleted first.
 pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Failure> {
     let unproven = |why: &str| Ok(format!("The change log was not proven: {why}"));
     let (Location::Bucket(new), Backup { member, hash: Some(hash), .. }) =
@@ -114,7 +114,8 @@ pub async fn prove_log(store: &Store<'_>, stored: &Stored) -> Result<String, Fai
     }
 }
 
-/// Builds the snapshot of a revision from the change log, at the path where the receiver would have saved it.
+/// Builds a snapshot at `revision` by replaying the change log. The file gets the same path as a snapshot that is sent
+/// to the pod.
 pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<DataHash, Failure> {
     let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
     let built = async {
@@ -133,8 +134,8 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
     Ok(hash)
 }
 
-/// Downloads a snapshot to the path where the receiver would have saved it. Returns [`Failure::Damaged`] if the
-/// snapshot itself is at fault, so that sending it from the user's machine would not help.
+/// Downloads a snapshot. The file gets the same path as a snapshot that is sent to the pod. Returns
+/// [`Failure::Damaged`] if the snapshot is corrupt, in which case sending it from the user's machine would not help.
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
     let file = PathBuf::from(received_file());
     let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
@@ -155,8 +156,8 @@ pub async fn forward(to: &Address, encoding: Encoding<'_>) -> Result<(), Failure
     Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?.with_encoding(encoding).store_as(&file, to).await?)
 }
 
-/// Records a choice on behalf of a machine that cannot write to the bucket. That machine may not have listed the
-/// bucket either, so the abandoned backups are determined here.
+/// Records which data the user chose to continue with, for a machine that cannot write to the bucket. That machine
+/// might be unable to list the bucket too, so the pod works out which backups the choice abandons.
 pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
     let known = store.catalog().await?.known;
     Ok(store.record(&Judge::of(&known).settle(choice)).await?)

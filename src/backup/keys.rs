@@ -202,8 +202,8 @@ async fn read_old_keys(
 ) -> Result<(OldKeys, String), NotCompared> {
     let mut old = OldKeys { keys: BTreeMap::new(), bytes: 0, purpose };
     let prefix = asked.prefix.clone();
-    // Checks that no other cluster has the revision, once we know that the running cluster does. A run skips the
-    // check, because its plan has already made the choice.
+    // Checks that no other cluster has used this revision number. Call it after finding the revision in the running
+    // cluster. A run skips the check, because planning has already resolved any ambiguity.
     let require_unambiguous = async |revision: i64| match asked.cluster_id {
         Some(cluster) if purpose != Purpose::Run => store::only_of(cluster, revision, sources.stack).await,
         _ => Ok(None),

@@ -1,7 +1,7 @@
 //! A stack's change log: every revision since its snapshots, stored in the same bucket.
 //!
-//! The log consists of timelines, which are runs of revisions without a gap. A timeline is stored as segments,
-//! grouped by hour. Its bases are the snapshots on top of which those segments can be replayed.
+//! The log consists of timelines. A timeline is a sequence of revisions without a gap, stored as segments that are
+//! grouped by hour. A base is a snapshot on which a timeline's segments can be replayed.
 //!
 //! ```text
 //! names.rs      object names
@@ -83,7 +83,7 @@ impl Error {
         }
     }
 
-    /// Prefixes the points in the message with the snapshot's name, so that the user can pass them to `--restore`.
+    /// Rewrites each `@POINT` in the message as `SNAPSHOT@POINT`, so that the user can pass it to `--restore`.
     pub fn with_base(mut self, name: &dyn fmt::Display) -> Self {
         match &mut self {
             Error::Compacted { base, .. } | Error::Broken { base, .. } => *base = name.to_string(),
@@ -186,7 +186,7 @@ impl<'a> Log<'a> {
         hours.sort();
         let Some(first) = hours.first() else { return Ok(None) };
         let mut first_hour = self.hour(&name, first).await?;
-        // A server that uses real directories still lists the hours that pruning has emptied.
+        // If the server uses real directories, it still lists hourly folders that pruning has emptied.
         if first_hour.is_empty() {
             let found = self.bucket.first_below(&folder, SegmentName::parse).await?;
             let Some(first) = found.map(|segment| hour(segment.closed)) else { return Ok(None) };

@@ -26,7 +26,7 @@ use crate::{
     world::observed::Observed,
 };
 
-/// One backup or drill. Call [`Work::abandon`] after dropping one of its futures.
+/// One backup or drill. If you cancel one of its async methods, call [`Work::abandon`] to clean up.
 pub struct Work<'a> {
     source: Source<'a>,
     clock: Clock,
@@ -109,7 +109,7 @@ impl<'a> Work<'a> {
     /// Proves an existing snapshot, and stores the proof next to it. Pass `sha256` if the file is already verified.
     pub async fn drill(&mut self, location: Location, sha256: Option<String>) -> Result<Stored, Failure> {
         let stack = &self.source.desired.stack;
-        // For a snapshot in a bucket, this holds the proof until it is uploaded, and the download if one is needed.
+        // For a snapshot in a bucket, this directory holds any downloaded copy, and the proof until it is uploaded.
         let folder = tempfile::tempdir().map_err(Failure::NoTemporaryFolder)?;
         let (file, mut stored) = if let Some(address) = location.for_pods(stack)
             && let Some(stored) = self.prove_in_bucket(&location).await?

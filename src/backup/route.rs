@@ -69,8 +69,8 @@ impl FolderFrom {
     }
 }
 
-/// Whether a plan risks data loss if its snapshot is not in the bucket, and whether the user has allowed that. The
-/// risk is that an autoscaler removes nodes with local volumes.
+/// Whether keeping the snapshot out of the bucket risks data loss, and whether the user has allowed that risk. Data can
+/// be lost when an autoscaler removes nodes with local volumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Risk {
     None,
@@ -162,7 +162,7 @@ mod tests {
             let text = format!("[stack]\nname = \"a\"\nnamespace = \"b\"\n{rest}");
             crate::stack::parse_and_check("a.toml", &text).unwrap().stack
         });
-        // Without a bucket, with one, and with an image for pods as well.
+        // The three routes are for a stack with no bucket, with a bucket, and with both a bucket and a pod image.
         for (saver, routes) in [
             (Saver::Backup(Argument), [Folder; 3]),
             (Saver::Backup(Variable), [Folder, Uploaded, ByPod(Fallback::Upload)]),
@@ -170,7 +170,7 @@ mod tests {
             (Saver::Run(Default, Risk::None), [Folder, Folder, ByPod(Fallback::Folder)]),
             (Saver::Run(Default, Risk::Allowed), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
             (Saver::Run(Argument, Risk::Allowed), [Folder; 3]),
-            // A library caller has set a directory, but not the allowance that saving there needs.
+            // A library caller has set a directory, but has not allowed the risk of saving there.
             (Saver::Run(Argument, Risk::NotAllowed), [Folder, Folder, ByPod(Fallback::StopAtRisk)]),
             (Saver::Guard, [Uploaded; 3]),
         ] {

@@ -49,7 +49,7 @@ impl Members<'_> {
         until_admitted(async || self.sender().await, say).await;
     }
 
-    /// Asks for a snapshot as [`Members::save`] does, and hangs up after its first bytes.
+    /// Requests a snapshot like [`Members::save`], but disconnects after the first bytes.
     pub(super) async fn test(&self) -> Result<(), Error> {
         let (client, member) = self.sender().await?;
         let first = client.snapshot().try_next().await;

@@ -96,7 +96,7 @@ pub enum Error {
     /// The download from a bucket failed.
     #[error("the snapshot cannot be copied: {0}")]
     NotSent(String),
-    /// The length is not that of a database followed by a SHA-256.
+    /// The length shows that the data is not a database followed by a SHA-256.
     #[error("the snapshot of {bytes} bytes does not end with a SHA-256, so it cannot be verified")]
     NoTrailer {
         /// The number of bytes received.
@@ -116,7 +116,7 @@ pub enum Error {
     /// The file already exists, for example because another snapshot was saved in the same second.
     #[error("the snapshot `{}` already exists", .0.display())]
     Exists(PathBuf),
-    /// The directory is not writable, its disk is full, or a file has its name.
+    /// The directory is not writable, its disk is full, or its path refers to a file.
     #[error("cannot save a snapshot in the folder `{}`: {reason}", .folder.display())]
     Folder {
         /// The directory's path.
@@ -138,7 +138,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// Whether the snapshot itself is at fault, wherever it is read.
+    /// Whether the snapshot itself is at fault, in which case reading it from elsewhere would not help.
     pub fn is_damage(&self) -> bool {
         match self {
             Error::NoTrailer { .. } | Error::Damaged { .. } | Error::Another(_) => true,
@@ -166,9 +166,8 @@ impl Error {
     }
 }
 
-/// Saves a snapshot of this member, named
-/// `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. If a quorum confirms it, it has
-/// every write that was acknowledged before this was called.
+/// Saves a snapshot of this member, named `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. With
+/// `Confirmed::ByQuorum`, the snapshot has every write that was acknowledged before this call.
 pub async fn save(
     member: &Client,
     confirmed: Confirmed,
@@ -259,8 +258,8 @@ pub(crate) fn make<T, E: From<Error>>(
     Ok(made)
 }
 
-/// Sends a snapshot file to the receiver, a scratch etcd that saves it as a file. If `sha256` is given, first
-/// checks that the file still matches it.
+/// Sends a snapshot file to the receiver, which is a scratch etcd that writes the snapshot to disk. If `sha256` is
+/// given, first checks that the file still has that hash.
 ///
 /// # Errors
 ///
@@ -347,8 +346,8 @@ async fn write<P: AsRef<[u8]>, E: Into<Error>>(
     Ok(verified)
 }
 
-/// A database consists of whole pages, so the length shows whether there is a
-/// trailer; `etcdutl` checks it the same way (`etcdutl/snapshot/v3_snapshot.go`).
+/// Checks that a snapshot of this length has a trailer. The length is enough, because a database consists of whole
+/// pages. `etcdutl` uses the same check (`etcdutl/snapshot/v3_snapshot.go`).
 pub(super) fn require_trailer(bytes: u64) -> Result<(), Error> {
     if bytes > etcd::TRAILER && bytes % 512 == etcd::TRAILER {
         Ok(())

@@ -53,7 +53,8 @@ pub struct Store<'a> {
     extra_ca: Option<PathBuf>,
     /// How new snapshots in a bucket are stored.
     encoding: Encoding<'a>,
-    /// Whether the request is optional. If so, it only uses a relay pod if the command has already needed one.
+    /// Whether requests are optional. An optional request only uses a relay pod if the command has already used a
+    /// relay.
     is_optional: bool,
 }
 
@@ -95,7 +96,7 @@ pub enum Location {
     Local(PathBuf),
     /// In a bucket.
     Bucket(Address),
-    /// A snapshot yet to be built, by replaying the change log on the base at this address up to this revision.
+    /// A restore point that has not been built yet: the address of its base snapshot, and the revision to replay up to.
     Point(Address, i64),
 }
 
@@ -207,8 +208,8 @@ impl Location {
 
     /// Like [`fetch`](Self::fetch), but also returns the SHA-256 that the file must have.
     ///
-    /// For a restore point, the planned `sha256` only identifies the recipe. We check that the recipe is unchanged,
-    /// and return the built file's hash. For other snapshots, `sha256` is returned unchecked.
+    /// For a restore point, the planned `sha256` identifies the `Recipe` rather than the built file. We check that the
+    /// recipe is unchanged, and return the built file's hash. For other snapshots, `sha256` is returned unchecked.
     pub async fn fetch_as_planned(
         &self,
         stack: &Stack,
@@ -230,8 +231,8 @@ impl Location {
         stack.can_fetch(address).then_some(address)
     }
 
-    /// Uploads the proof of the local file `copy` next to this snapshot. Does nothing for local snapshots, restore
-    /// points and read-only PVCs.
+    /// Uploads a proof for this snapshot. `copy` is the local copy that passed the drill. Does nothing for local
+    /// snapshots, restore points and read-only PVCs.
     pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
         let Location::Bucket(address) = self else { return Ok(()) };
         if stack.is_read_only_pvc(address) {
@@ -282,7 +283,8 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
     log.find(on, point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
 }
 
-/// Fails if another cluster in the change log also has this revision. May return a note for the user.
+/// Fails if another cluster in the change log also has this revision. If the user has abandoned that cluster, returns a
+/// note instead.
 pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result<Option<String>, Error> {
     let Some(store) = Store::in_bucket(stack) else { return Ok(None) };
     if stack.continuous().is_none() {
@@ -298,8 +300,8 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
     }
 }
 
-/// Lists the snapshots in `folder` and in the stack's bucket, and the ends of its change log. If there are none,
-/// falls back to the newest snapshot that a move saved.
+/// Lists the snapshots in `folder` and in the stack's bucket, and the end of each change log timeline. If no backup is
+/// found, falls back to the newest snapshot that a move saved.
 pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let mut all = own_backups(stack, folder).await;
     if let Some(folder) = folder
@@ -340,8 +342,8 @@ async fn with_recipe<T>(
 
 /// Whether a snapshot that a run saved still exists. A local file is read in full, which can be slow.
 ///
-/// A pod may have saved the snapshot in a bucket that this machine cannot read, so we assume that it exists unless
-/// the bucket shows otherwise.
+/// A pod can save a snapshot in a bucket that this machine cannot read. We therefore assume that the snapshot exists
+/// unless the bucket shows otherwise.
 pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     match Location::named(name) {
         Ok(Location::Bucket(address)) => {
@@ -380,7 +382,7 @@ pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
     Bucket::open(&backup.bucket, Some(backup), Some(&bucket_ca_path()))
 }
 
-/// Whether an object is another tool's archive. No request is needed if it has one of this tool's own suffixes.
+/// Whether an object is another tool's archive. Sends no request if the object's name has one of this tool's suffixes.
 pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, Error> {
     if [".db", crate::value::recipient::ENCRYPTED].iter().any(|end| address.path.ends_with(end))
         || is_compressed(&address.path)
@@ -516,7 +518,7 @@ impl<'a> Store<'a> {
         &self.place
     }
 
-    /// Lists the store's snapshots and timelines, and reads its recorded choice.
+    /// Lists the store's snapshots and timelines, and reads which data the user last chose to continue with.
     pub async fn catalog(&self) -> Result<Catalog, Error> {
         let Store { namespace, stack, .. } = *self;
         match &self.place {
@@ -538,7 +540,7 @@ impl<'a> Store<'a> {
         folder.join(format!("{}_{}.choice.v1.json", self.namespace, self.stack))
     }
 
-    /// Records the user's choice of which data to continue with, next to the backups.
+    /// Records which data the user chose to continue with. The record is stored next to the backups.
     pub async fn record(&self, choice: &Choice) -> Result<(), Error> {
         let Location::Local(folder) = &self.place else {
             return self.with_log(async |log| Ok(log.record(choice).await?)).await;

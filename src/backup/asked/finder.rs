@@ -35,13 +35,14 @@ const FENCE_NOTE: &str = "this snapshot contains the CORRUPT alarm that was rais
 /// Locates a stack's snapshots and restore points.
 pub struct Finder<'a> {
     pub stack: &'a Stack,
-    /// The local snapshot directory. `from` says how it was configured.
+    /// The local snapshot directory. The `from` field says how the directory was configured.
     pub folder: Option<PathBuf>,
     pub from: FolderFrom,
     pub now: Timestamp,
     /// Whether to accept a database without a checksum (`--skip-hash-check`).
     pub allows_bare: bool,
-    /// When an unfinished restore started saving the members' data. Those snapshots may lag behind the change log.
+    /// The time at which an unfinished restore started saving snapshots of the members. Those snapshots can lag behind
+    /// the change log.
     pub rescued: Option<Timestamp>,
     /// Collects notes for the user who reviews the plan.
     pub notes: Vec<String>,
@@ -88,14 +89,13 @@ impl Error {
 }
 
 impl<'a> Finder<'a> {
-    /// Resolves `asked` to specific data. A snapshot in a bucket is left there if a pod can read it and the user
-    /// has not chosen a snapshot directory. Otherwise it is downloaded to that directory, where later runs reuse
-    /// it.
+    /// Resolves `asked` to specific data. A snapshot in a bucket is downloaded to the snapshot directory, where later
+    /// runs reuse it. The download is skipped if a pod can read the bucket and the user has not chosen a directory.
     pub async fn resolve(&mut self, asked: &Asked, prefix: Option<&Key>) -> Result<Restore, Error> {
         let stack = self.stack;
         let location = match asked {
             Asked::Previous => return Ok(Restore::Previous),
-            // We only find out later, by querying etcd, whether it still has this revision.
+            // A later query checks whether etcd still has this revision.
             Asked::Data(Data::Point(None, Point::Revision(revision)))
                 if means_keys(&Names::of(stack), prefix) =>
             {
@@ -103,7 +103,8 @@ impl<'a> Finder<'a> {
             }
             Asked::Data(data) => self.locate(data).await?,
         };
-        // An approval covers a restore point's digest, which must not depend on the choice of directory.
+        // Ignore the choice of directory for a restore point. Building it locally would change the digest that the user
+        // approved.
         let can_stay_in_bucket = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
             Location::Local(file) => {
@@ -120,7 +121,7 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// Returns the location of a snapshot. For a restore point in a bucket, that is its base snapshot and revision.
+    /// Returns the location of a snapshot. A restore point in a bucket is located by its base snapshot and revision.
     pub async fn locate(&mut self, data: &Data) -> Result<Location, Error> {
         let (base, point) = match data {
             Data::Snapshot(snapshot) => return self.locate_snapshot(snapshot, None).await,
@@ -139,8 +140,8 @@ impl<'a> Finder<'a> {
         Ok(Location::Point(found.base, found.revision))
     }
 
-    /// Resolves `@end` if it is ambiguous only because of snapshots that an unfinished restore saved. Their
-    /// revisions can be lower than the change log's, so they look like snapshots of a rolled-back volume.
+    /// Resolves an `@end` that an unfinished restore has made ambiguous. That restore saved snapshots of the members,
+    /// which can lag behind the change log. They then look like snapshots of a rolled-back volume.
     async fn end_during_unfinished_restore(&self) -> Option<Data> {
         let rescued = self.rescued?;
         let catalog = Store::in_bucket(self.stack)?.catalog().await.ok()?;

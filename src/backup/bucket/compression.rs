@@ -1,5 +1,5 @@
-//! Compresses snapshots whose names have `.db.zst` on their way into a bucket, and decompresses them on their way
-//! out. Only this module and `snapshot::foreign` use the `zstd` crate.
+//! Compresses snapshots on upload and decompresses them on download, if their names contain `.db.zst`. Only this module
+//! and `snapshot::foreign` use the `zstd` crate.
 //!
 //! A compressed snapshot consists of two frames:
 //!
@@ -8,7 +8,7 @@
 //! skippable frame   "etcdctl-stack/1 ", and the snapshot's description as JSON
 //! ```
 //!
-//! The `zstd` program ignores the second frame. A plan reads only that frame, and a truncated file lacks it.
+//! The `zstd` program ignores the second frame. Planning reads only that frame, so it also detects a truncated file.
 //! <https://www.rfc-editor.org/rfc/rfc8878#section-3.1.2>
 
 use std::{
@@ -52,7 +52,7 @@ pub struct Compressor {
 impl Compressor {
     pub fn new(described: &Described) -> io::Result<Self> {
         let mut encoder = Encoder::new(Vec::new(), LEVEL)?;
-        // With these, `zstd --test` finds damage, and `zstd --list` shows the size.
+        // The checksum lets `zstd --test` find damage, and the declared size appears in `zstd --list`.
         encoder.include_checksum(true)?;
         encoder.set_pledged_src_size(Some(described.bytes))?;
         Ok(Compressor { encoder, description: [MARKER, &serde_json::to_vec(described)?].concat() })
@@ -88,7 +88,7 @@ pub fn has_newer_format(tail: &[u8]) -> bool {
     })
 }
 
-/// Returns the error for a compressed snapshot that is itself at fault, so that no other network path is tried.
+/// Returns the error for a corrupt compressed snapshot. Callers do not retry this error over another network path.
 pub fn damaged(snapshot: &Address, why: impl Display) -> Error {
     let reason = io::Error::new(io::ErrorKind::InvalidData, format!("it is truncated or damaged: {why}"));
     snapshot::Error::File { path: snapshot.to_string().into(), reason }.into()
@@ -194,7 +194,7 @@ mod tests {
         for length in 0..stored.len() {
             assert_eq!(description_in(&stored[..length]), None, "{length}");
             match decompressed(&stored[..length], 100).await {
-                // The cut is between the two frames.
+                // The file was truncated exactly between the two frames.
                 Ok(read) => assert!(read == data, "{length}"),
                 Err(error) => assert!(matches!(error, Error::Snapshot(error) if error.is_damage())),
             }

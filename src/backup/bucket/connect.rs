@@ -140,7 +140,7 @@ impl Settings {
         }
         let (max_retries, retry_timeout, read_timeout) = match purpose {
             Purpose::Request => (4, Duration::from_secs(60), SILENCE),
-            // Retries reuse the request's signature, and its token may expire after five minutes.
+            // Stop retrying within five minutes. Retries reuse the original signature, whose token can expire by then.
             Purpose::Upload | Purpose::UploadWithChecksums => (20, Duration::from_secs(240), PART_TIMEOUT),
         };
         let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries, retry_timeout };
@@ -162,7 +162,7 @@ impl Settings {
                 let is_set = |key: AmazonS3ConfigKey| builder.get_config_value(&key).is_some();
                 let is_amazon =
                     !is_set(AmazonS3ConfigKey::Endpoint) && !is_set(AmazonS3ConfigKey::S3Endpoint);
-                // Object Lock requires checksums, and some other servers refuse them.
+                // Object Lock requires checksums, but some S3-compatible servers reject them.
                 if !is_set(AmazonS3ConfigKey::Checksum)
                     && (is_amazon || purpose == Purpose::UploadWithChecksums)
                 {

@@ -112,7 +112,7 @@ fn header_error(from: &Address, error: DecryptError) -> Error {
     }
 }
 
-/// Recovers a download error that `age` passed through. Any other I/O error means that the object is corrupt.
+/// Unwraps a download error that `age` reported as an I/O error. Any other I/O error means that the object is corrupt.
 fn read_error(from: &Address, error: io::Error) -> Error {
     error.downcast().unwrap_or_else(|_| damaged(from))
 }

@@ -1,4 +1,5 @@
-//! Reads a file as the parts of an upload: compressed and then encrypted, as the object's name says.
+//! Splits a file into the parts of an upload. The object's suffixes determine whether the data is compressed,
+//! encrypted, or compressed and then encrypted.
 
 use std::{io, path::Path};
 
@@ -21,7 +22,7 @@ pub struct Parts {
     /// The size of the file.
     pub size: u64,
     file: File,
-    /// `None` once the last piece has been read. An empty file has one piece too.
+    /// The number of bytes left to read, or `None` after the last piece. An empty file yields one empty piece.
     unread: Option<u64>,
     compressor: Option<Compressor>,
     outgoing: UploadBuffer,
@@ -29,7 +30,7 @@ pub struct Parts {
 
 /// One part of an upload.
 pub struct Part {
-    /// What the server gets; empty after the last part.
+    /// The bytes to upload. Empty if there are no more parts.
     pub bytes: Vec<u8>,
     /// How much of the file was read for this part. Progress is counted in these bytes, because the compressed
     /// size is not known in advance.
@@ -49,7 +50,7 @@ impl Parts {
         Ok(Parts { size, file, unread: Some(size), compressor, outgoing: keys.outgoing(to)? })
     }
 
-    /// Whether the first part is certain to be the only one. Encryption adds a little, and so can compression.
+    /// Whether the upload is certain to fit in one part, even if encryption or compression makes it slightly larger.
     pub fn is_single(&self) -> bool {
         self.size <= (PART_SIZE - READ_SIZE) as u64
     }

@@ -27,7 +27,7 @@ use crate::{
 #[derive(Clone)]
 pub struct Relay {
     pub dial: Dial,
-    /// Proves to the pod that this process created it.
+    /// The secret with which this process authenticates to the pod that it created.
     pub token: String,
 }
 
@@ -42,7 +42,7 @@ pub(super) enum Ask {
     Describe,
     List,
     Level,
-    /// Writes a proof or a choice.
+    /// Writes a snapshot's proof, or the user's choice of which data to continue with.
     Write(String),
 }
 

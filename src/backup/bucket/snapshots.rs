@@ -76,7 +76,8 @@ impl Bucket {
         snapshot::require_trailer(bytes)?;
         let sha256 = hex(&self.read_suffix(snapshot, bytes, TRAILER).await?);
         let mut blocks: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
-        // The bbolt reader is synchronous, so run it, download the first block that it missed, and repeat.
+        // The bbolt reader is synchronous and cannot wait for a download. Run it on the blocks that we have, download
+        // the first block that it lacked, and repeat.
         loop {
             let missing_block = Cell::new(None);
             let contents = snapshot::contents_of(&|at, into| {
@@ -111,7 +112,7 @@ impl Bucket {
         })
     }
 
-    /// Reads the description that a compressed snapshot of this size ends with; `None` if it is truncated.
+    /// Reads the description at the end of a compressed snapshot. Returns `None` if the snapshot is truncated.
     async fn description_at_end(&self, snapshot: &Address, size: u64) -> Result<Option<Described>, Error> {
         let tail = self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?;
         if compression::has_newer_format(&tail) {
@@ -155,8 +156,8 @@ impl Bucket {
         let description = metadata_address(to, DESCRIPTION_EXTENSION);
         self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &description).await?;
         let stored = self.put(file, to).await;
-        // Clean up only on a PVC. A server may still complete an upload that appeared to fail, and that snapshot
-        // would need its description.
+        // After a failed upload, delete the description only on a PVC. A server might still complete the upload, and
+        // the snapshot would then need its description.
         if stored.is_err() && to.cloud == Cloud::Claim && matches!(self.size(to).await, Ok(None)) {
             drop(self.delete(&description).await);
         }
@@ -177,7 +178,7 @@ impl Bucket {
         Ok(to)
     }
 
-    /// Uploads the proof of the local file `copy` as the proof of `snapshot`.
+    /// Uploads a proof for `snapshot`. `copy` is the local copy of that snapshot which passed the drill.
     ///
     /// # Errors
     ///

@@ -1,15 +1,16 @@
-//! Avoids sending data or tokens to a server that is named only by a stack file stored in the cluster. Anyone who
-//! can apply a stack in any namespace can write such a file, and `status -A` reads them all.
+//! Avoids sending data or tokens to a server whose address comes only from a stack file stored in the cluster. These
+//! files are untrusted: anyone who can apply a stack in any namespace can write one, and `status -A` reads them all.
 
 use super::{Error, connect::environment};
 use crate::stack::{Backup, Cloud};
 
-/// Checks that the server may receive a snapshot: it must be the cloud's default, or named by the user.
+/// Checks that it is safe to send snapshots to the server. The server must be the cloud's default, or named by the
+/// user.
 pub fn require_safe_for_snapshots(backup: &Backup) -> Result<(), Error> {
     require_confirmed_server("the database", backup, &environment())
 }
 
-/// Checks that the server may receive this machine's credentials. Any server is acceptable if requests are only
+/// Checks that it is safe to send this machine's credentials to the server. Any server is safe if requests are only
 /// signed with a static key, because a signature does not reveal the key.
 pub fn require_safe_for_credentials(backup: &Backup, env_vars: &[(String, String)]) -> Result<(), Error> {
     let has = |names: &[&str]| {
@@ -41,7 +42,7 @@ fn require_confirmed_server(
     backup: &Backup,
     env_vars: &[(String, String)],
 ) -> Result<(), Error> {
-    // A region becomes part of a host name, so anything but a plain word can name a server.
+    // The region becomes part of a host name, so a region with special characters could redirect requests.
     let is_word = |value: &str| value.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
     let is_named = |value: &str| {
         let is_same_setting = |name: &str| backup.variables().any(|pair| pair == (name, value));

@@ -54,8 +54,9 @@ impl Bucket {
 
     /// Writes a small object over the existing connection.
     ///
-    /// Names are never reused for different contents, so a failed write counts as a success if the object exists.
-    /// The response to an earlier attempt may have been lost, and the bucket may forbid overwriting.
+    /// A failed write counts as a success if the object exists. An earlier attempt can succeed but lose its response,
+    /// and some buckets then reject the retry as an overwrite. This is safe because a name is never reused for
+    /// different contents.
     pub(crate) async fn write(&self, bytes: &[u8], to: &Address) -> Result<(), Error> {
         let payload = PutPayload::from(self.encrypt_if_needed(to, bytes)?);
         loop {
@@ -122,8 +123,8 @@ impl Bucket {
     }
 }
 
-/// Rewords the error for a full PVC. The OS message would be mistaken for a pod that ran out of ephemeral storage,
-/// where a retry helps. The message includes advice, because only a pod's error reaches the user, without its help.
+/// Rewords the error for a full PVC. The OS message would suggest that the pod ran out of ephemeral storage and that a
+/// retry could help. The new message includes advice, because a pod's separate help text never reaches the user.
 fn explain_full_pvc(to: &Address, error: Error) -> Error {
     match error {
         Error::Refused { what, reason } if to.cloud == Cloud::Claim && is_out_of_space(&reason) => {
@@ -133,7 +134,8 @@ fn explain_full_pvc(to: &Address, error: Error) -> Error {
     }
 }
 
-/// Deletes the `NAME#1` files that killed uploads leave on a PVC, once they are an hour old. Listings hide them.
+/// Deletes temporary `NAME#1` files that are over an hour old. Killed uploads leave these files on a PVC, and bucket
+/// listings do not show them.
 fn delete_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();

@@ -1,7 +1,7 @@
 //! Collects the files that a dynamically linked program needs in an otherwise empty image.
 //!
-//! The program names its loader, and the loader lists the libraries, as it does for `ldd`. All of
-//! them go into the folder of the C library, which the loader searches without a cache.
+//! The program's ELF header names its dynamic loader. Like `ldd`, we ask that loader for the list of libraries. All
+//! libraries go into the C library's directory, which the loader searches even without a cache.
 
 use std::{
     collections::BTreeMap,
@@ -15,13 +15,14 @@ pub type Files = BTreeMap<PathBuf, Vec<u8>>;
 
 const GLIBC: &str = "libc.so.6";
 
-/// Before 2.34, glibc opens these when it first looks up a host, so no loader lists them.
+/// Before 2.34, glibc loads these libraries during the first host lookup, so the loader does not list them.
 const RESOLVERS: [&str; 3] = ["libnss_dns.so.2", "libnss_files.so.2", "libresolv.so.2"];
 
 /// Without this file, glibc asks DNS before it reads `/etc/hosts`.
 const NAME_SERVICES: (&str, &str) = ("/etc/nsswitch.conf", "hosts: files dns\n");
 
-/// Returns the files that `program`, which was read from `path`, needs: none if it is static.
+/// Returns the files that a program needs in order to run. `program` is the content of the file at `path`. A statically
+/// linked program needs no files.
 ///
 /// # Errors
 ///
@@ -74,7 +75,7 @@ fn image_layout(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
         // Some loaders list themselves.
         .filter(|(name, file)| !name.contains('/') && file != loader)
         .collect();
-    // The loader of musl is its C library too, and searches `/lib`.
+    // With musl, the loader is also the C library, and it searches `/lib`.
     let folder = libraries.get(GLIBC).and_then(|file| file.parent()).map(Path::to_owned);
     if let Some(folder) = &folder {
         let resolvers = RESOLVERS.map(|name| (name, folder.join(name)));

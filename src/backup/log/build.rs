@@ -28,8 +28,8 @@ use crate::{
     value::member::DataHash,
 };
 
-/// The TTL in seconds for a lease that neither the base nor the log has, for example because it expired before the
-/// streamer could look it up.
+/// The TTL in seconds for a lease that is missing from both the base and the log. For example, a lease can expire
+/// before the streamer looks it up.
 const FALLBACK_LEASE_TTL: i64 = 60;
 
 /// Yields the segments in order, then `None`, and then starts again for the second pass.
@@ -123,7 +123,8 @@ impl History<'_> {
             }
             Ok(())
         })?;
-        // etcd only hashes a value from before the compaction if it is still current, or if no keys are left.
+        // etcd's hash only includes a value from before the compaction if the key has not changed since. The exception
+        // is a database in which every key has been deleted.
         let is_empty = !keys.values().any(|state| state.exists);
         let old =
             keys.into_values().filter_map(|state| Some((state.value?, is_empty || !state.changes_later)));
@@ -151,8 +152,8 @@ impl History<'_> {
         &mut self,
         mut visit: impl FnMut(Place, &Written) -> Result<(), Error>,
     ) -> Result<(), Error> {
-        // Take the base's revision from its records, because its name may understate it. An empty snapshot has no
-        // records, so start from the compaction revision.
+        // Take the base's revision from its records, because the revision in its name is only a lower bound. An empty
+        // snapshot has no records, so start from the compaction revision.
         let to = self.to;
         let mut reached = self.base.compacted.max(1);
         let mut last = Vec::new();
@@ -169,7 +170,8 @@ impl History<'_> {
         let mut checkpoint = (reached, fingerprint(&last));
         while let Some(segment) = (self.log)() {
             let segment = segment.map_err(|error| error.with_last_reachable(reached))?;
-            // The streamer of a restored cluster may have appended to this timeline before it noticed the branch.
+            // A restored cluster's streamer can append to this timeline before it notices that its history has
+            // diverged.
             if segment.fingerprint_of(checkpoint.0).is_some_and(|logged| logged != checkpoint.1) {
                 return Err(Error::OtherHistory(checkpoint.0));
             }

@@ -23,8 +23,7 @@ pub struct Catalog {
     pub snapshots: Vec<Kept>,
     /// Sorted by end time, newest first.
     pub timelines: Vec<Timeline>,
-    /// The snapshots and timelines in the form that `Judge` takes. Each timeline has the same index as in
-    /// `timelines`.
+    /// The snapshots and timelines, converted for `Judge`. Each timeline keeps the index that it has in `timelines`.
     pub known: Snapshots,
 }
 
@@ -56,8 +55,8 @@ impl Catalog {
         catalog
     }
 
-    /// Adds the end of each restorable timeline to `known` as a backup, and removes unreadable snapshots from
-    /// `known`. If one timeline's end is the unambiguous choice, shortens its path to `@end`.
+    /// Updates the backups in `known`: adds the end of each restorable timeline, and removes unreadable snapshots. If
+    /// `Judge` then picks the end of a timeline, that backup's path is shortened to `@end`.
     fn add_timeline_ends(&mut self) {
         for (index, timeline) in self.timelines.iter().enumerate() {
             let Some(bytes) = timeline.bases.first().map(|base| base.bytes) else { continue };
@@ -107,8 +106,8 @@ impl Catalog {
 
     /// Resolves `latest` to the newest verified snapshot, or to `None` if no snapshot is verified.
     ///
-    /// Fails if the user has to choose: no verified snapshot contains all the others, they were all abandoned, or a
-    /// newer snapshot is unreadable.
+    /// Fails if the user has to choose. This happens if no verified snapshot contains the writes of all the others, if
+    /// all verified snapshots were abandoned, or if a newer snapshot is unreadable.
     pub fn latest(&self) -> Result<Option<KnownSnapshot>, Error> {
         let judge = Judge::of(&self.known);
         let all = &self.snapshots;
@@ -120,8 +119,8 @@ impl Catalog {
         if is_given_up {
             heads = judge.heads(|_, snapshot| is_proven(snapshot));
         }
-        // If the history has branched, we may not know which branch the newest snapshot came from. It is then missing
-        // from the heads, but must still be offered.
+        // If the history has branched, the newest snapshot's branch can be unknown. That snapshot is then missing from
+        // `heads`, but must still be offered to the user.
         let newest = self
             .known
             .found
@@ -157,7 +156,7 @@ impl Catalog {
         })
     }
 
-    /// Returns the timelines that have the snapshot at path `base` as a base.
+    /// Returns the timelines that can be replayed on the snapshot at path `base`.
     pub fn continuing(&self, base: &str) -> Vec<&Timeline> {
         self.timelines
             .iter()
@@ -165,7 +164,8 @@ impl Catalog {
             .collect()
     }
 
-    /// Picks the timeline in `among` that covers `point`. Fails if none does, or if several do and may differ.
+    /// Picks the timeline in `among` that covers `point`. Fails if there is no such timeline, or if there are several
+    /// whose data could differ.
     pub fn choose<'a>(
         &self,
         among: &[&'a Timeline],
@@ -194,7 +194,7 @@ impl Catalog {
         (self.qualified_point(timeline, point), what)
     }
 
-    /// Returns the timelines that cover `point`, except those contained in another such timeline.
+    /// Returns the timelines that cover `point`. If one of them contains another, the contained timeline is omitted.
     pub(super) fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
         let covering = |index: usize| {
             let name = self.timelines.get(index)?.name;
@@ -207,17 +207,17 @@ impl Catalog {
             .collect()
     }
 
-    /// Picks the base from which to restore `point`: the newest at or before it, preferring verified snapshots.
+    /// Picks the newest base snapshot at or before `point`, preferring verified snapshots.
     ///
-    /// Falls back to the oldest base, because a snapshot also holds the uncompacted revisions before its own.
+    /// Falls back to the oldest base, because a snapshot also holds earlier revisions that have not been compacted.
     pub fn base_for<'a>(&self, timeline: &'a Timeline, point: Point) -> Option<&'a Kept> {
         let mut before = timeline.bases.iter().filter(|base| match point {
             Point::Revision(revision) => base.revision <= revision,
             Point::Time(time) => base.saved_at <= time,
             Point::End => true,
         });
-        // If several histories share the cluster ID, prefer a snapshot that this timeline's streamer saved. Any other
-        // may have come from a different cluster while that cluster's streamer was down.
+        // If several histories share the cluster ID, prefer a snapshot that this timeline's streamer saved. Other
+        // snapshots could have come from a different cluster whose streamer was down.
         let is_shared = |base: &Kept| {
             let cluster = timeline.name.cluster_id;
             Lineage::of(&self.known, None).heads(|_, copy| copy.cluster_id == cluster).len() > 1
@@ -233,7 +233,8 @@ impl Catalog {
         let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
         let base = base.unwrap_or_default();
         let last = timeline.end().0;
-        // If a second streamer got further from the same snapshot, `@end` would select its timeline instead.
+        // If a longer timeline has the same base, `@end` would select that timeline. Use the revision number in that
+        // case.
         let is_overtaken =
             point == Point::End && self.continuing(&base).iter().any(|other| other.end().0 > last);
         format!("{base}@{}", if is_overtaken { Point::Revision(last) } else { point })

@@ -3,8 +3,8 @@
 use super::{Log, notes::Note, recipe::read, timeline::Timeline};
 
 impl Log<'_> {
-    /// Adds an in-memory `Note::Same` to each timeline for every other timeline that matches it at one of its
-    /// `telling_revisions`. An unreadable segment counts as no match.
+    /// Compares each timeline with the others at its end and, for a branch, at its start. Records each match as a
+    /// `Note::Same`, in memory only. An unreadable segment counts as no match.
     pub(super) async fn compare(&self, all: &mut [Timeline]) {
         for index in 0..all.len() {
             let name = all[index].name;

@@ -29,7 +29,7 @@ use crate::{
 
 /// How many segments are read ahead.
 const READ_AHEAD: usize = 32;
-/// How far the streamer may have lagged at the requested time before the plan mentions it.
+/// The plan shows a warning if the streamer's lag at the requested time exceeds this threshold.
 const LAG_WARNING_THRESHOLD: SignedDuration = SignedDuration::from_secs(5);
 
 /// A restore point, resolved to a base snapshot and a revision.
@@ -212,7 +212,8 @@ impl Recipe {
         self.stream_segments_to(bucket, move |log| build::snapshot(&base, log, to, &path)).await
     }
 
-    /// Computes the hash that a member compacted up to `compacted` would report for the recipe's revision.
+    /// Computes the hash that a member would report for the recipe's revision. `compacted` is the member's compaction
+    /// revision.
     pub async fn hash(&self, bucket: &Bucket, base: &Path, compacted: i64) -> Result<DataHash, Error> {
         let base = base.to_owned();
         let to = self.revision;

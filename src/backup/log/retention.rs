@@ -1,7 +1,7 @@
 //! Decides which snapshots a scheduled backup keeps, and why. Does no I/O.
 //!
-//! For example, with a backup every six hours, `keep = 4` and `keep_daily = 3`, the last backup on Wednesday leaves
-//! Wednesday's four snapshots, and the last of Tuesday and of Monday.
+//! For example, take a backup every six hours with `keep = 4` and `keep_daily = 3`. After Wednesday's last backup, six
+//! snapshots remain: all four from Wednesday, the last from Tuesday and the last from Monday.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +21,7 @@ pub struct Retention {
     pub keep: Option<usize>,
     /// `backup.keep_daily`.
     pub keep_daily: Option<usize>,
-    /// The start of the window of `backup.continuous`.
+    /// The earliest time that `backup.continuous` must be able to restore.
     pub since: Option<Timestamp>,
 }
 
@@ -31,13 +31,13 @@ pub struct Retention {
 pub enum Reason {
     /// Fewer than `keep` proven snapshots are known to be newer.
     Keep,
-    /// It is the last proven snapshot of its day.
+    /// The snapshot is the last proven snapshot of its day.
     KeepDaily,
-    /// A restore to a point in the window may start from it.
+    /// The snapshot can be the base for a restore within the `backup.continuous` window.
     Continuous,
-    /// The newest snapshot is not known to descend from it, so it may have writes that exist nowhere else.
+    /// The snapshot is not a known ancestor of the newest snapshot, so it could have writes that exist nowhere else.
     OtherHistory,
-    /// It or its proof cannot be read.
+    /// The snapshot or its proof cannot be read.
     Unreadable,
 }
 
@@ -55,7 +55,7 @@ impl Retention {
             return catalog.snapshots.iter().map(|snapshot| vec![outside_history(snapshot)]).collect();
         };
         let mut beyond_keep = snapshot::outdated(&history, &newest.cluster_id, self.keep.unwrap_or(0));
-        // After the clock was set back, the newest snapshot does not have the latest time.
+        // If the clock was set back, the newest snapshot looks older than others, but must still be kept.
         beyond_keep.retain(|snapshot| *snapshot != newest);
         let daily = self.keep_daily.map(|days| last_of_each_day(&history, day_of(newest), days));
         let log_needs_from = self.since.map(|since| {
@@ -80,13 +80,13 @@ fn outside_history(snapshot: &Kept) -> Reason {
     if snapshot.unreadable.is_some() { Reason::Unreadable } else { Reason::OtherHistory }
 }
 
-/// Returns `newest` and the snapshots that it descends from. No others are ever deleted.
+/// Returns `newest` and its ancestors. Retention only ever deletes snapshots from this list.
 fn history_of(catalog: &Catalog, newest: &str) -> Vec<Kept> {
     let lineage = Lineage::of(&catalog.known, None);
     let Some(newest) = lineage.named(name_of(newest)) else { return Vec::new() };
     let within = lineage.within(newest, i64::MAX);
     let newest = &lineage.copies[newest];
-    // Keep the bases of other branches' timelines, even those saved before the branches diverged.
+    // Keep any snapshot that another branch uses as a base, even if it was saved before the branches diverged.
     let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);
     let own = lineage.copies.iter().zip(&within).filter(|(copy, is_within)| {
         **is_within && copy.cluster_id == newest.cluster_id && copy.continued_by.iter().all(is_own)
@@ -95,10 +95,11 @@ fn history_of(catalog: &Catalog, newest: &str) -> Vec<Kept> {
     catalog.snapshots.iter().filter(|snapshot| own.contains(name(snapshot))).cloned().collect()
 }
 
-/// Returns the last proven snapshot of each of the last `days` days that have one, up to `today`.
+/// Returns each day's last proven snapshot, for the most recent `days` days up to `today`.
 ///
-/// Days without a proven snapshot are not counted, so neither an outage nor a clock that jumps ahead expires the
-/// older days at once. Days after `today` are kept without being counted, because either clock may be the wrong one.
+/// Days without a proven snapshot are not counted. Otherwise an outage or a forward clock jump would expire all older
+/// days at once. Days after `today` are kept but not counted, because we cannot tell whether the clock was wrong then
+/// or is wrong now.
 fn last_of_each_day(history: &[Kept], today: Date, days: usize) -> Vec<&Kept> {
     let mut proven = Vec::from_iter(history.iter().filter(|snapshot| snapshot.proven_at.is_some()));
     proven.sort_by_key(|snapshot| (snapshot.saved_at, snapshot.revision));

@@ -10,8 +10,8 @@ use crate::{
 };
 
 impl Catalog {
-    /// Checks that only `cluster` has `revision`. If another cluster has it too, the error lists the alternatives. If
-    /// the user has abandoned that other cluster, returns a remark instead of failing.
+    /// Checks that no cluster other than `cluster` has used the number `revision`. The error lists the alternatives. If
+    /// the user has abandoned the other cluster, returns a remark instead of failing.
     pub fn only_of(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
         let point = Point::Revision(revision);
         let judge = Judge::knowing(&self.known, Some(cluster), None);

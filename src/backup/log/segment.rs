@@ -32,7 +32,7 @@ pub struct Stamp {
     /// When the streamer received the revision.
     #[prost(int64, tag = "2")]
     pub arrived: i64,
-    /// The time of the last read which showed that the revision did not exist yet.
+    /// The last time at which a read showed that the revision did not exist yet.
     #[prost(int64, tag = "3")]
     pub absent: i64,
 }
@@ -64,7 +64,7 @@ pub struct End {
     /// How many bytes of the database are in use.
     #[prost(uint64, tag = "6")]
     pub in_use: u64,
-    /// The fingerprint of revision `first - 1`. Empty if unknown, which it always is in format 1.
+    /// The fingerprint of revision `first - 1`, or empty if unknown. Format 1 does not record this fingerprint.
     #[prost(bytes = "vec", tag = "7")]
     pub before: Vec<u8>,
 }

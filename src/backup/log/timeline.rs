@@ -57,8 +57,8 @@ impl Timeline {
         }
     }
 
-    /// Returns the revisions at which to compare this timeline with others: its end and, for a branch, its start
-    /// unless that has been pruned.
+    /// Returns the revisions at which to compare this timeline with others. The last revision is always included. A
+    /// branch also includes its start revision, unless that revision has been pruned.
     pub fn telling_revisions(&self) -> Vec<i64> {
         let has_start =
             self.notes.contains(&Note::Began(Origin::Branch)) && self.first - 1 <= self.name.start;
@@ -72,7 +72,8 @@ impl Timeline {
             Note::Broken(from, to) => Some((from, to, false)),
             _ => None,
         });
-        // Format 1 has no notes. Instead, `proves_log` on a snapshot covers the log since the previous snapshot.
+        // Format 1 has no notes. Instead, a snapshot's `proves_log` flag means that the log was verified from the
+        // previous snapshot up to this snapshot.
         let earlier = self.bases.windows(2).filter(|pair| pair[0].proves_log);
         let mut all: Vec<_> =
             noted.chain(earlier.map(|pair| (pair[1].revision, pair[0].revision, true))).collect();
@@ -80,8 +81,8 @@ impl Timeline {
         all
     }
 
-    /// Returns the revision and time of the newest base up to which the log has been verified without a gap, starting
-    /// from the oldest base.
+    /// Follows the verified ranges from the oldest base until the first gap. Returns the revision and time of the
+    /// newest base reached.
     pub fn proven(&self) -> Option<Moment> {
         let first = self.beginning()?.0;
         let mut reach: Option<i64> = None;

@@ -28,7 +28,7 @@ const CONCURRENT_DELETES: usize = 16;
 pub enum Verdict {
     /// Replaying the log on this snapshot gives the member's hash.
     Same(Address),
-    /// Replaying the log on this snapshot gives this hash, which differs from the member's.
+    /// Replaying the log on this snapshot does not give the member's hash. The second field is the replay's hash.
     Differs(Address, DataHash),
     /// Nothing could be compared, for this reason.
     Unproven(&'static str),
@@ -147,7 +147,8 @@ pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Time
     match first.map(hour) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
         None if timeline.bases.is_empty() && timeline.end().1 < since => {
-            // If the history has branched, keep the last hour: this timeline shows which branch later ones belong to.
+            // If the history has branched, keep the last hour. We need this timeline to tell which branch later
+            // timelines belong to.
             let keeps_last_hour = Lineage::of(&catalog.known, None).has_branches(timeline.name.cluster_id);
             &timeline.hours[..timeline.hours.len() - usize::from(keeps_last_hour)]
         }

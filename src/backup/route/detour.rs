@@ -1,4 +1,4 @@
-//! Tracks the attempts to upload a snapshot that is on this machine, but that the plan says goes to the bucket.
+//! Tracks the attempts to upload a local snapshot that the plan expects to be in the bucket.
 
 use super::Fallback;
 use crate::stack::Stack;
@@ -32,8 +32,8 @@ impl Detour {
         Detour { carriers, fallback, reasons: Vec::new(), local_only: Vec::new() }
     }
 
-    /// Records that a pod could not get the snapshot from a member. Another pod may also fail, after a long wait,
-    /// so this machine is tried first if it has credentials.
+    /// Records that a pod could not get the snapshot from a member. An upload pod could fail too, and only after a long
+    /// wait. This machine therefore tries the upload first if it has credentials.
     pub fn without_member(mut self, why: &str, has_credentials: bool) -> Self {
         self.reasons.push(format!("a pod could not download the snapshot from a member: {why}"));
         if has_credentials {
@@ -42,8 +42,8 @@ impl Detour {
         self
     }
 
-    /// Records that a pod ran but could not store the snapshot. If this is the first failure, the run may no longer
-    /// fall back to the local directory, because a bucket that rejects backups is a reason to stop.
+    /// Records that a pod ran but could not store the snapshot. If this is the first failure, it disables the fallback
+    /// to the local directory: a run should stop if the bucket rejects backups.
     pub fn pod_failed(&mut self, why: &str) {
         if self.reasons.is_empty() && self.fallback == Fallback::Folder {
             self.fallback = Fallback::Stop;

@@ -37,7 +37,7 @@ pub struct Kept {
     /// The error, if the snapshot or its proof cannot be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreadable: Option<String>,
-    /// Whether replaying the change log on the previous snapshot was shown to give this snapshot's data.
+    /// Whether the change log was verified from the previous snapshot up to this snapshot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub proves_log: bool,
 }
@@ -93,8 +93,9 @@ pub fn outdated<'a>(all: &'a [Kept], cluster_id: &str, keep: usize) -> Vec<&'a K
     let mut same_cluster: Vec<&Kept> =
         all.iter().filter(|snapshot| snapshot.cluster_id == cluster_id).collect();
     same_cluster.sort_by_key(|snapshot| std::cmp::Reverse(snapshot.saved_at));
-    // With a Helm chart, a new cluster can get the old cluster's ID, but its revisions start over. We also keep the
-    // new cluster's first snapshot, because its lower revision is the only evidence of that.
+    // With a Helm chart, a new cluster can get the old cluster's ID, but its revisions start over. Keep the old
+    // cluster's snapshots. Also keep the new cluster's first snapshot, whose lower revision is the only sign that the
+    // cluster was recreated.
     if let Some(first) = same_cluster.windows(2).position(|pair| pair[0].revision < pair[1].revision) {
         same_cluster.truncate(first);
     }
@@ -118,7 +119,7 @@ pub fn proof_of(path: &Path) -> PathBuf {
     path.with_extension(PROOF)
 }
 
-/// Returns the time in a proof, or `None` if the proof does not match the snapshot's trailer `tail`.
+/// Returns the drill time recorded in `proof`, or `None` if the proof does not match `tail`, the snapshot's trailer.
 pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
     Some(Proof::of(proof, &hex(tail))?.proven_at)
 }
@@ -129,8 +130,8 @@ pub(super) fn prefix(namespace: &str, stack: &str) -> String {
     format!("{namespace}_{stack}-")
 }
 
-/// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name is not that of one of
-/// this stack's snapshots.
+/// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name has another format or
+/// belongs to another stack.
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
     let rest = name.strip_suffix(".db")?.strip_prefix(&prefix(namespace, stack))?;
     let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
@@ -224,7 +225,7 @@ mod tests {
             outdated(&all, "a", 1).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };
         assert!(outdated_revisions(&[(3, 1), (2, 50), (1, 40)]).is_empty());
-        // They are still kept once the new cluster's revision has passed the old cluster's.
+        // The old cluster's snapshots are kept even after the new cluster has reached a higher revision.
         assert_eq!(outdated_revisions(&[(5, 90), (4, 70), (3, 1), (2, 50), (1, 40)]), [70]);
     }
 

@@ -55,8 +55,8 @@ pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
     }
 }
 
-/// Deletes the temporary files of killed processes, which can take up gigabytes. Empty files are skipped, because
-/// their owner may not have locked them yet.
+/// Deletes the temporary files that killed processes left behind. These files can take up gigabytes. Empty files are
+/// skipped, because a running process might be about to lock them.
 fn delete_abandoned(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name();

@@ -32,7 +32,7 @@ pub fn segment(first: i64, last: i64, closed: i64) -> Listed {
     Listed { name, address, cluster_id: Id(1), bytes: 1 }
 }
 
-/// A proven one, at the revision that is a hundred times its hour.
+/// Returns a proven snapshot that was saved at hour `hours`, with revision `100 * hours`.
 pub fn snapshot(cluster: u64, hours: i64) -> Kept {
     Kept {
         path: format!("{cluster}-{hours}").into(),
@@ -46,7 +46,7 @@ pub fn snapshot(cluster: u64, hours: i64) -> Kept {
     }
 }
 
-/// One of format 1 that gets a hundred revisions an hour.
+/// Returns a format 1 timeline that spans the hours `from..=to`, with 100 revisions per hour.
 fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     let name = TimelineName::new(Id(cluster), 100 * from, at(from));
     let (hours, newest) =
@@ -78,7 +78,7 @@ fn restore_point_selects_its_timeline_or_fails_with_the_nearest_points() {
     };
     refused(Point::Revision(501), &["`@500`", "`@800`"]);
     refused(Point::Time(at(7)), &["does not cover", "`@500`", "`@800`"]);
-    // The log has it, but no snapshot is that old.
+    // The log has this revision, but no snapshot is old enough to be its base.
     refused(Point::Revision(150), &["the nearest point is `@200`"]);
     refused(Point::Time(at(101)), &["is in the future", "the nearest point is `@900`"]);
 }
@@ -185,13 +185,13 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
         let all = catalog(&all, &[timeline(cluster, 0, to)]);
         outdated_hours(&all, &all.timelines[0], at(since)).to_vec()
     };
-    // The clocks may differ, so the hour before a snapshot on the hour stays.
+    // The base was saved exactly on the hour. The preceding hour is kept too, to allow for clock skew.
     assert_eq!(hours(1, 9, 6), [hour(at(0)), hour(at(1))]);
     assert_eq!(hours(2, 2, 6), [""; 0]);
     assert_eq!([2, 6].map(|since| hours(3, 2, since).len()), [0, 3]);
 }
 
-/// Cluster 2 has continued with the first of these snapshots since hour 6.
+/// Returns the `Choice` recorded by restoring snapshot `1-2` as cluster 2 at hour 6.
 fn restored(snapshots: &[Kept], timelines: &[Timeline]) -> Option<Choice> {
     let choice =
         Choice { at: at(6), cluster_id: Id(2), revision: 600, source: Some("1-2".into()), left: [].into() };
@@ -245,7 +245,7 @@ fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
     assert_eq!(only_of(&all, 600), Ok(None));
     let why = only_of(&all, 400).expect_err("both have it");
     assert!(why.contains("1-2@400") && why.contains("2-7@400"), "{why}");
-    // The streamer of the replacement has stored nothing yet.
+    // The replacement cluster's streamer has stored nothing yet.
     let why = only_of(&catalog(&snapshots[1..], &timelines[1..]), 400).expect_err("etcd has it too");
     assert!(why.contains("1-2@400") && why.contains("SNAPSHOT@400"), "{why}");
     let settled = Catalog::new(snapshots, timelines, restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]));

@@ -36,7 +36,7 @@ use crate::{
     },
 };
 
-/// The write of each revision after the first. The jump of a restore has a negative number.
+/// Maps each revision after the first to a unique write ID. A negative ID marks the revision jump of a restore.
 type Data = BTreeMap<i64, i64>;
 
 fn revision(data: &Data) -> i64 {
@@ -70,11 +70,11 @@ struct History {
     /// The first revision in each hour of each timeline.
     firsts: BTreeMap<(TimelineName, String), i64>,
     choice: Option<Choice>,
-    /// What each snapshot and timeline has.
+    /// The data in each snapshot and timeline, by name.
     record: BTreeMap<String, Data>,
     abandoned: BTreeSet<i64>,
     chosen: BTreeSet<i64>,
-    /// Whether the bucket may lack what would show that one copy contains another.
+    /// Whether the bucket might lack the evidence that one backup contains another.
     is_obscure: bool,
     story: Vec<String>,
 }
@@ -100,7 +100,7 @@ impl History {
             11 => drop(self.running[one].streamers.pop()),
             12 | 13 => self.stream(one, below(2) == 0, below(4) > 0),
             14 => {
-                // The streamer gets a revision that is too large.
+                // A revision that is too large for the streamer leaves a gap in the log.
                 let Some(before) = std::mem::take(&mut self.running[one].streamers).pop() else { return };
                 self.write(one, 1);
                 self.begin(one, Origin::Gap(before.to_string()), below(4) > 0);
@@ -171,7 +171,7 @@ impl History {
         self.store();
     }
 
-    /// A streamer starts. A second one has not seen the timeline of the first.
+    /// Starts a streamer. If the cluster already has a streamer, the new streamer starts a separate timeline.
     fn stream(&mut self, one: usize, is_compacted: bool, saves: bool) {
         let (Cluster { id, data, streamers }, catalog) = (self.running[one].clone(), self.catalog());
         if let Some(first) = self.timelines.iter().find(|it| streamers.contains(&it.name)) {
@@ -198,7 +198,7 @@ impl History {
         self.begin(one, origin, saves);
     }
 
-    /// A copy of an earlier state, which may be empty, runs beside a cluster or in its place.
+    /// Starts a clone of a cluster from an earlier, possibly empty state. The original either stops or keeps running.
     fn roll_back(&mut self, one: usize, below: &mut dyn FnMut(usize) -> usize) {
         let Cluster { id, mut data, streamers } = self.running[one].clone();
         let own = data.values().rev().take_while(|write| **write > 0).count();
@@ -227,16 +227,16 @@ impl History {
         self.choose(0, Some(path));
     }
 
-    /// A person chooses the data of a cluster, and gives up whatever else the backups have.
+    /// Simulates a user who chooses one cluster's data and abandons all other writes in the backups.
     fn choose(&mut self, one: usize, source: Option<String>) {
         let (Cluster { id, data, .. }, all) = (&self.running[one], self.everything(&self.catalog()));
         let choice =
             Choice { at: self.now, cluster_id: *id, revision: revision(data), source, left: [].into() };
         self.choice = Some(Judge::of(&all).settle(choice));
-        // A choice names its data by the revision, which two branches can share.
+        // A `Choice` identifies data by its revision number, which two branches can share.
         self.is_obscure |= self.copied.contains(id)
             && self.record.values().any(|it| revision(it) == revision(data) && it != data);
-        // The judge takes a cluster that keeps running for one that nobody has given up.
+        // `Judge` assumes that a cluster that keeps running has not been abandoned.
         self.is_obscure |= self.running.len() > 1;
         self.chosen = writes([data]);
         self.abandoned = &writes(self.record.values()) - &writes([data]);
@@ -270,7 +270,7 @@ impl History {
         );
     }
 
-    /// The bucket, with what its segments prove.
+    /// Builds the bucket's catalog, including the `Note::Same` notes that comparing segments would add.
     fn catalog(&self) -> Catalog {
         let mut timelines = self.timelines.clone();
         for one in &mut timelines {
@@ -293,7 +293,7 @@ impl History {
         all
     }
 
-    /// What can be restored: each snapshot, and each timeline that has one.
+    /// Returns the data of every restorable backup: each snapshot, and each timeline that has a base.
     fn copies(&self, catalog: &Catalog) -> Vec<Data> {
         let has_base = |timeline: &&Timeline| {
             let is_own = |kept: &Kept| {
@@ -307,7 +307,7 @@ impl History {
         logs.chain(snapshots).map(|name| self.record[&name].clone()).collect()
     }
 
-    /// What `--restore` makes of these words, and the data that it gives.
+    /// Resolves the `--restore` argument `typed`. Returns the resolved argument and the data that it restores.
     fn restored(&self, catalog: &Catalog, typed: &str) -> (String, Data) {
         let (base, last) = match typed.split_once('@') {
             None => return (typed.to_owned(), self.record[typed].clone()),
@@ -331,7 +331,7 @@ impl History {
         (format!("{base}@{last}"), data)
     }
 
-    /// Says whether a copy was chosen, or else what is wrong.
+    /// Checks `Judge` against the oracle, and returns whether it chose a backup automatically.
     fn check(&self) -> Result<bool, String> {
         let catalog = self.catalog();
         let (all, copies) = (self.everything(&catalog), self.copies(&catalog));

@@ -25,7 +25,7 @@ use crate::{
     value::member::Id,
 };
 
-/// The last revision, and what etcd's `HashKV` said about it: before any compaction, and after one up to it.
+/// The fixture's last revision. `HASHES` holds etcd's `HashKV` results for it, before and after a full compaction.
 const LAST: i64 = 11;
 const HASHES: (u32, u32) = (4_164_618_879, 4_078_303_768);
 
@@ -57,7 +57,7 @@ impl Stored {
         let read = |path: PathBuf| {
             (SegmentName::parse(name(&path)).expect("a segment"), fs::read(&path).expect("a file"))
         };
-        // Since format 1.1, notes lie beside the folders of the hours.
+        // Since format 1.1, notes are stored next to the hourly folders.
         let hours = files(&timeline).into_iter().filter(|path| path.is_dir());
         let segments = hours.flat_map(|hour| files(&hour)).map(read).collect();
         Stored {
@@ -67,7 +67,7 @@ impl Stored {
         }
     }
 
-    /// The segments and then `None`, again and again.
+    /// Returns a callback that yields every segment, then `None`, and then starts again.
     fn log(&self) -> impl FnMut() -> Option<Result<Segment, Error>> {
         let mut all = self.segments.iter().map(Some).chain([None]).cycle();
         move || {
@@ -130,12 +130,13 @@ fn corrupted_or_misnamed_log_segment_is_rejected() {
         let mut records = Vec::new();
         GzDecoder::new(&packed[..]).read_to_end(&mut records).expect("gzip");
         for _ in 0..500 {
-            // The header of gzip has a time, which means nothing.
+            // Some damage is harmless, such as a change to the timestamp in the gzip header.
             assert!(
                 !Segment::decode(&damaged(packed, &mut random), cluster, name)
                     .is_ok_and(|read| read != whole)
             );
-            // With a fitting checksum, only the proof can tell another value.
+            // With a valid gzip checksum, decoding can miss a changed value. Only a comparison with etcd's hash finds
+            // it.
             let (mut again, changed) =
                 (GzEncoder::new(Vec::new(), Compression::none()), damaged(&records, &mut random));
             again.write_all(&changed).expect("memory");
@@ -166,7 +167,7 @@ fn missing_or_damaged_segment_error_names_the_last_restorable_revision() {
 fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
     let (mut stored, folder, mut random) = (Stored::new(), tempfile::tempdir().expect("a folder"), seeded());
     let whole = fs::read(&stored.base).expect("a snapshot");
-    // Most of a page is empty.
+    // Pages are mostly empty, so start the damage at a non-zero byte.
     let used: Vec<usize> = (0..whole.len()).filter(|at| whole[*at] != 0).collect();
     stored.base = folder.path().join("base.db");
     for round in 0..1500 {
@@ -175,7 +176,7 @@ fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
         bytes.splice(piece.clone(), damaged(&whole[piece], &mut random));
         fs::write(&stored.base, &bytes).expect("room for it");
         assert_eq!(snapshot::sha256(&stored.base).is_ok(), bytes == whole);
-        // As if somebody had written a fitting SHA-256 too.
+        // Use the damaged file anyway, as if its SHA-256 had been updated to match.
         let _either = stored.hash(LAST);
         if round % 10 == 0 {
             let _either = build::snapshot(

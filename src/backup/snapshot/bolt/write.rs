@@ -67,8 +67,8 @@ impl<'a> Writer<'a> {
 
     /// Ends the current bucket, and gives it a name.
     pub fn end_bucket(&mut self, name: &str) -> io::Result<()> {
-        // Add the last entry to its parent even if that page is full, because bbolt panics on a branch with one
-        // entry.
+        // Add the last entry to the parent page even if that page is full. A new branch page would have a single entry,
+        // which makes bbolt panic.
         for level in 1..self.levels.len() {
             let entry = self.write_page(level - 1, 0)?;
             self.level(level).push(level, entry);
