@@ -55,7 +55,8 @@ async fn accept(listener: TcpListener, current_state: impl Fn() -> Served + Clon
             continue;
         };
         open.retain(|task| !task.is_finished());
-        // If new connections had to wait instead, a few idle clients could fail the readiness probe.
+        // At the limit, close the oldest connection. If new connections had to wait, a few idle clients could make
+        // the readiness probe fail.
         if open.len() >= MAX_CONNECTIONS
             && let Some(oldest) = open.pop_front()
         {
@@ -78,7 +79,8 @@ fn handle_request(
     from: IpAddr,
     Served { samples, trouble, obstacles }: Served,
 ) -> Response<String> {
-    // Obstacles quote servers' error messages, so only serve them over loopback, which is how port-forwards arrive.
+    // Obstacles quote servers' error messages, so only serve obstacles to loopback clients. Port-forwards connect
+    // over loopback.
     let is_forwarded = from.to_canonical() == Ipv4Addr::LOCALHOST || from == Ipv6Addr::LOCALHOST;
     let (code, text) = match (request.uri().path(), trouble) {
         ("/metrics", _) => (StatusCode::OK, render::prometheus(&samples)),

@@ -57,8 +57,8 @@ pub fn file_in_memory(_: &str) -> Option<(File, PathBuf)> {
     None
 }
 
-/// Returns a path that runs this same binary, even if it has since been replaced on disk. Returns `None` except on
-/// Linux with `/proc` mounted.
+/// Returns a path that runs this same binary, even if it has since been replaced on disk. This needs Linux with
+/// `/proc` mounted, and returns `None` elsewhere.
 pub fn this_program() -> Option<PathBuf> {
     Some(PathBuf::from("/proc/self/exe")).filter(|path| cfg!(target_os = "linux") && path.exists())
 }
@@ -85,8 +85,8 @@ pub fn end_with(_: u32) -> bool {
     true
 }
 
-/// Sets the umask to 027, for pods that write to the PVC in `backup.claim`, which other workloads may mount. Files
-/// stay group-readable, because a stack's pods may run as different users.
+/// Sets the umask to 027. Pods that write to the `backup.claim` PVC call this, because other workloads might mount
+/// that PVC. Files stay group-readable, because a stack's pods may run as different users.
 pub fn hide_files_from_others() {
     rustix::process::umask(rustix::fs::Mode::WGRP | rustix::fs::Mode::RWXO);
 }

@@ -59,8 +59,7 @@ pub fn variable(name: &str) -> Option<String> {
 }
 
 impl CiJob {
-    /// Reads the job's details from the flags and the environment. Prints an error if any required ones are
-    /// missing.
+    /// Reads the job's details from the flags and the environment. Prints an error if a required detail is missing.
     pub fn find(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
         let event = match variable("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
             Some(Err(error)) if error.kind() == ErrorKind::FileTooLarge => {
@@ -222,7 +221,8 @@ fn read_gitlab_job(env: Environment<'_>) -> Result<CiJob, (String, String)> {
         is_read_only: source.is_some() && source != target,
         repository: target.or_else(|| env("CI_PROJECT_ID")).unwrap_or_default(),
         number: env("CI_MERGE_REQUEST_IID").and_then(|text| text.parse().ok()),
-        // The first variable is only set in merged results pipelines, where CI_COMMIT_SHA is the merge commit.
+        // `CI_MERGE_REQUEST_SOURCE_BRANCH_SHA` is only set in merged results pipelines, where CI_COMMIT_SHA is the
+        // merge commit.
         head: env("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA").or_else(|| env("CI_COMMIT_SHA")),
         base: env("CI_MERGE_REQUEST_TARGET_BRANCH_SHA").or_else(|| env("CI_MERGE_REQUEST_DIFF_BASE_SHA")),
         commit: env("CI_COMMIT_SHA"),

@@ -1,4 +1,5 @@
-//! Looks up which plans were approved on pull requests, and updates their comments once they are applied.
+//! Looks up which plans were approved on pull requests, and updates the pull request comments once the plans are
+//! applied.
 
 use std::collections::{BTreeMap, btree_map::Entry};
 

@@ -56,8 +56,8 @@ pub fn peek(path: impl AsRef<Path>, limit: Limit) -> Option<String> {
 
 /// Checks the size of a file that a library will read without a limit.
 ///
-/// A pipe or a device has no size, so its content is read and returned, and the caller must use that instead
-/// of the path. Otherwise returns `None`. A missing file is left for the library to report.
+/// A pipe or a device has no size, so its content is read and returned, and the caller must use that content
+/// instead of the path. For a regular file, returns `None`. A missing file is left for the library to report.
 ///
 /// # Errors
 ///

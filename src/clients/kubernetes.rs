@@ -4,9 +4,8 @@
 //! names and facts about its contents. Private keys are only returned as `Credentials`, to connect to a member or
 //! sign a certificate.
 //!
-//! Only this module uses `kube` and `k8s-openapi`: `kube` for kubeconfigs,
-//! authentication and port-forwards. Requests and responses are plain JSON,
-//! because a typed read would drop the fields that a newer server has.
+//! Only this module uses `kube` and `k8s-openapi`. `kube` handles kubeconfigs, authentication and port-forwards.
+//! Requests and responses are plain JSON, because a typed read would drop the fields that a newer server has.
 
 mod adopt;
 mod answers;
@@ -150,7 +149,7 @@ impl Reader {
     }
 
     /// Runs both futures concurrently, but delays `rest` until `first` has opened a connection to share. Otherwise
-    /// every request in `rest` would open its own.
+    /// every request in `rest` would open its own connection.
     pub(crate) async fn on_one_connection<A, B>(
         &self,
         first: impl Future<Output = Result<A, Error>>,

@@ -19,8 +19,8 @@ use crate::{
     world::observed::{Lookup, journal::Run},
 };
 
-/// Loads a stack for a command that does not apply it, without printing the file's warnings. `path` is a stack name
-/// with `--namespace`, and a stack file otherwise.
+/// Loads a stack without printing its file's warnings. Used by commands that do not apply the stack. If
+/// `--namespace` is given, `path` is a stack name. Otherwise it is the path of a stack file.
 pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
     let loaded = match &global.namespace {
         Some(namespace) => {
@@ -50,7 +50,8 @@ pub async fn one(
     })
 }
 
-/// Like [`one`], but returns `None` if the stack does not exist.
+/// Loads the named stack, or the namespace's only stack if `named` is empty. Returns `None` if the stack does not
+/// exist.
 pub async fn find(
     named: &[PathBuf],
     namespace: &str,

@@ -22,7 +22,7 @@ pub enum Readers {
 pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
     let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(folder_of(path))?;
     file.write_all(text.as_bytes())?;
-    // A temporary file can only be read by its owner.
+    // The temporary file starts out readable only by its owner.
     if readers == Readers::All {
         file.as_file().set_permissions(Permissions::from_mode(0o644))?;
     }

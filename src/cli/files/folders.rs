@@ -38,7 +38,7 @@ impl Found {
 pub enum Kind {
     /// Stack files.
     Stacks,
-    /// Stack files, but the folder may be empty or missing, as it is after its last stack file was deleted.
+    /// Stack files. An empty or missing folder is accepted, because its last stack file may have been deleted.
     Remaining,
     /// Saved plans.
     Plans,
@@ -74,7 +74,8 @@ pub const CHECK_THE_NAME: &str =
 
 /// Lists the given files and the files in the given folders, without duplicates.
 pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
-    // Only fail early for a single path. With several, a missing folder is reported along with the other results.
+    // A missing folder fails immediately if it is the only path. Otherwise it is reported later, with the results
+    // for the other paths.
     if let [only] = named
         && is_missing_folder(only)
     {
@@ -92,7 +93,7 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
             all.push(Found::named(path));
         }
     }
-    // If only shared files were named, keep the first so that the user is told that it is not a stack file.
+    // If only shared files were named, keep the first one. Loading it then reports that it is not a stack file.
     if let Some(shared) = named.first().filter(|first| all.is_empty() && !first.is_dir()) {
         all.push(Found::named(shared));
     }

@@ -67,7 +67,7 @@ fn relative_plan_path(stack_file: &Found) -> PathBuf {
     stack_file.below.join(stack_file.path.file_name().unwrap_or_default()).with_extension("json")
 }
 
-/// Saves a plan that only its owner can read.
+/// Saves a plan to a file that only the file's owner can read.
 pub fn write(path: &Path, saved: &Saved, output: &Output) -> Result<(), Exit> {
     disk::write(path, &saved.text(), Readers::Owner).map_err(|error| {
         output.error(&format!("cannot save the plan to `{}`: {error}", path.display()), None)

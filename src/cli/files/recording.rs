@@ -52,8 +52,8 @@ pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Res
     Ok(Exit::Success)
 }
 
-/// Records the state after an apply, in the requested file or in the default file if it exists. Failures are only
-/// warnings.
+/// Records the state after an apply to the `requested` file. If that is `None`, updates the default recording, but
+/// only if it already exists. Failures are only warnings.
 pub async fn after_apply(loaded: &StackFile, cluster: &Handle, requested: Option<&Path>, output: &Output) {
     let default_path = default_path(loaded);
     let file = match requested {
@@ -157,8 +157,8 @@ pub fn plan(
     Ok(loaded.plan_offline(recording.observed(), intent, output.now(), against))
 }
 
-/// Returns the recorded values of the settings that Helm's `global` can supply, as TOML. Errors are ignored here,
-/// because [`plan`] reports them.
+/// Helm's `global` values can supply some settings. Returns those settings from the recording, as TOML. Errors are
+/// ignored here, because [`plan`] reports them.
 pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> {
     let file = if means_folder(path) { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
     let live = read(loaded, &file).ok()?.observed().live;

@@ -23,7 +23,7 @@ use crate::{
     world::observed::Lookup,
 };
 
-/// Reads a stack from `helm template` output on stdin. Adds the allowances from its values to `intents`.
+/// Reads a stack from `helm template` output on stdin. Adds the allowances from the Helm values to `intents`.
 pub async fn read_from_stdin(
     intents: &mut Intents,
     against: Option<&Path>,
@@ -70,8 +70,8 @@ pub async fn read_from_stdin(
     stacks::checked(&file, &release.text(), &mut Reported::default(), output).map_err(|_| Exit::Error)
 }
 
-/// Fills in the settings kept from the last run and the allowances that `tool.allow.once` grants. Also returns the
-/// text of the last applied stack file.
+/// Fills in the settings that carry over from the last run. Adds the allowances granted by `tool.allow.once`. Also
+/// returns the text of the last applied stack file.
 pub async fn complete_from_cluster(
     release: Release,
     cluster: &Handle,
@@ -100,8 +100,8 @@ struct StackState {
 }
 
 /// Reads the last applied stack file and whether the stack exists. The release's other Job may be creating the
-/// stack right now. It writes the journal before the StatefulSet, so reading them in the opposite order ensures
-/// that we never see its StatefulSet without its journal.
+/// stack right now. That Job writes the journal first and the StatefulSet second. We read them in the opposite
+/// order, so we never see a new StatefulSet without its journal.
 async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, String> {
     let stateful_set = reader.object(&names.stateful_set()).await;
     let journal = reader.journal(names).await.map_err(|error| error.to_string())?;

@@ -34,7 +34,8 @@ pub fn announce(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_
         return;
     }
     let from = folder_from(snapshot_dir);
-    // Assume that every allowance is granted. The plan has not been shown yet, and will ask for those it needs.
+    // Assume that every allowance is granted. The user has not seen the plan yet, and will be asked for the
+    // allowances that it needs.
     let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true))).strict_if(is_strict);
     if route == Route::Folder {
         plan.saves_to_folder();
@@ -129,7 +130,7 @@ pub async fn all(
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Reads {
     Names,
-    /// The pod that reads the backups also gets the decryption key.
+    /// The command reads the contents, so the pod that reads the backups also gets the decryption key.
     Data,
 }
 

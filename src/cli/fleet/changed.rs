@@ -55,7 +55,7 @@ impl<'a> Changes<'a> {
             || !has_same_defaults(entry, &file, &self.base)
     }
 
-    /// Warns about each deleted stack file whose stack is not described by any of `entries`.
+    /// Warns about each deleted stack file, unless one of `entries` still describes its stack.
     pub fn warn_of_deleted(&self, entries: &[Entry], depth: Depth, output: &Output) {
         let is_searched = |below: &&Path| *below == Path::new("") || depth.recursive && !is_hidden(below);
         // If another file describes the same stack, the file was only renamed.
@@ -76,7 +76,8 @@ impl<'a> Changes<'a> {
     }
 }
 
-/// Returns an absolute path to compare with Git's paths. Follows a symlink to a folder, but not one to a file.
+/// Returns an absolute path to compare with Git's paths. Symlinks to folders are resolved, but symlinks to files
+/// are not.
 fn absolute_git_path(path: &Path) -> PathBuf {
     if path.is_dir() { canonicalize_or_keep(path) } else { canonicalize_parent(path) }
 }
@@ -91,7 +92,7 @@ fn canonicalize_or_keep(path: &Path) -> PathBuf {
     fs::canonicalize(path).unwrap_or_else(|_| path.to_owned())
 }
 
-/// Returns true if the stack file yields the same stack with the merge base's shared files. Returns false for an
+/// Returns true if no edit to a shared file since the merge base has changed this stack. Returns false for an
 /// invalid file, so that it is never skipped.
 fn has_same_defaults(entry: &Entry, file: &Path, base: &Base) -> bool {
     let Ok(loaded) = &entry.loaded else { return false };

@@ -16,7 +16,7 @@ fn has_different_context(stack: &Stack, other: &Stack) -> bool {
     matches!((&stack.context, &other.context), (Some(left), Some(right)) if left != right)
 }
 
-/// Finds files that describe the same stack, whose plans would undo each other. Yields the later file of each pair,
+/// Finds files that describe the same stack. Their plans would undo each other. Yields the later file of each pair,
 /// with an error.
 pub fn same_stack<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
     clashing_pairs(stacks, is_same).map(|(first, second, stack)| {
@@ -30,9 +30,10 @@ fn duplicate_stack_message(first: &str, second: &str, Stack { name, namespace, .
     format!("`{first}` and `{second}` both describe stack `{name}` in namespace `{namespace}`")
 }
 
-/// Finds two files that describe the same stack through different contexts that point to one Kubernetes cluster.
+/// Finds two files that describe the same stack because their contexts point to the same Kubernetes cluster.
 pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
-    // The UID of `kube-system` identifies a cluster, but not every user may read it. Compare the StatefulSet's too.
+    // The UID of `kube-system` identifies a cluster, but some users lack permission to read it. So we compare the
+    // StatefulSet's UID too.
     fn uids<'a>(file: &StackFile, plan: &'a Plan) -> [Option<&'a str>; 2] {
         [
             plan.target.cluster_uid.found().map(String::as_str),

@@ -36,8 +36,8 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
 
 /// Fails if a stack could end up in the wrong Kubernetes cluster.
 ///
-/// If any stack has no `stack.context`, the whole command is pinned to `--context` or the current context. That is
-/// a warning if the other stacks name one context, and an error if they name several.
+/// If any stack has no `stack.context`, the whole command is pinned to `--context` or the current context. If the
+/// other stacks all name the same context, this prints a warning. If they name several contexts, it fails.
 pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) -> Result<(), Refusal> {
     let loaded = entries.iter().flat_map(|entry| &entry.as_ref().loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|file| (file.file.as_str(), &file.checked.stack)).collect();
@@ -82,7 +82,8 @@ fn collect_contexts<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, 
     (named.collect(), unnamed.map(|(file, _)| *file).collect())
 }
 
-/// If only some stacks set `stack.context`, returns the first file that does not, and a warning.
+/// Returns the first file without `stack.context`, and a warning. Returns `None` if all stacks set a context, or if
+/// none do.
 pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], fallback: &str) -> Option<(&'a str, String)> {
     let (named, unnamed) = collect_contexts(stacks);
     let (Some(first), Some(_)) = (unnamed.first(), named.first()) else { return None };

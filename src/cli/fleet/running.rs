@@ -44,8 +44,8 @@ pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> R
     Ok(entries)
 }
 
-/// Prints the stacks that exist in the entries' contexts but have no file among `entries`. Silently skips a context
-/// whose stacks cannot be listed.
+/// Lists the stacks in each context that `entries` use, and prints the stacks that no entry describes. Silently
+/// skips a context whose stacks cannot be listed.
 pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
     let mut files: Vec<&StackFile> = entries.iter().flat_map(|entry| &entry.loaded).collect();
     files.sort_by_key(|file| &file.checked.stack.context);

@@ -1,7 +1,7 @@
 //! Creates and updates our comments on a pull request.
 //!
-//! Two runs may create the same comment at once, so we list the comments again after creating any. Both runs then
-//! see the duplicate, and agree on which comment to keep.
+//! Two runs may create the same comment at once, so we list the comments again after creating a comment. Both runs
+//! then see the duplicate, and agree on which comment to keep.
 
 use crate::{
     cli::terminal::output::Output,

@@ -91,8 +91,8 @@ impl Commands {
         for fact in
             blocked.iter_mut().flat_map(|reason| &mut reason.facts).filter(|fact| fact.label == Fact::COMMAND)
         {
-            // A fact holds only the command and cannot warn about lost writes. If it would need that warning, leave
-            // out the `--allow` flags.
+            // A `Fact` holds only the command, with no room for a warning. If the command would lose writes, leave
+            // out its `--allow` flags.
             let completed = self.complete(&fact.text, found).filter(|completed| completed.given_up.is_none());
             if let Some(completed) = completed.or_else(|| self.complete(&fact.text, None)) {
                 fact.text = completed.command;
@@ -239,8 +239,8 @@ fn is_from_helm(loaded: &StackFile) -> bool {
     loaded.is_rendered() || loaded.file == IN_JOBS
 }
 
-/// Returns the arguments that select the stack: its namespace and name if the user gave `--namespace` or the stack
-/// comes from Helm, and otherwise its file.
+/// Returns the arguments that select the stack. These are its namespace and name if the user gave `--namespace` or
+/// the stack comes from Helm. Otherwise the argument is the stack file.
 pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
     if global.namespace.is_some() || is_from_helm(loaded) {
         loaded.names().as_arguments()

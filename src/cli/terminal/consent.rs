@@ -13,8 +13,8 @@ use crate::{
     world::observed::journal::Ending,
 };
 
-/// Fails if an `--allow` flag names something that the plan does not delete, because the user then expects a
-/// different plan.
+/// Fails if an `--allow` flag names something that the plan does not delete. Such a flag shows that the user
+/// expects a different plan.
 ///
 /// The check is relaxed when resuming, because the interrupted run may already have deleted the PVC or object.
 pub fn check_named_deletions(
@@ -89,8 +89,8 @@ pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result
 
 /// Asks the user to confirm the plan, and fails if they decline.
 ///
-/// The user must type the stack's name instead of `yes` to destroy or release the stack, or to accept data loss, a
-/// deletion or a rollback that no flag allows.
+/// To destroy or release the stack, the user must type its name instead of `yes`. The name is also required for
+/// data loss, a deletion or a rollback, unless a flag already allows it.
 pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan);
     let data =

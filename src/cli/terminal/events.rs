@@ -36,12 +36,13 @@ impl<'a> Events<'a> {
         exit
     }
 
-    /// Like `stop`, but prints only the JSON event. Use it when the error has already been shown to the user.
+    /// Prints only the JSON event for an error that stops the run. Use this when the error has already been shown
+    /// to the user.
     pub fn stopped(&self, code: &str, what: &str, help: Option<&str>) {
         self.line(&render::stopped_json(code, what, help, self.output.now()));
     }
 
-    /// Like `stop`, but for a Kubernetes API or connection error.
+    /// Reports a Kubernetes API or connection error that stops the run, on standard error and as a JSON event.
     pub fn failed(&self, error: &kubernetes::Error) -> Exit {
         let exit = self.output.cluster_error(error);
         self.stopped("apply::cluster", &error.to_string(), error.help());

@@ -1,8 +1,8 @@
 //! Receives requests to stop a run, both from signals and from a parent process.
 //!
 //! When `apply` handles several stacks, it starts a child process for each. The parent forwards signals as lines on
-//! the child's standard input, which closes when the parent exits. If it sent real signals, the child would count a
-//! signal to the process group, or one from `pkill`, twice.
+//! the child's standard input, which closes when the parent exits. Real signals would be counted twice whenever the
+//! child also received the original, as happens with `pkill` or a signal to the process group.
 
 use std::{
     io,
@@ -34,8 +34,8 @@ impl Parent {
     }
 }
 
-/// Reports each signal number that the parent sends. If the input closes before any arrive, reports SIGTERM. The
-/// parent's exit thus stops the run, but never escalates a stop that is already under way.
+/// Reports each signal number that the parent sends. If the input closes before the first signal, reports SIGTERM.
+/// The parent's exit thus stops the run, but never escalates a stop that is already under way.
 fn read_forwarded_signals(from: impl io::Read, mut request: impl FnMut(u8)) {
     let signals = input::lines(from, limit::ANSWER).map_while(|line| line.ok()?.trim().parse().ok());
     if signals.map(&mut request).count() == 0 {

@@ -20,7 +20,7 @@ const LOG_INTERVAL: Duration = Duration::from_secs(10);
 pub struct Throttle(Cell<Option<Instant>>);
 
 impl Throttle {
-    /// Returns true if this update should be logged. The first and last updates of a transfer always are.
+    /// Returns true if this update should be logged. The first and last updates of a transfer are always logged.
     pub fn is_due(&self, transfer: &Transfer) -> bool {
         let is_due = transfer.is_done() || self.0.get().is_none_or(|last| last.elapsed() >= LOG_INTERVAL);
         if is_due {

@@ -26,8 +26,8 @@ impl Client {
         self.users_and_roles(self.probe_auth_enabled().await?).await
     }
 
-    /// Detects whether auth is enabled by attempting a login, which etcd only checks if it is. The user name is
-    /// empty, because a client that uses a certificate has no password to try.
+    /// Detects whether auth is enabled by attempting a login. If auth is disabled, etcd says so instead of checking
+    /// the password. The user name is empty, because a client that uses a certificate has no password to try.
     async fn probe_auth_enabled(&self) -> Result<bool, Error> {
         let call = async |channel, request| AuthClient::new(channel).authenticate(request).await;
         match self.ask(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
@@ -133,7 +133,8 @@ impl Client {
     /// Sets a role's access to `keys` to exactly `wanted`.
     ///
     /// etcd only looks at the first permission with the same start key. It overwrites that permission if the range
-    /// matches, and otherwise adds a new one. If that would leave extra access, we revoke the range first.
+    /// matches, and otherwise adds a new one. If an old permission would survive and grant more than `wanted`, we
+    /// revoke the range first.
     async fn grant(&self, role: &str, keys: &Keys, wanted: Access) -> Result<(), Error> {
         let permissions = self.role_permissions(role).await?;
         let is_same_range = |permission: &&proto::Permission| {

@@ -159,7 +159,7 @@ impl Client {
         self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
-    /// Sets the peer URLs of member `id`. If one URL fails, its peers try the next.
+    /// Sets the peer URLs of member `id`. If one URL fails, the other members try the next URL.
     pub async fn set_peer_urls(&self, id: Id, peer_urls: &[String]) -> Result<(), Error> {
         let message = proto::MemberUpdateRequest { id: id.0, peer_urls: peer_urls.to_vec() };
         let call = async |channel, request| ClusterClient::new(channel).member_update(request).await;
@@ -209,7 +209,7 @@ impl Client {
     ///
     /// [`status`]: Client::status
     pub async fn grant_lease(&self, ttl_seconds: i64) -> Result<i64, Error> {
-        // With ID 0, etcd chooses one.
+        // ID 0 tells etcd to choose the lease ID.
         let message = proto::LeaseGrantRequest { ttl: ttl_seconds, id: 0 };
         let call = async |channel, request| LeaseClient::new(channel).lease_grant(request).await;
         Ok(self.ask(CHANGE_DEADLINE, message, call).await?.id)

@@ -5,8 +5,8 @@ use std::time::Duration;
 /// The timeout for dialling and the TLS handshake combined.
 pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The deadline for `Status`, which a member serves from memory. A member that is waiting for a quorum before it
-/// can serve clients accepts the request, but never responds.
+/// The deadline for `Status`, which a member serves from memory. A starting member serves no clients until it has a
+/// quorum. Until then, it accepts this request but does not respond.
 pub const STATUS_DEADLINE: Duration = Duration::from_secs(5);
 
 /// The deadline for reads. It matches etcd's own timeout of 5 s plus two election timeouts of 1 s (`ReqTimeout` in

@@ -26,21 +26,20 @@ const NO_ANSWER: &str = "no answer within the deadline";
 /// Why a request failed. The caller is responsible for naming the member and the request.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Error {
-    /// Some voters have not been connected for 5 s, or the change would leave too
-    /// few healthy ones. Normal for 5 s after each start and change.
+    /// Some voters have not been connected for 5 s, or the change would leave too few healthy voters. This is
+    /// normal for 5 s after a member starts or the membership changes.
     #[error("all voters must be connected for 5 s first")]
     UnhealthyCluster,
-    /// A voter in the list never started, or too few voters would remain.
+    /// A voter in the member list never started, or too few voters would remain.
     #[error(
         "too few members have started for this change; start or remove the member that has never \
              started (`etcdctl member list` shows it without a name)"
     )]
     NotEnoughStarted,
-    /// Another member has this peer URL, perhaps because we have already added
-    /// it.
+    /// A member already has this peer URL. An earlier request of ours may have added that member.
     #[error("a member with this peer URL already exists")]
     PeerUrlExists,
-    /// The new member's ID is taken, because the same peer URL was added within the same second.
+    /// The new member's ID is taken, because the same peer URL was added twice within the same second.
     #[error("a member with the same ID already exists")]
     MemberExists,
     /// There is already a learner; etcd allows one at a time.
@@ -208,7 +207,8 @@ fn classify_message(text: &str) -> Option<Error> {
 }
 
 /// Classifies a failure without a response. The outcome is ambiguous unless connecting failed or the member sent a
-/// TLS alert. An alert can arrive after we have sent the request, but the member has not read it.
+/// TLS alert. An alert can arrive after we have sent the request, but it still means that the member never read the
+/// request.
 fn classify_transport_error(cause: &(dyn error::Error + 'static)) -> Error {
     let chain: Vec<_> = std::iter::successors(Some(cause), |&cause| cause.source()).collect();
     let text = chain.last().map(ToString::to_string).unwrap_or_default();

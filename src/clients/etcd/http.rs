@@ -26,7 +26,7 @@ pub(crate) async fn page(
     page_if_found(stream, path).await?.ok_or_else(|| status_error(path, StatusCode::NOT_FOUND))
 }
 
-/// Like `page`, but returns `None` on a 404.
+/// Sends a GET request for `path`. Returns the response body, or `None` on a 404.
 pub(super) async fn page_if_found(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,

@@ -1,4 +1,4 @@
-//! Many keys at once: reading a prefix as it was at a revision, and writing keys that nobody has changed.
+//! Bulk key operations: reading a prefix at a given revision, and compare-and-swap writes.
 
 use bytes::Bytes;
 
@@ -14,32 +14,32 @@ use crate::value::{
     member::Id,
 };
 
-/// The target of a comparison that is a key's last revision.
+/// The value of `Compare.target` that compares a key's `mod_revision`.
 const MOD_REVISION: i32 = 2;
 
-/// A key with its value: etcd's `KeyValue`, which it also keeps in its database. Decoding one copies nothing.
+/// A key and its value, in the `KeyValue` format of etcd's API and database file. Decoding is zero-copy.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Record {
     #[prost(bytes = "bytes", tag = "1")]
     pub key: Bytes,
-    /// When it was last written.
+    /// The revision at which the key was last modified.
     #[prost(int64, tag = "3")]
     pub revision: i64,
     #[prost(bytes = "bytes", tag = "5")]
     pub value: Bytes,
-    /// 0 for none.
+    /// The ID of the key's lease, or 0 if the key has no lease.
     #[prost(int64, tag = "6")]
     pub lease: i64,
 }
 
-/// A write that only happens if its key is still as it was seen.
+/// A write that only takes effect if the key has not changed since it was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyWrite {
     /// The key.
     pub key: Key,
-    /// Its new value; `None` deletes it.
+    /// The new value, or `None` to delete the key.
     pub value: Option<Bytes>,
-    /// The revision at which it was last written; 0 if it does not exist.
+    /// The key's expected `mod_revision`, or 0 if the key must not exist.
     pub seen: i64,
 }
 
@@ -52,13 +52,13 @@ pub enum Reach {
 }
 
 impl Client {
-    /// The cluster's ID, and its revision as a quorum confirms it.
+    /// Returns the cluster ID and the current revision, using a linearizable read.
     pub(crate) async fn revision(&self) -> Result<(Id, i64), Error> {
         let header = answer::header(self.touch(0).await?.header)?;
         Ok((Id(header.cluster_id), header.revision))
     }
 
-    /// Whether etcd has the keys as they were at this revision.
+    /// Checks whether `revision` is readable, has been compacted, or is in the future.
     pub(crate) async fn reach(&self, revision: i64) -> Result<Reach, Error> {
         match self.touch(revision).await {
             Err(Error::Other { message, .. }) if message.contains("has been compacted") => {
@@ -79,14 +79,14 @@ impl Client {
         Ok(self.ask(READ_DEADLINE, message, call).await?.count > 0)
     }
 
-    /// The cheapest linearizable read.
+    /// Sends the cheapest possible linearizable read. Revision 0 means the current revision.
     async fn touch(&self, revision: i64) -> Result<proto::RangeResponse, Error> {
         let message = proto::RangeRequest { key: vec![0], revision, ..Default::default() };
         let call = async |channel, request| KvClient::new(channel).range(request).await;
         self.ask(READ_DEADLINE, message, call).await
     }
 
-    /// Shows each key with a prefix as it was at a revision, in order.
+    /// Reads the keys under `prefix` at `revision`, and passes them to `each` in key order.
     pub(crate) async fn scan<E: From<Error>>(
         &self,
         prefix: &Key,
@@ -107,8 +107,8 @@ impl Client {
         Ok(())
     }
 
-    /// Sends these writes in one request, and says of each whether it happened. Each is a transaction of
-    /// its own within that request, so that one which is refused does not stop the others.
+    /// Sends the writes in one request, and returns whether each took effect. Each write is a separate nested
+    /// transaction, so a conflict on one key does not block the other writes.
     pub(crate) async fn write_keys(&self, writes: &[KeyWrite]) -> Result<Vec<bool>, Error> {
         let message =
             proto::TxnRequest { compare: Vec::new(), success: writes.iter().map(if_unchanged).collect() };
@@ -120,7 +120,7 @@ impl Client {
         Ok(answers.into_iter().map(|one| one.txn.is_some_and(|txn| txn.succeeded)).collect())
     }
 
-    /// For how many seconds a lease was granted; `None` if it has ended.
+    /// Returns a lease's original TTL in seconds, or `None` if the lease no longer exists.
     pub(crate) async fn granted(&self, lease: i64) -> Result<Option<i64>, Error> {
         let call = async |channel, request| LeaseClient::new(channel).lease_time_to_live(request).await;
         let answer = self.ask(READ_DEADLINE, proto::LeaseTimeToLiveRequest { id: lease }, call).await?;
@@ -128,7 +128,7 @@ impl Client {
     }
 }
 
-/// The size of the largest message with keys.
+/// Converts `limit` to a maximum gRPC message size in bytes.
 pub(super) fn most(limit: Limit) -> usize {
     usize::try_from(limit.most).unwrap_or(usize::MAX)
 }

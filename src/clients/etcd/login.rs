@@ -70,8 +70,8 @@ impl Login {
         *self.token.lock().await = None;
     }
 
-    /// Tries all other members concurrently. `others` covers every possible ordinal, and most have no pod, so
-    /// errors other than `Refused` are ignored.
+    /// Tries all other members concurrently. `others` covers every possible ordinal, and most ordinals have no pod.
+    /// So errors other than `Refused` are ignored.
     async fn log_in_at_a_voter(&self) -> Result<Option<Token>, Error> {
         let mut answers: FuturesUnordered<_> =
             self.others.iter().map(|other| self.authenticate(other.clone())).collect();

@@ -104,7 +104,7 @@ impl Download {
     }
 
     /// Returns the next non-empty chunk. A member that cannot read its database sends empty responses forever, so
-    /// those must not reset the caller's timeout.
+    /// an empty response must not reset the caller's timeout.
     async fn next_non_empty_chunk(&mut self) -> Result<Option<Vec<u8>>, Status> {
         while let Some(response) = self.responses.try_next().await? {
             let proto::SnapshotResponse { header: _, remaining_bytes, blob, version: _ } = response;

@@ -1,7 +1,7 @@
 //! Connects to the source of a move: an external etcd cluster whose data is migrated into a stack.
 //!
-//! The source is configured through etcdctl's environment variables. Of their values, only the endpoints are ever
-//! stored or displayed.
+//! The source is configured through etcdctl's environment variables. Only the endpoints are ever stored or
+//! displayed, never the other variables.
 
 use std::{collections::BTreeSet, io, sync::Arc};
 
@@ -66,9 +66,9 @@ impl Source {
 
     /// Collects the information needed to plan a move.
     ///
-    /// `journal` and `uid`, the UID of the `kube-system` namespace, are used to detect whether the source backs the
-    /// Kubernetes cluster that the stack runs in. If the stack's `limits` are given and the source has no alarms,
-    /// this also probes for settings that the source's clients may depend on.
+    /// The source might be the datastore of the stack's own Kubernetes cluster. To detect that, we search the
+    /// source for `journal` and for `uid`, the UID of the `kube-system` namespace. If the stack's `limits` are
+    /// given and the source has no alarms, this also probes for settings that the source's clients may depend on.
     pub async fn read(
         &self,
         journal: &ObjectKey,

@@ -1,8 +1,8 @@
 //! Opens TLS connections to a member, and records what the member sends in the handshake.
 //!
 //! etcd reloads its certificate for every handshake, but only loads its CAs at startup. A Secret therefore cannot
-//! tell us which CAs a running member trusts. The handshake can, because the member lists them when it requests a
-//! client certificate.
+//! tell us which CAs a running member trusts. The handshake does tell us, because the member lists its CAs when it
+//! requests a client certificate.
 
 use std::{
     fmt, io,
@@ -65,7 +65,8 @@ pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hel
         return handshake(dial, None).await;
     };
     match handshake(dial, Some(CertifiedKey::new(identity.cert.clone(), Arc::new(FakeSigningKey)))).await? {
-        // etcd releases built with an old Go send this alert for a bad signature too, so retry with the real key.
+        // The fake key may have caused this rejection: etcd releases built with an old Go send the same alert for a
+        // bad signature as for a bad certificate. Retry with the real key.
         Hello { refused: Some(Refused::Other), .. } => handshake(dial, Some(identity)).await,
         last_hello => Ok(last_hello),
     }
@@ -95,9 +96,9 @@ async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello,
 
 /// A fake private key that lets us test a certificate without completing the handshake.
 ///
-/// A member checks the certificate first, so a complaint about the signature means that the certificate is good.
-/// After a successful handshake on the peer port, the member would resolve every name in the certificate, causing
-/// hundreds of DNS queries per plan.
+/// A member checks the certificate first, so a complaint about the signature means that the certificate is good. We
+/// avoid completing the handshake because, on the peer port, the member would then resolve every name in the
+/// certificate, causing hundreds of DNS queries per plan.
 #[derive(Debug)]
 struct FakeSigningKey;
 

@@ -12,7 +12,7 @@ use super::request::Http;
 
 /// A cache of one API server's responses, including errors. Clones share the cache.
 ///
-/// Entries never expire, so create a new cache for each pass over the stacks, and never use one during a run.
+/// Entries never expire, so create a new cache for each pass over the stacks, and never use a cache during a run.
 #[derive(Clone, Default)]
 pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
 

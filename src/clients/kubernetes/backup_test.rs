@@ -1,5 +1,5 @@
-//! Stores the failure of the latest backup test in an annotation on the Lease. A new journal field would make the
-//! journal unreadable to a guard from an earlier release.
+//! Stores the failure of the latest backup test in an annotation on the Lease. The journal is not used, because a
+//! guard from an earlier release could not parse a journal with a new field.
 
 use serde_json::{Value, json};
 

@@ -26,7 +26,7 @@ impl Reader {
         let (found, wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
         let mut bound = compare(binding, &found, &wanted);
         if binding.is_copy() {
-            // Nothing is approved yet, so no secret value is sent.
+            // The plan is not approved yet, so the dry run sends empty values instead of secrets.
             let mut body = binding.object.body.clone();
             body["data"] = json!({ "tls.crt": "", "tls.key": "" });
             match self
@@ -69,7 +69,8 @@ impl Writer {
             }
             Binds::Values | Binds::Renewal => body["data"] = secret::encoded(wanted),
         }
-        // Force overwrites manual edits. The resource version limits it to the Secret that we just checked.
+        // Force the apply to overwrite manual edits. The resource version makes the apply fail if the Secret has
+        // changed since we checked it.
         let mut path = path::patch(key);
         if bound.exists {
             body["metadata"]["resourceVersion"] = found["metadata"]["resourceVersion"].clone();

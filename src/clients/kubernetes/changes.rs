@@ -13,8 +13,8 @@ use crate::{desired::Names, value::object::ObjectKey};
 /// How long the server keeps a watch open. It is longer than any caller waits.
 const WATCH_TIMEOUT_SECONDS: u32 = 3600;
 
-/// The minimum wait after starting a watch that closes without an event. This avoids flooding a server that closes
-/// every watch immediately.
+/// If a watch closes without an event, we wait until this long after it started. This avoids flooding a server that
+/// closes every watch immediately.
 const MIN_WATCH_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The watch URLs that report every change to a stack after a point in time.

@@ -79,8 +79,8 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
     let server = login.config.cluster_url.to_string();
     let context = login.context.clone();
     let plugin = plugin_command(&login.config);
-    // As PID 1 we are in a newly started pod, such as the guard or a Job of the chart. In a CI runner's pod, the
-    // tool is not the first process and need not wait.
+    // If our PID is 1, we are in a newly started pod, such as the guard or a Job of the chart. In a CI runner's
+    // pod, the tool is not the first process and need not wait.
     if options.is_in_cluster() && std::process::id() == 1 {
         wait_for_network_access(&login.config).await;
     }
@@ -147,10 +147,11 @@ async fn run_blocking_with_timeout<T: Send + 'static>(
 
 /// Builds one client for requests and one for connection upgrades, which HTTP/2 does not support.
 ///
-/// Requests share one HTTP/2 connection if the server supports it, because sixty handshakes would take longer than
-/// the sixty requests. Through a proxy, a single HTTP/1 client does both jobs.
+/// Requests share one HTTP/2 connection if the server supports it, because with sixty separate connections the
+/// handshakes would take longer than the requests. Through a proxy, a single HTTP/1 client does both jobs.
 fn build_clients(config: Config) -> Result<(kube::Client, kube::Client, Option<Spares>), kube::Error> {
-    // Each of these calls runs the `auth-provider` command, so make them once for both clients.
+    // Building the TLS configuration and the auth layer each runs the `auth-provider` command. Build them once, and
+    // share them between both clients.
     let tls = tls::of(&config)?;
     let auth = config.auth_layer()?;
     let name = config.tls_server_name.clone().map(TryInto::try_into).transpose();
@@ -178,7 +179,7 @@ fn build_clients(config: Config) -> Result<(kube::Client, kube::Client, Option<S
     let upgrades = HyperClient::builder(TokioExecutor::new()).build(spares.clone());
     let requests = HyperClient::builder(TokioExecutor::new())
         .timer(TokioTimer::new())
-        // Otherwise a connection that died silently would be used forever.
+        // Without keep-alive pings, a connection that died silently would be used forever.
         .http2_keep_alive_interval(KEEP_ALIVE)
         .http2_keep_alive_timeout(KEEP_ALIVE)
         .build(https().enable_http2().wrap_connector(tcp_connector(&config)));

@@ -23,7 +23,7 @@ pub struct Endpoint {
     /// The URL as written in `ETCDCTL_ENDPOINTS`.
     pub url: String,
     pub client: Client,
-    /// `None` without TLS, or if any certificate is accepted.
+    /// The certificate verifier. `None` without TLS, or if any certificate is accepted.
     trust: Option<Arc<Trust>>,
 }
 
@@ -124,7 +124,7 @@ impl Endpoint {
     }
 
     /// Returns whether the endpoint uses TLS, and whether it asks for a client certificate. Call this after the
-    /// first handshake: later ones resume the TLS session, and do not ask for a certificate again.
+    /// first handshake. Later handshakes resume the TLS session, and do not ask for a certificate again.
     pub fn shows(&self) -> Shows {
         match (&self.client.route.tls, self.client.hello().accepts) {
             (None, _) => Shows::Plain,
@@ -140,7 +140,8 @@ impl Endpoint {
     /// Describes `error` for the user, with a more specific cause if the TLS handshake failed.
     pub fn explain(&self, error: &Error) -> String {
         let Error::Refused(text) = error else { return error.to_string() };
-        // If this alert arrives before the server's certificate, no cipher or key type could be agreed on.
+        // If a `HandshakeFailure` alert arrives before the server's certificate, no cipher or key type could be
+        // agreed on.
         let has_nothing_in_common =
             text.contains("HandshakeFailure") && self.client.hello().presents.is_none();
         match self.trust.as_ref().and_then(|trust| trust.rejection_reason()) {

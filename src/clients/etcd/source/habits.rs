@@ -1,5 +1,5 @@
-//! Probes a move's source for settings that its clients may depend on. etcd does not expose its configuration, so
-//! each of the stack's limits is tested with a read-only request that just exceeds it.
+//! Probes a move's source for settings that its clients may depend on. etcd does not expose its configuration. For
+//! each of the stack's limits, we therefore send the source a read-only request just above that limit.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! Verifies the certificate of a move's source as `etcdctl` does, and explains why one is rejected.
+//! Verifies the certificate of a move's source as `etcdctl` does, and explains why verification failed.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
