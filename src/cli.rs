@@ -154,8 +154,8 @@ fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -
     result
 }
 
-/// Rejects credential files named in the environment that are too large or are pipes. Our dependencies read these
-/// files without a size limit, and more than once.
+/// Checks the credential files that environment variables name, and rejects pipes and oversized files. Our dependencies
+/// read these files more than once and without a size limit.
 fn check_credential_files(output: &Output) -> Result<(), Exit> {
     let bucket_variables = [
         "AWS_WEB_IDENTITY_TOKEN_FILE",

@@ -48,7 +48,7 @@ impl Approving<'_> {
         can_ask() && !how.auto_approve && how.expect.is_none() && self.saved.is_none()
     }
 
-    /// Returns true if the approval still holds when the plan changes after it was shown.
+    /// Returns true if the approval also covers a plan that has changed since it was shown.
     pub fn takes_any_plan(&self) -> bool {
         let how = &self.arguments.how;
         how.auto_approve && how.expect.is_none() && self.saved.is_none()
@@ -106,7 +106,7 @@ impl Approving<'_> {
         Err(output.error(&what, Some(help)))
     }
 
-    /// Rejects flags that conflict with a saved plan. Allowances may be added, but one-time operations may not.
+    /// Rejects flags that conflict with a saved plan. The user can add allowances, but not one-time operations.
     fn check_flags_for_saved_plan(&self, output: &Output) -> Result<(), Exit> {
         if self.saved.is_none() {
             return Ok(());
@@ -189,8 +189,8 @@ impl Approving<'_> {
         }
     }
 
-    /// Returns the granted allowances, after prompting the user if needed. Fails if the plan needs more, or if the
-    /// user declines.
+    /// Returns the granted allowances, after prompting the user if needed. Fails if a required allowance is missing, or
+    /// if the user declines.
     pub fn allowances(&self, plan: &Plan, output: &Output) -> Result<Allowances, Exit> {
         let allowances = self.arguments.intents.allowances();
         if plan.is_empty() || !self.asks() {

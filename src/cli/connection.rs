@@ -18,8 +18,8 @@ use crate::{
 
 type LazyHandle = Arc<OnceCell<Result<Handle, Error>>>;
 
-/// Connects to each context at most once, and shares the result between its stacks, even if it is an error. A
-/// credential plugin takes about a second to run, and may ask the user to log in.
+/// Connects to each context at most once. All stacks in the context share the connection, or the connection error. This
+/// matters because a credential plugin takes about a second to run, and can ask the user to log in.
 #[derive(Clone)]
 pub struct Connection {
     /// Follows the time of the first API server that we connect to. Each other context gets its own clock.
@@ -36,7 +36,7 @@ impl Connection {
         self.is_context_pinned.store(true, Ordering::Relaxed);
     }
 
-    /// Returns `named`, a stack file's context, or `None` if `stay` has pinned the context.
+    /// Returns the context that a stack file names, or `None` if the context is pinned.
     pub fn chosen<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
         if self.is_context_pinned.load(Ordering::Relaxed) { None } else { named }
     }

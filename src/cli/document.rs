@@ -52,7 +52,7 @@ fn add_source_details(plan: &mut Value, text: &str, places: &Places, made_at: Ti
     }
 }
 
-/// Returns the stack file key that sets an object's field, or `None` unless the file has exactly one candidate.
+/// Returns the stack file key that sets an object's field. Returns `None` if the file has no such key, or several.
 fn key_that_sets_field(kind: Kind, field: &str, places: &Places) -> Option<&'static str> {
     let mut candidates = keys(kind, field).iter().filter(|key| places.keys.contains_key(**key));
     let (Some(only), None) = (candidates.next(), candidates.next()) else { return None };

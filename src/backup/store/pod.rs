@@ -28,8 +28,8 @@ use crate::{
     world::rules::restorer::{Progress, progress},
 };
 
-/// How many commands can run a relay pod at once. The pods use a fixed set of names, so killed commands cannot
-/// leave more than this many behind.
+/// How many commands can run a relay pod at once. The pods use a fixed set of names, which also limits how many pods
+/// are left behind when commands are killed.
 const MAX_RELAY_PODS: usize = 8;
 /// How long the pod may take to be scheduled, pull its image and mount its volume.
 const START_TIMEOUT: Duration = Duration::from_secs(180);
@@ -130,8 +130,8 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
     Ok(None)
 }
 
-/// Whether another command's relay pod can be deleted. A running pod exits on its own, but an unscheduled pod would
-/// stay forever, because its deadline never starts.
+/// Whether another command's relay pod can be deleted. A running pod exits on its own. An unscheduled pod would stay
+/// forever, because a pod's deadline only counts from when the pod starts.
 fn is_abandoned(pod: &Object, now: Timestamp) -> bool {
     match progress(pod) {
         Progress::Moves => false,

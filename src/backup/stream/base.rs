@@ -15,7 +15,8 @@ use crate::{
     world::rules::way_back::name_of,
 };
 
-/// Limits the snapshots taken from a cluster per time window, in case repeated gaps keep starting new timelines.
+/// The maximum number of snapshots per `RATE_LIMIT_WINDOW`. Repeated gaps could otherwise keep starting new timelines,
+/// each of which takes a snapshot.
 const MAX_SNAPSHOTS_PER_WINDOW: usize = 3;
 const RATE_LIMIT_WINDOW: Duration = Duration::from_secs(600);
 const RETRY_DELAY: Duration = Duration::from_secs(10);

@@ -22,9 +22,11 @@ const BETTER_CANDIDATE_TIMEOUT: Duration = Duration::from_millis(500);
 pub struct Finder<'a> {
     /// The members' client URLs. If `service` is set, only the first is used, for its port and host name.
     pub urls: &'a [Uri],
-    /// A DNS name that resolves to all current members. They share a certificate, so one host name fits them all.
+    /// A DNS name that resolves to all current members. The members share a certificate, so the same TLS host name
+    /// works for each of them.
     pub service: Option<&'a str>,
-    /// The directory with the operator's certificate. It is renewed in place, so each `find` reads it again.
+    /// The directory with the operator's certificate. The certificate is renewed in place, so each `find` reads it
+    /// again.
     pub certificate: Option<&'a Path>,
 }
 

@@ -17,9 +17,9 @@ use crate::{
 };
 use join::{Begun, Break};
 
-/// How long a watch may lag behind a linearizable read without making progress.
+/// The timeout for a watch that is behind the cluster's revision and makes no progress.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long closing a segment may wait for lease TTLs and the database size.
+/// The timeout for fetching lease TTLs and the database size before a segment is closed.
 const LOOKUP_TIMEOUT: Duration = Duration::from_millis(300);
 /// How many leases are looked up concurrently.
 const CONCURRENT_LEASE_LOOKUPS: usize = 32;
@@ -77,7 +77,7 @@ impl Streamer<'_> {
                 }
                 Err(why) => Err(Interruption::Member(why)),
             };
-            // Close the segment now. If the cluster is lost for good, it holds the last writes.
+            // Close the segment now, so that the last writes are uploaded even if the cluster never comes back.
             if self.spool.borrow().has_open()
                 && let Err(error) = self.close_segment(&[])
             {
@@ -186,8 +186,8 @@ impl Streamer<'_> {
         Ok(())
     }
 
-    /// Fetches what watch events lack: lease TTLs, which are returned, and the database size, which goes in the
-    /// spool. A lease whose lookup fails or times out stays queued for the next segment.
+    /// Fetches the lease TTLs and the database size, which watch events lack. Returns the TTLs and stores the size in
+    /// the spool. If a lease lookup fails or times out, the lease stays queued for the next segment.
     pub(super) async fn fetch_leases_and_size(&self, client: &Client) -> Vec<Lease> {
         let mut granted = Vec::new();
         let leases = self.leases.borrow().clone();

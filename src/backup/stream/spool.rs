@@ -49,7 +49,8 @@ pub struct Waiting {
     pub timeline: TimelineName,
     pub name: SegmentName,
     bytes: u64,
-    /// The time up to which the preceding segments have every write. 0 if a previous container left this segment.
+    /// The earlier segments contain every write up to this time. 0 if this segment was recovered after a container
+    /// restart.
     previous_complete: i64,
 }
 

@@ -14,8 +14,8 @@ use crate::plan::OPERATIONS;
 /// suggestions.
 pub fn advise(error: &mut Error, mut command: Command) {
     command.build();
-    // Find the subcommand, to render its normal usage line. clap's line shows the typed and suggested flags as if
-    // they were required.
+    // Find the subcommand, so that we can print its normal usage line. The usage line in clap's error makes the typed
+    // and suggested flags look required.
     let usage = error.get(ContextKind::Usage).map(ToString::to_string).unwrap_or_default();
     for word in usage.split_whitespace().skip(2) {
         command = command.find_subcommand(word).cloned().unwrap_or(command);
@@ -54,8 +54,7 @@ fn is_misspelt(typed: &str, known: &str) -> bool {
         || strsim::damerau_levenshtein(typed, known) <= 1 + typed.len() / 8
 }
 
-/// Terraform's flags, which begin with one dash: `-out=plan` would be read as
-/// `-o` with the value `ut=plan`.
+/// Terraform's flags, which begin with a single dash. clap would misread `-out=plan` as `-o` with the value `ut=plan`.
 const TERRAFORM_FLAGS: [&str; 27] = [
     "auto-approve",
     "backup",

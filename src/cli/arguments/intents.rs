@@ -202,7 +202,8 @@ impl Intents {
         }
     }
 
-    /// Returns the etcd users and roles in `--allow-delete`. For these, the flag also requests the deletion.
+    /// Returns the etcd users and roles in `--allow-delete`. For users and roles, the flag both requests and allows the
+    /// deletion.
     fn users_and_roles_to_delete(&self) -> impl Iterator<Item = &Named> {
         self.allowed.deletion.allow_delete.iter().filter(|named| named.is_of_etcd())
     }

@@ -64,7 +64,7 @@ pub struct Plan {
     pub intents: Intents,
 }
 
-/// Rejects a format name as the value of `--out`. A kubectl user who types `-o json` does not want a file `json`.
+/// Rejects a format name as the value of `--out`. A kubectl user who types `-o json` does not want a file named `json`.
 fn reject_format_name(path: PathBuf) -> Result<PathBuf, String> {
     match path.to_str().filter(|typed| ["json", "yaml", "markdown", "html", "text", "wide"].contains(typed)) {
         None => Ok(path),

@@ -11,7 +11,7 @@ use crate::backup::route::FolderFrom;
 /// The environment variable that sets the snapshot folder.
 pub const VARIABLE: &str = "ESTACK_SNAPSHOT_DIR";
 
-/// Where the Helm chart's Jobs keep a snapshot until it is uploaded. They have no home directory.
+/// Where the Helm chart's Jobs keep a snapshot until it is uploaded. The Jobs have no home directory.
 const CHART_SPOOL_FOLDER: &str = "/var/spool/etcdctl-stack";
 
 /// Returns the snapshot folder. `given` is the value of `--snapshot-dir`.

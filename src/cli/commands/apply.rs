@@ -133,7 +133,7 @@ async fn plan_and_apply(
         let proposal = cluster.propose(&loaded, intent.clone(), approval.as_ref()).await;
         let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
-        // The plan may only be blocked because another run is in progress, so retry until that run finishes.
+        // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.
         let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
         if plan.is_applicable() || !is_busy || started.elapsed() >= how.lock_timeout {
             break proposal;
@@ -171,8 +171,8 @@ enum PlanRound {
     Changed,
 }
 
-/// Shows a plan and checks everything except its allowances. Returns `None` if the plan would destroy or release a
-/// stack and there is nothing left to do.
+/// Shows a plan and checks everything except its allowances. Returns `None` if a `destroy` or `release` has nothing
+/// left to do.
 fn show_and_check<'a>(
     mut proposal: Proposal<'a>,
     round: PlanRound,
@@ -208,8 +208,8 @@ fn show(
     let allowances = approving.possible_allowances();
     let unfinished = unfinished(plan, &planned.observed.live, now);
     let about = About { file: &loaded.file, permissions: &allowances, unfinished: unfinished.as_ref() };
-    // In a rollout, the parent process has already shown a plan and does not forward text from stdout. If the plan
-    // has changed since then, the child must print it to stderr.
+    // In a rollout, the parent process has already shown a plan. If the plan has changed since then, the child prints
+    // the new plan to stderr, because the parent does not forward text from stdout.
     let is_shown = |digest: String| arguments.how.shown.as_ref().is_none_or(|shown| *shown == digest);
     let has_unseen_plan =
         arguments.how.child && (round == PlanRound::Changed || !proposal.digest().is_ok_and(is_shown));

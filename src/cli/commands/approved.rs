@@ -18,7 +18,7 @@ pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Ex
             reviews.digest(std::slice::from_ref(file), output).await?.map(|digest| format!("{digest}\n")),
         );
     }
-    // Several files are applied only if all of them are approved.
+    // Print no digest unless every file is approved, so that the caller applies all of the files or none.
     let all: Option<String> = digests.into_iter().collect();
     Ok(all.map_or(Exit::Blocked, |digests| output.answer(&digests)))
 }

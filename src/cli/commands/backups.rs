@@ -76,12 +76,12 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
 struct SnapshotRow<'a> {
     #[serde(flatten)]
     snapshot: &'a Kept,
-    /// Empty if the snapshot is due to be deleted. `None` if no retention policy applies.
+    /// Why the snapshot is kept. Empty if it is due to be deleted, and `None` if no retention policy applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     kept_for: Option<Vec<Reason>>,
 }
 
-/// A snapshot that is dated further ahead than this is not taken for the latest.
+/// When looking for the newest snapshot, we ignore snapshots dated more than this far in the future.
 const CLOCK_SKEW: Duration = Duration::from_secs(600);
 
 /// Returns why each snapshot is kept. Returns `None` if `backup.keep` is unset or no snapshot has passed a
@@ -121,13 +121,13 @@ struct TimelineSummary {
     /// The earliest restorable point. `None` if the timeline has no base snapshot.
     from: Option<Moment>,
     to: Moment,
-    /// The end of the contiguous verified range at the start of the timeline.
+    /// The timeline has been verified without a gap from its start up to this point.
     proven: Option<Moment>,
     /// The revision ranges that failed verification.
     broken: Vec<(i64, i64)>,
     /// Why the timeline began. Log format 1 does not record this.
     origin: Option<&'static str>,
-    /// Whether the user has chosen other data over this timeline.
+    /// Whether the user has abandoned this timeline by choosing to continue with other data.
     abandoned: bool,
     /// The `--restore` argument that selects the end of the timeline.
     end: Option<String>,

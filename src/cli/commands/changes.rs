@@ -167,9 +167,9 @@ fn format_keys(row: &Row) -> String {
 
 /// Suggests a command that undoes the largest delete.
 ///
-/// `--prefix` is the common prefix of the deleted keys. For several keys it is cut back to the last `/`, but
-/// is never shorter than the prefix that the user searched for. Returns `None` if nothing was deleted or the
-/// prefix is empty.
+/// The suggested `--prefix` is the common prefix of the deleted keys. If there are several keys, the prefix is
+/// truncated at its last `/`, but never to less than the prefix that the user searched for. Returns `None` if nothing
+/// was deleted or the prefix is empty.
 fn undo_hint(found: &Changes, target: &str) -> Option<String> {
     let Row { revision, deleted: Keys { count: keys, prefix: Key(common_prefix), .. }, .. } =
         found.worst.as_ref()?;

@@ -105,7 +105,7 @@ impl Progress {
     }
 }
 
-/// The inputs for the comments that stay the same while an apply progresses.
+/// The fixed inputs for rendering the comments. `Progress` holds the inputs that change during an apply.
 struct Task<'a> {
     arguments: &'a Arguments,
     plans: Vec<Saved>,
@@ -114,8 +114,7 @@ struct Task<'a> {
 }
 
 impl Task<'_> {
-    /// Checks that there is a plan, that each comment gets a unique name, and that `--events` has only one
-    /// plan.
+    /// Checks that there is a plan and that each comment gets a unique name. With `--events`, only one plan is allowed.
     fn validate(&self) -> Result<(), Exit> {
         let files: Vec<&str> = self.plans.iter().map(|plan| plan.file.as_str()).collect();
         if files.is_empty() {

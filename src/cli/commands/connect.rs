@@ -74,7 +74,8 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
         );
         return Err(output.error(CLIENTS_DISCONNECTED, Some(&help)));
     }
-    // From here on, signals go to the command, so that we can remove the credential files after it exits.
+    // From here on, forward signals to the command. This process must outlive the command to remove the credential
+    // files.
     let mut signals = Signals::listen();
     let failed = |error: std::io::Error| output.error(&format!("cannot prepare the command: {error}"), None);
     let verbose = global.verbose > 0;

@@ -69,8 +69,8 @@ struct StackDrift {
 
 /// Compares one stack with its last apply.
 ///
-/// If the stack file or the journal is unusable, the result holds JSON diagnostics for an error that has
-/// already been printed. Kubernetes errors are left for the caller to report.
+/// If the stack file or the journal is unusable, the error is printed and the result holds its JSON diagnostics.
+/// Kubernetes errors are left for the caller to report.
 async fn detect_drift(entry: &Entry, look: &Look<'_>, output: &Output) -> Result<Outcome, kubernetes::Error> {
     let loaded = match &entry.loaded {
         Ok(loaded) => loaded,

@@ -123,14 +123,14 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
     Ok(exit.worse(printed))
 }
 
-/// Returns true if `apply` has anything to do. Even with an empty plan, an interrupted run whose last step took
-/// effect must still be recorded as finished.
+/// Returns true if `apply` has anything to do. An empty plan can still have work: if a run was interrupted after its
+/// last step took effect, `apply` must record that run as finished.
 pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
     !plan.is_empty() || unfinished.is_some()
 }
 
-/// Returns the exit code for a plan. The last argument selects `Exit::Changes` instead of `Exit::Success`, for
-/// `--detailed-exitcode`.
+/// Returns the exit code for a plan. If `reports_changes` is set, `Exit::Changes` replaces `Exit::Success`. This
+/// implements `--detailed-exitcode`.
 pub fn exit(plan: &Plan, allowances: &Allowances, reports_changes: bool) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error

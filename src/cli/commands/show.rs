@@ -62,7 +62,7 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
     }
 }
 
-/// Reproduces the output of `plan --json`, except for any allowances that were passed to `plan`.
+/// Renders a saved plan like `plan --json`, but without the allowances that were passed to `plan`.
 fn as_json(saved: &Saved) -> Value {
     let made = match &saved.content {
         Content::Plan(made) => made,

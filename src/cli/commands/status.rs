@@ -65,7 +65,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             if let Some(namespace) = namespace {
                 applied::print_helm_failures(namespace, None, global, output).await;
             }
-            // Setting a namespace, even an empty one, makes suggested commands use each stack's own
+            // The empty namespace is a placeholder. Any value makes the suggested commands use each stack's own
             // namespace.
             let global = Global { namespace: Some(String::new()), ..global.clone() };
             return status_of_several(&entries, arguments, &global, output).await;
@@ -254,7 +254,8 @@ fn print_unreadable_metric(file: &str, stack: Option<&Stack>, arguments: &Argume
     }
 }
 
-/// An unknown state is always an error. Other problems only affect the exit code with `--detailed-exitcode`.
+/// Returns the exit code for a status. An unknown cluster state is always an error. Other problems only count with
+/// `--detailed-exitcode`.
 fn exit_code(status: &ClusterStatus, arguments: &Arguments) -> Exit {
     match status.state {
         State::Unknown => Exit::Error,

@@ -20,7 +20,7 @@ use crate::{
     output::render::when,
 };
 
-/// The longest that a live run takes to notice that it has lost the lock.
+/// The maximum time that an active run needs to notice that it has lost the lock.
 const TAKEOVER_SECONDS: u32 = UNRENEWED_SECONDS;
 
 /// Frees a stack's lock. Does nothing if the lock is already free or has expired.
@@ -99,8 +99,8 @@ fn require_confirmation(
     }
 }
 
-/// Takes the lock, holds it until the previous holder must have noticed, then frees it. If this process is
-/// killed in the meantime, the lock expires.
+/// Takes over the lock, waits long enough for the previous holder to notice, and then frees the lock. If this process
+/// is killed in the meantime, the lock expires.
 async fn break_and_free_lock(
     cluster: &Handle,
     names: &Names,

@@ -1,7 +1,7 @@
 //! Decides whether the streamer continues an existing timeline or starts a new one.
 //!
-//! Each watch starts at the timeline's last revision instead of the next. The timeline continues only if the cluster
-//! has reached that revision and sends the same changes for it. This detects restores, gaps and rolled-back disks.
+//! Each watch starts by reading the timeline's last revision again. The timeline continues only if the cluster has
+//! reached that revision and sends the same changes for it. This detects restores, gaps and rolled-back disks.
 
 use std::time::Duration;
 
@@ -48,11 +48,11 @@ pub struct Begun {
     pub watch: Watch,
     /// The fingerprint of the revision that the watch started at. Empty if that revision could not be read.
     fingerprint: Vec<u8>,
-    /// The changes of later revisions that arrived in the first response.
+    /// The changes in the watch's first response that are newer than its start revision.
     pub later: Vec<Written>,
 }
 
-/// A timeline that the cluster may be on.
+/// A timeline that the streamer might be able to continue.
 struct Candidate {
     timeline: TimelineName,
     last: i64,
@@ -61,8 +61,8 @@ struct Candidate {
 }
 
 impl Streamer<'_> {
-    /// Starts a watch that continues the spool's timeline or, if the spool has none for this cluster, a timeline in
-    /// the bucket. Starts a new timeline if none can be continued.
+    /// Starts a watch that continues the spool's timeline. If the spool has no timeline for this cluster, tries the
+    /// timelines in the bucket. If no timeline can be continued, starts a new timeline.
     pub(super) async fn join(
         &self,
         client: &Client,
@@ -109,8 +109,8 @@ impl Streamer<'_> {
             (Some(why), _) => (Origin::Branch, why),
         };
         let begun = match start_watch(client, revision).await {
-            // The revision is too large to read, and an idle cluster would never move past it. Skip it, since the
-            // base snapshot will contain it.
+            // The current revision is too large to read, and on an idle cluster every retry would hit the same
+            // revision. Skip it, since the base snapshot will contain it.
             Err(Interruption::Break(_)) => {
                 let watch = client.watch(&Key::default(), revision + 1, ETCD_KEYS).await?;
                 Begun { watch, fingerprint: Vec::new(), later: Vec::new() }
@@ -137,7 +137,7 @@ impl Streamer<'_> {
         Ok((cluster_id, begun))
     }
 
-    /// Returns the cluster's timelines in the bucket that no other timeline continues.
+    /// Returns the cluster's timelines in the bucket, except those that already have a successor.
     async fn candidates_in_bucket(&self, cluster_id: Id) -> Result<Vec<Candidate>, Interruption> {
         let retry_later = |error: &dyn ToString| Interruption::Member(error.to_string());
         let catalog =

@@ -44,7 +44,7 @@ pub fn release_in(file: &Path) -> Option<Release> {
     Release::of(&text).filter(|release| release.settings.is_some())
 }
 
-/// Applies a release's stack file. Records the reason in the cluster if that fails.
+/// Applies a Helm release's stack file. On failure, records the reason in the cluster.
 pub async fn apply(
     rendered: Release,
     mut arguments: Apply,
@@ -55,7 +55,7 @@ pub async fn apply(
     let (release, last) = release::complete_from_cluster(rendered, &cluster)
         .await
         .map_err(|reason| output.error(&reason, None))?;
-    // A snapshot that stays in the Job's pod is deleted with it.
+    // Require the upload, because a local snapshot would be deleted with the Job's pod.
     arguments.how.strict_snapshot = true;
     let settings = release.settings.clone().unwrap_or_default();
     settings.granted.iter().for_each(|granted| release::allow(&mut arguments.intents, granted));
@@ -73,11 +73,11 @@ pub async fn apply(
         {
             Exit::Success => (Exit::Success, None),
             exit @ (Exit::Signal(_) | Exit::Locked) => return Ok(exit),
-            // Without `tool.expect`, the Job's next attempt takes the new plan.
+            // Without `tool.expect`, the Job's next attempt applies the changed plan.
             Exit::Mismatch if arguments.how.expect.is_none() => return Ok(Exit::Mismatch),
             exit => {
                 let reason = explain_failure(&loaded, &arguments, &settings.values, &cluster, global).await;
-                // Kubernetes does not retry a Job that exits as blocked.
+                // Report a mismatch as `Blocked`, because Kubernetes does not retry the Job after that exit code.
                 (if exit == Exit::Mismatch { Exit::Blocked } else { exit }, Some(reason))
             }
         },
@@ -164,7 +164,7 @@ async fn explain_failure(
     reasons.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
 }
 
-/// Destroys a stack, but only if the release `name` created it and has been uninstalled.
+/// Destroys a stack, but only if the Helm release `name` created the stack and has since been uninstalled.
 pub async fn uninstall(
     name: &str,
     arguments: Destroy,
@@ -190,7 +190,8 @@ pub async fn uninstall(
     if loaded.names().data_in_pods && arguments.allowed.allow_data_loss.is_empty() {
         return keep_stack("has members without volumes, and `tool.uninstall_deletes_data` is not set");
     }
-    // Argo CD also runs the hook when it deletes an application and keeps its objects.
+    // Check that the chart's ServiceAccount is gone. Argo CD runs this hook even when it deletes an application without
+    // deleting the application's objects.
     let account =
         ObjectKey::new(Kind::ServiceAccount, namespace, &format!("{}-chart", loaded.checked.stack.name));
     match applied::reader(global, output).await?.object(&account).await {

@@ -11,8 +11,8 @@ use crate::{
 
 /// Returns the flags needed to resume the run, each preceded by a space.
 pub fn flags(plan: &Plan, report: &Report, intent: &Intent, snapshot_dir: Option<&Path>) -> String {
-    // Only list the deletions that remain, because an allowance for an object that is already gone is rejected.
-    // After a completed run, `report.left` refers to a new plan, so no step of `plan` remains.
+    // Only list the remaining deletions, because `apply` rejects an allowance for an object that is already gone. A
+    // completed run has no remaining steps. Its `report.left` describes a new plan, so ignore it.
     let left = if report.outcome == Outcome::Completed { 0 } else { report.left.len() };
     let is_pending = |cost: Cost| plan.steps.iter().rev().take(left).any(|step| step.costs.contains(&cost));
     let mut consent: Consent = needed(plan);

@@ -137,8 +137,8 @@ impl Applying<'_> {
         Ok(RunResult { report, signal: stopped_by })
     }
 
-    /// Plans again under the lock and executes the result if the approval covers it. Returns the report and the
-    /// plan that it refers to.
+    /// Plans again under the lock, and executes the new plan if the approval covers it. Returns the run's report and
+    /// the corresponding plan.
     async fn carry_out<P>(
         &self,
         locked: &Locked<'_, P>,
@@ -182,8 +182,8 @@ impl Applying<'_> {
         }
     }
 
-    /// Reports how the plan has changed. With `--auto-approve`, the new plan goes through the same checks as the
-    /// first, unless it destroys different data. Otherwise this fails.
+    /// Reports how the plan has changed. Fails without `--auto-approve`, or if the new plan destroys different data.
+    /// Otherwise the new plan goes through the same checks as the first plan.
     fn approve_changed<'r>(&self, ready: &Ready<'r>, planned: Planned) -> Result<Ready<'r>, Exit> {
         let Applying { loaded, approving, global, output, .. } = *self;
         let events = Events::of(approving.arguments, output);

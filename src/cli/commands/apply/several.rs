@@ -1,6 +1,6 @@
-//! Applies several stacks as a rollout. All plans are shown and approved first. Each stack is then applied in its
-//! own child process, wave by wave. If several stacks share a new namespace, the first creates it, and the others
-//! are planned and approved afterwards.
+//! Applies several stacks as a rollout. All plans are shown and approved first. Each stack is then applied in its own
+//! child process, wave by wave. If several stacks share a new namespace, the first stack creates the namespace. The
+//! other stacks are planned and approved afterwards.
 //!
 //! ```text
 //! stacks    loads the stacks and tracks their progress
@@ -72,7 +72,7 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
     Ok(exits.fold(ended.err().unwrap_or(Exit::Success), Exit::worse))
 }
 
-/// Returns true if the user named a single file, which is only applied as a rollout with `--approved`.
+/// Returns true if the user named a single file. A single file only becomes a rollout with `--approved`.
 fn is_one_file(arguments: &Arguments) -> bool {
     matches!(arguments.files.as_slice(), [file] if !file.is_dir())
 }
@@ -90,8 +90,8 @@ struct Rollout<'a> {
 }
 
 impl Rollout<'_> {
-    /// Applies the waves in order. Errors concern the rollout as a whole, such as an interruption. Each stack's own
-    /// result is stored in its `Stage`.
+    /// Applies the waves in order. Only returns errors that affect the whole rollout, such as an interruption. Each
+    /// stack's own result is stored in its `Stage`.
     async fn apply_waves(&self, approver: &mut Approver<'_>) -> Result<(), Exit> {
         // Share one listener between all waves, so that a signal that arrives between two runs is not lost.
         let mut wave_start = 0;
@@ -132,7 +132,7 @@ impl Rollout<'_> {
         self.reason.borrow_mut().get_or_insert(reason);
     }
 
-    /// Holds back the remaining stacks if `stack` failed or was refused, and the rollout stops on failure.
+    /// Holds back the remaining stacks if `stack` failed or was refused. Only applies if `stops_on_failure` is set.
     fn hold_if_failed(&self, stack: &Stack) {
         let what = match stack.stage() {
             Stage::Refused(_, why) => why,

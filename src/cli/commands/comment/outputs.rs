@@ -1,8 +1,7 @@
 //! Writes the summary and outputs of a GitHub Actions step.
 //!
-//! GitHub discards a summary larger than 1 MiB, so we shorten ours to fit, allowing for the bytes that
-//! earlier commands in the step wrote. Each output must be a single line, so values with control characters
-//! are omitted.
+//! GitHub discards a summary larger than 1 MiB. We shorten our text to fit the space that earlier commands in the step
+//! have left. Each output must be a single line, so values with control characters are omitted.
 //!
 //! <https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands>
 

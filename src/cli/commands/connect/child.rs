@@ -27,8 +27,8 @@ pub async fn run(
     }
 }
 
-/// Builds the command without inherited `ETCDCTL_*` variables. Those are meant for another cluster, and some
-/// of them disable TLS verification.
+/// Builds the command without inherited `ETCDCTL_*` variables. Inherited values are meant for another cluster, and can
+/// disable TLS verification.
 fn build_command(
     program: &OsString,
     inherited: impl Iterator<Item = OsString>,
@@ -43,7 +43,7 @@ fn build_command(
     command
 }
 
-/// Does nothing if the child has already exited.
+/// Sends a signal to the child, unless the child has already exited.
 fn forward_signal(child: &Child, number: u8) {
     if let Some(id) = child.id() {
         process::forward_signal(id, number);

@@ -24,7 +24,7 @@ const KEY_FILE: &str = "client.key";
 
 /// Credential files, which are removed when this value is dropped.
 pub struct Files {
-    /// In the order of [`NAMES`].
+    /// The paths of the files, in the order of [`NAMES`].
     paths: [PathBuf; 3],
     _open: Vec<File>,
     folder: Option<TempDir>,
@@ -37,7 +37,7 @@ impl Files {
         Files::in_memory(credentials).map_or_else(|| Files::in_folder(credentials), Ok)
     }
 
-    /// Returns `None` if in-memory files are unavailable.
+    /// Creates the files in memory. Returns `None` if in-memory files are unavailable.
     fn in_memory(credentials: &Credentials) -> Option<Self> {
         let open: Vec<_> =
             file_contents(credentials).into_iter().map(process::file_in_memory).collect::<Option<_>>()?;
@@ -70,7 +70,7 @@ impl Files {
         vec![("ETCDCTL_CACERT", ca), ("ETCDCTL_CERT", certificate), ("ETCDCTL_KEY", key)]
     }
 
-    /// Removes the files. Unlike dropping them, this reports errors.
+    /// Removes the files and reports any error. Dropping `Files` also removes them, but ignores errors.
     pub fn close(self) -> io::Result<()> {
         let Some(folder) = self.folder else { return Ok(()) };
         let path = folder.path().to_owned();

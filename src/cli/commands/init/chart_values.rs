@@ -31,8 +31,8 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
     write(file, &text, "plan FILE", output)
 }
 
-/// Fails if `from` is a file that does not hold Helm values, so that the caller does not suggest `--chart`
-/// for it.
+/// Fails if `from` is a file with something other than Helm values. Suggesting `--chart` for such a file would mislead
+/// the user.
 pub fn refuse_other_files(from: &str, output: &Output) -> Result<(), Exit> {
     if !std::path::Path::new(from).is_file() {
         return Ok(());

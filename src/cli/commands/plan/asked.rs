@@ -106,8 +106,8 @@ fn saved(file: String, content: Content, made_at: Timestamp) -> Saved {
 
 /// Why a file has no plan.
 pub enum PlanError {
-    /// The stack file, recording or snapshot is unusable. The error has been printed, and these are its JSON
-    /// diagnostics.
+    /// The stack file, recording or snapshot is unusable. Holds the JSON diagnostics of the error, which has already
+    /// been printed.
     File(Vec<Value>),
     /// A request to the API server failed.
     Cluster(kubernetes::Error),
@@ -136,7 +136,7 @@ pub fn no_plan_diagnostic(reason: &str) -> Value {
 }
 
 impl<'a> PlanOptions<'a> {
-    /// Returns options that plan against the live cluster and print text without saving it.
+    /// Returns options for planning against the live cluster. The plan is printed as text and is not saved.
     pub fn of(intents: &Intents, parallelism: u16, global: &'a Global) -> Self {
         PlanOptions {
             global,
@@ -244,8 +244,8 @@ impl<'a> PlanOptions<'a> {
         plan_file::write(&out.of(file), &saved, output)
     }
 
-    /// Returns the `apply` arguments for a saved plan, including the connection flags, which the plan does not
-    /// store.
+    /// Returns the `apply` arguments for a saved plan. They include `--context` and `--kubeconfig`, because the plan
+    /// does not store those flags.
     fn saved_target(&self, path: &Path) -> String {
         let Global { context, kubeconfig, .. } = self.global;
         render::target(&path.display().to_string(), context.as_deref(), kubeconfig.as_deref())

@@ -84,7 +84,8 @@ fn select(
     contexts::select(entries, global, output)?;
     let skipped: Vec<Entry> = entries.extract_if(.., |entry| !changes.include(entry)).collect();
     output.say(&format!("Skipped {} without changes since {other}.", render::count(skipped.len(), "stack")));
-    // Delete the old plans of skipped stacks, which would otherwise be posted or applied along with the new plans.
+    // Delete the old saved plans of skipped stacks. Those plans would otherwise be posted or applied along with the new
+    // plans.
     for earlier in
         skipped.iter().filter_map(|entry| Some(out.as_ref()?.of(&entry.found))).filter(|file| file.exists())
     {
@@ -110,7 +111,7 @@ async fn plan_each<'e>(
         _ => None,
     });
     contexts::report(failed, output);
-    // Skip the check for a shared journal, because one recording may stand in for several clusters.
+    // Do not check whether two stacks share a journal, because one recording can stand in for several clusters.
     if options.against.is_some() {
         return Ok(planned);
     }

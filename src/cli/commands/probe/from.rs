@@ -108,8 +108,8 @@ pub async fn from(
     })
 }
 
-/// Returns the stack's pull Secrets that are known to exist in `namespace`. A pod that names any pull Secret, even a
-/// missing one, does not inherit those of its ServiceAccount.
+/// Returns the stack's pull Secrets that are known to exist in `namespace`. Listing a missing Secret would keep the pod
+/// from inheriting the pull Secrets of its ServiceAccount.
 async fn pull_secrets_in<'a>(namespace: &str, desired: &'a Desired, cluster: &Handle) -> Vec<&'a str> {
     let mut existing = Vec::new();
     for name in &desired.stack.image.pull_secrets {
@@ -121,8 +121,8 @@ async fn pull_secrets_in<'a>(namespace: &str, desired: &'a Desired, cluster: &Ha
     existing
 }
 
-/// Returns the etcd user's readable prefixes that have no keys. Uses a port-forward to keep keys out of the
-/// pod's log.
+/// Returns the prefixes that the etcd user can read but that contain no keys. This check uses a port-forward, so that
+/// no keys appear in the probe pod's log.
 async fn empty_prefixes(
     Probing { desired, sender, .. }: Probing<'_>,
     loaded: &StackFile,
@@ -172,8 +172,8 @@ async fn find_obstacle(
 
 /// Prints the image and Secret that the pod will use.
 ///
-/// A custom image that comes from the journal may have been chosen by someone else, so an interactive user is
-/// asked to confirm it first.
+/// If a custom image comes from the journal, someone else could have chosen it. An interactive user is therefore asked
+/// to confirm the image first.
 fn confirm_and_announce(
     Probing { desired, sender, .. }: Probing<'_>,
     pod: &Object,
@@ -218,7 +218,8 @@ async fn run_pod(
 ) -> Result<Printed, Exit> {
     let reader = cluster.reader();
     let writer = cluster.writer();
-    // Only handle signals once the create request returns. Otherwise the delete request could overtake it.
+    // Only act on signals after the create request returns. Otherwise our delete request could arrive first and leave
+    // the pod behind.
     let mut signals = Signals::listen();
     let result = match writer.create(pod).await {
         Err(error) => Err(not_checked(&format!("the pod cannot be created: {error}"), output)),

@@ -26,7 +26,7 @@ const TERMINATION_LOG: &str = "/dev/termination-log";
 pub enum Audience {
     /// Progress only goes to the container's log.
     LogOnly,
-    /// Progress is logged, and the process that created the pod can also read it and the result.
+    /// Progress is logged. The process that created the pod can also read the progress and the result.
     PodCreator,
 }
 

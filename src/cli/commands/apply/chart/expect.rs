@@ -1,7 +1,7 @@
-//! Binds a Job of the Helm chart to the plan in `tool.expect`.
+//! Restricts the Helm chart's Jobs to the plan whose digest is in `tool.expect`.
 //!
-//! Each upgrade starts two Jobs with the same digest, and a later sync repeats them. Only the first one finds the
-//! approved plan. The others wait for it, and succeed if nothing is left to do.
+//! Each upgrade starts two Jobs with the same digest, and a later sync runs both again. Only the first Job's plan
+//! matches the digest. The other Jobs wait for the first, and succeed if nothing is left to do.
 
 use std::time::{Duration, Instant};
 
@@ -42,7 +42,8 @@ pub async fn apply(
             );
             return Err(Exit::Locked);
         };
-        // A mismatch is only final if no other run has caused it.
+        // Another run can cause a mismatch. Give up only if nothing has changed since the last mismatch, or if the
+        // deadline has passed.
         if refused.as_ref() == Some(&idle) || Instant::now() >= deadline && refused.is_some() {
             return Err(Exit::Mismatch);
         }
@@ -56,7 +57,7 @@ pub async fn apply(
     }
 }
 
-/// What a Job finds once no other run holds the lock.
+/// The state of the stack, read while no other run holds the lock.
 #[derive(PartialEq)]
 struct Idle {
     /// The plan's digest, if the plan is empty and so needs no approval.
@@ -65,7 +66,7 @@ struct Idle {
     last_run: Option<(Timestamp, Option<Timestamp>)>,
 }
 
-/// Waits until no other run holds the lock. Returns `None` if one still does at `deadline`.
+/// Waits until no other run holds the lock. Returns `None` if the lock is still held at `deadline`.
 async fn wait_until_idle(
     cluster: &Handle,
     loaded: &StackFile,
@@ -78,7 +79,8 @@ async fn wait_until_idle(
         if is_locked && Instant::now() >= deadline {
             return Ok(None);
         }
-        // The plan that first finds the lock free may have read the objects just before the run finished.
+        // Plan once more after the lock becomes free. The first plan could have read the objects just before the other
+        // run finished.
         if !is_locked && !was_locked {
             let run = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             return Ok(Some(Idle {

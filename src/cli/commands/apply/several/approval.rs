@@ -22,7 +22,7 @@ pub struct Approver<'a> {
     arguments: &'a Arguments,
     global: &'a Global,
     output: &'a Output,
-    /// Looks up approvals for `--approved`. Connects when the first stack with changes needs it.
+    /// The client that looks up approvals for `--approved`. It is created for the first stack that has changes.
     reviews: Option<Reviews>,
     /// The plans to mark as applied in the pull request if their runs succeed.
     reviewed: Vec<Saved>,
@@ -127,8 +127,8 @@ impl<'a> Approver<'a> {
             Some(reviews) => reviews,
             none => none.insert(Reviews::connect(&self.arguments.place, self.output).await?),
         };
-        // Let the child check the approved digest. A simple comparison here would reject an interrupted run, whose
-        // remaining steps have a different digest.
+        // Let the child check the approved digest. Comparing digests here would keep an interrupted run from resuming,
+        // because the plan for its remaining steps has a different digest.
         Ok(match reviews.digest(&stack.sources(), self.output).await {
             Ok(Some(digest)) => Stage::Approved(Terms::Digest(digest)),
             Ok(None) => Stage::Refused(Exit::Blocked, "is not approved"),

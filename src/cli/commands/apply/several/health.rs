@@ -14,8 +14,8 @@ use crate::{
 
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Polls the health of the `earlier` stacks until `time` has passed, and at least once. The error describes the
-/// first stack that is unhealthy or cannot be checked.
+/// Checks the health of the `earlier` stacks, and keeps polling until `time` has passed. The error describes the first
+/// stack that is unhealthy or cannot be checked.
 pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &Output) -> Result<(), String> {
     let stacks: Vec<&Stack> =
         earlier.iter().filter(|stack| stack.saved.as_ref().is_none_or(|saved| !saved.ends_stack)).collect();

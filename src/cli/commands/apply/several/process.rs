@@ -142,7 +142,7 @@ fn exit_from_status(status: ExitStatus) -> Exit {
         Some(0) => Exit::Success,
         Some(3) => Exit::Blocked,
         Some(code) => Exit::Command(code),
-        // A child only handles these signals once it holds the lock. Before that, they kill it.
+        // A child only installs its signal handlers once it holds the lock. An earlier signal kills the child.
         None => match status.signal() {
             Some(signal @ (1 | 2 | 3 | 15)) => Exit::Signal(signal as u8),
             _ => Exit::Error,

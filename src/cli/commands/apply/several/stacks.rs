@@ -23,7 +23,7 @@ use crate::{
 /// A stack's position in the rollout. Earlier waves sort first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Wave {
-    /// The stack file is invalid or unreadable. This sorts first because the stack may be the canary.
+    /// The stack file is invalid or unreadable. This variant sorts first, in case the stack is the canary.
     Unknown,
     /// The value of `stack.wave`.
     Number(u16),
@@ -63,8 +63,8 @@ pub enum Terms {
     Saved,
     /// The plan with this digest.
     Digest(String),
-    /// With `--auto-approve`, the plan with the digest `shown`, or any later plan with the same `subject` (a hash
-    /// of the stack's settings and its Kubernetes cluster).
+    /// Any plan with the same `subject`, which is a hash of the stack's settings and its Kubernetes cluster. Used for
+    /// `--auto-approve`. `shown` is the digest of the plan that the user saw.
     Any { shown: String, subject: String },
 }
 
@@ -161,8 +161,8 @@ impl Stack {
         std::iter::once(self.stack_file()).chain(BTreeSet::from_iter(shared.cloned())).collect()
     }
 
-    /// Returns true if the stack sets `stack.wave`, or might set it but cannot be loaded. Otherwise a typo in the
-    /// only file with a wave would let all other stacks proceed without their canary.
+    /// Returns true if the stack sets `stack.wave`. A file that cannot be loaded also counts if it might set a wave.
+    /// Otherwise a typo in the only file with a wave would let all other stacks proceed without their canary.
     pub fn may_have_wave(&self) -> bool {
         match self.wave {
             Wave::Unknown if self.saved.as_ref().is_some_and(|saved| saved.file.is_none()) => true,
