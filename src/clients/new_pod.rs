@@ -43,7 +43,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns the number of attempts when the first fails with `error` and the second would succeed.
+    /// Counts the attempts made, given that the first attempt fails with `error` and a second would succeed.
     async fn count_attempts(error: &'static str, time_left: Duration) -> u32 {
         let count = Cell::new(0);
         let attempt = async || if count.replace(count.get() + 1) == 0 { Err(error) } else { Ok(()) };

@@ -67,7 +67,7 @@ pub enum Error {
     /// The CA expired at the given time.
     #[error("the CA's certificate expired at {0}; renew it first")]
     AuthorityEnded(Timestamp),
-    /// A CA was requested from the function that issues leaves, or the reverse.
+    /// The request's usage does not fit the function: `leaf` was asked for a CA, or `authority` for a leaf.
     #[error("this operation cannot issue a certificate with usage {0:?}")]
     WrongUsage(Usage),
     /// The requested number of days puts the expiry beyond the latest date that X.509 supports.
@@ -84,7 +84,8 @@ pub enum Error {
 pub enum Signer {
     /// Create a self-signed CA with a new key.
     Itself(Option<Credentials>),
-    /// Renew the given CA with the same key. An imported CA with a different key replaces it immediately.
+    /// Renew the given CA with the same key. If the imported CA has a different key, it replaces the given CA
+    /// immediately.
     Again(Credentials, Option<Credentials>),
     /// Start a rotation by creating a new CA and storing it alongside the given CA.
     Next(Credentials, Option<Credentials>),

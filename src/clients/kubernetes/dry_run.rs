@@ -26,7 +26,7 @@ impl Reader {
     async fn dry_run_object(&self, object: &Object) -> Proposal {
         let key = &object.key;
         let response = match key.kind {
-            // These are created by controllers, and never applied.
+            // Controllers create pods and PVCs instead of applying them, so dry-run a creation.
             Kind::Pod | Kind::PersistentVolumeClaim => {
                 let mut response = self.dry_run_create(object).await;
                 if let Err(refusal) = &response
@@ -34,7 +34,8 @@ impl Reader {
                 {
                     response = self.dry_run_create(&Object { key: key.clone(), body }).await;
                 }
-                // The server checks quotas before name conflicts, so an existing object would count twice.
+                // The server checks quotas before name conflicts, so an existing object would count twice against
+                // the quota.
                 let is_over_quota =
                     response.as_ref().is_err_and(|error| error.to_string().contains("exceeded quota: "));
                 if is_over_quota && self.get(key).await.is_ok_and(|found| found.is_some()) {
@@ -88,7 +89,8 @@ impl Reader {
         self.http.ask(Method::POST, &path, Content::Json(body)).await
     }
 
-    /// Dry-runs an apply. The body of a Secret repeats its live values, so we retry if it changed after we read it.
+    /// Dry-runs an apply. For a Secret, the request includes the live values, so we retry if the Secret changed
+    /// after we read them.
     async fn dry_run_apply(&self, object: &Object, extra_query: &str) -> Result<Answer, Error> {
         let path = format!("{}{extra_query}", path::dry_run(&object.key));
         let mut attempt = 0;

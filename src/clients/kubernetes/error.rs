@@ -92,7 +92,7 @@ pub enum Error {
         /// How long the lock must go unrenewed before it expires.
         seconds: u32,
     },
-    /// A newer version of the tool has written the journal, so this one must leave the stack alone.
+    /// A newer version of the tool has written the journal, so this version must not change the stack.
     #[error(
         "a newer version of etcdctl-stack manages this stack: `{journal}` has format {format}, but this version only \
          reads formats up to {FORMAT_VERSION}"
@@ -100,24 +100,23 @@ pub enum Error {
     NewerJournal {
         /// The ConfigMap.
         journal: ObjectKey,
-        /// Its format version.
+        /// The journal's format version.
         format: String,
     },
 }
 
 impl Error {
-    /// Whether the object was not as expected.
+    /// Whether the object was created, modified or deleted after we read it.
     pub fn is_stale(&self) -> bool {
         matches!(self, Error::Stale(_) | Error::AlreadyExists(_))
     }
 
-    /// Whether a write may have taken effect anyway.
+    /// Whether a write may have taken effect despite this error.
     pub fn is_ambiguous(&self) -> bool {
         matches!(self, Error::Timeout { .. } | Error::Unreachable { .. } | Error::Server(_))
     }
 
-    /// Whether every request would fail in the same way, so that one error is
-    /// enough.
+    /// Whether every request would fail in the same way. Such an error only needs to be reported once.
     pub fn is_fatal(&self) -> bool {
         matches!(
             self,
@@ -203,7 +202,7 @@ pub fn from_status(code: u16, body: &Value) -> Error {
         // The apply names the UID of an object that was recreated in the
         // meantime.
         422 if causes.iter().any(|cause| cause["field"] == "metadata.uid") => Error::Stale(message),
-        // A body that does not fit the schema is a 500 without a reason.
+        // If the request body does not match the schema, the server returns a 500 without a `reason`.
         500 if message.contains("failed to create typed patch object") => {
             Error::Invalid { message, fields: Vec::new() }
         }
@@ -231,15 +230,15 @@ pub fn words(body: &mut Value) -> Option<&mut String> {
     }
 }
 
-/// A missing permission reads `pods is forbidden: User "x" cannot list resource`;
-/// quotas, Pod Security, policies and webhooks answer 403 with other messages
+/// Whether a 403 is due to a missing permission, as in `pods is forbidden: User "x" cannot list resource`. Quotas,
+/// Pod Security, policies and webhooks also return 403, but with other messages
 /// (`k8s.io/apiserver/pkg/endpoints/handlers/responsewriters/errors.go`).
 fn is_missing_permission(message: &str) -> bool {
     message.contains("forbidden: User \"")
 }
 
-/// Parses one cause of a field conflict. Even a malformed cause yields a conflict, because a forced apply must only
-/// take fields that the user named.
+/// Parses one cause of a field conflict. Even a malformed cause yields a conflict. If we dropped it, a forced apply
+/// could take a field that the user did not name.
 ///
 /// The manager's name comes first, in Go's quoting: `"kubectl" with subresource "scale" using apps/v1`. If the name
 /// contains escapes we keep the whole text, and users cannot refer to that manager. See

@@ -7,7 +7,7 @@ use serde_json::json;
 use super::{Error, Writer, content::Content};
 use crate::{value::object::ObjectKey, world::observed::guard::GUARD_USER};
 
-/// The message limit, in bytes, of the API that most consumers of Events use.
+/// The maximum size of an Event's message in bytes. The limit comes from the API that most Event consumers use.
 const MAX_MESSAGE_BYTES: usize = 1024;
 
 impl Writer {

@@ -1,6 +1,6 @@
 //! Collects evidence about unavailable members from Events, pod statuses and logs.
 //!
-//! All of this text is untrusted, so it passes through [`cleaned`] or [`shown`].
+//! All of this text is untrusted, so it is redacted and shortened before use.
 
 use std::collections::BTreeMap;
 
@@ -129,8 +129,8 @@ impl Reader {
             let name = names.member(*ordinal);
             match logs.get(&name) {
                 Some(Ok((lines, log))) => {
-                    // etcd logs every failed probe, and a pod only becomes unready after several. A log that ends
-                    // before then shows that etcd has stopped logging.
+                    // etcd logs every failed probe, and a pod only becomes unready after several failures. If the
+                    // log ends before the pod became unready, etcd has stopped logging.
                     let unready = pods
                         .iter()
                         .find(|pod| pod.name == name && pod.runs())
@@ -184,8 +184,8 @@ fn peer_warnings(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(
     let mut all: Vec<(String, Line)> = Vec::new();
     for peer in running().filter(|peer| peer.name != name) {
         let Some(Ok((lines, _))) = logs.get(&peer.name) else { continue };
-        // etcd repeats a warning while the problem persists, so keep only the latest. Older lines may concern a
-        // previous pod or this pod's startup.
+        // etcd repeats a warning while the problem persists, so keep only the latest lines. Older lines may concern
+        // a previous pod or this pod's startup.
         let about_member =
             || lines.iter().filter(|line| line.is_about(name, &aliases) && Some(line.at) >= pod.created);
         let last = about_member().map(|line| line.at).max().unwrap_or_default();
@@ -277,7 +277,7 @@ fn last_start(pod: &Value) -> &str {
     pointers.iter().find_map(|pointer| state?.pointer(pointer)?["startedAt"].as_str()).unwrap_or_default()
 }
 
-/// Matches warnings, and the Events that explain an unbound PVC, which have the type `Normal`.
+/// Whether an Event is a warning or explains an unbound PVC. Events about unbound PVCs can have the type `Normal`.
 fn reports_trouble(event: &Value) -> bool {
     event["type"] == "Warning"
         || event["reason"] == "FailedBinding"
@@ -301,7 +301,7 @@ pub(super) fn cleaned(text: &str) -> String {
     inert(&text.split_whitespace().map(word).collect::<Vec<_>>().join(" ")).chars().take(1024).collect()
 }
 
-/// Applies [`cleaned`] and shortens the result to about two terminal lines.
+/// Redacts untrusted text and shortens it to about two terminal lines.
 pub(super) fn shown(text: &str) -> String {
     crash_log::shortened(&cleaned(text))
 }

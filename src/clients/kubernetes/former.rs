@@ -47,8 +47,8 @@ impl Reader {
         Ok(Former { budgets, starts, policies, pvcs_without_fs_group, ..former })
     }
 
-    /// Finds the charts that were rendered together with the StatefulSet, from the labels of their Services. Argo CD
-    /// stores no Helm release.
+    /// Finds the charts that were rendered together with the StatefulSet, from the labels of their Services. We
+    /// need the labels because Argo CD stores no Helm release.
     async fn charts_from_labels(&self, names: &Names, set: &Object) -> Result<BTreeSet<String>, Error> {
         const INSTANCE: &str = "app.kubernetes.io/instance";
         let Some(instance) = set.label(INSTANCE) else { return Ok(BTreeSet::new()) };
@@ -92,8 +92,8 @@ impl Reader {
     }
 }
 
-/// Returns the charts of a release's Services. Returns none if the release has several etcd clusters, because the
-/// labels do not say which application uses which.
+/// Returns the charts of a release's Services. Returns an empty set if the release has several etcd clusters,
+/// because the labels do not say which application uses which cluster.
 ///
 /// Bitnami has its own charts named `apisix` and `milvus`, with different values. Their Services have the label
 /// `part-of`, and are skipped.

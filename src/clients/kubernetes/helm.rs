@@ -23,8 +23,8 @@ use manifest::Manifest;
 use stored::{OWNER, revisions};
 
 impl Reader {
-    /// Returns the release named in the StatefulSet's annotations, and its chart, such as `apisix-2.14.0`. If the
-    /// release is not in its own namespace, tries the namespace where Flux may store it.
+    /// Returns the release named in the StatefulSet's annotations, and its chart, such as `apisix-2.14.0`. Searches
+    /// the release's namespace first, and then Flux's `storage_namespace`.
     pub(super) async fn helm_release(
         &self,
         names: &Names,

@@ -1,8 +1,8 @@
 //! Reads and writes the journal, and reads the stack's credentials. The journal is JSON in a ConfigMap, and is only
 //! replaced if it has not changed since it was read.
 //!
-//! The format version has its own ConfigMap key. Releases that predate format versions reject unknown JSON fields
-//! but ignore other keys, so they can still share a stack with this release.
+//! The format version has its own ConfigMap key, outside the JSON. Older releases reject unknown JSON fields but
+//! ignore unknown ConfigMap keys, so they can still share a stack with this release.
 
 use std::collections::BTreeMap;
 
@@ -197,8 +197,8 @@ fn require_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
     }
 }
 
-/// Describes a corrupt journal. The message suggests deleting it, because the next apply then records the
-/// responsive members, as for any cluster without a journal.
+/// Describes a corrupt journal. The message suggests deleting the journal. The next apply then creates a new
+/// journal from the members that respond.
 fn describe_invalid_journal(key: &ObjectKey, reason: &str) -> String {
     format!(
         "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \

@@ -10,9 +10,8 @@
 //! renewed an hour ago, or in 2036     watch it for 30 s
 //! ```
 //!
-//! A Lease of this name without the stack's label belongs to another program,
-//! such as the leader election of an application of the same name, and is never
-//! touched.
+//! We never modify a Lease that lacks the stack's label. It belongs to other software: for example, an application
+//! with the same name might use it for leader election.
 
 use std::{
     collections::BTreeMap,
@@ -106,7 +105,8 @@ pub(super) fn holder_in(response: &Result<Option<Value>, Error>) -> Lookup<Lease
 }
 
 impl Writer {
-    /// Takes the lock for `seconds`. If `is_dead` returns true for the holder, takes it without waiting for expiry.
+    /// Takes the lock for `seconds`. If `is_dead` returns true for the holder, takes the lock without waiting for
+    /// expiry.
     ///
     /// # Errors
     ///
@@ -152,8 +152,8 @@ impl Writer {
             }
             Err(error) => return Err(error),
         };
-        // Check this after reading the Lease. A run that writes the journal later must first take the lock, which
-        // makes our write fail as stale.
+        // Check the journal format after reading the Lease. To write the journal after this check, another run must
+        // first take the lock. Our write to the Lease would then fail as stale.
         self.require_known_journal_format(names).await?;
         acquire(&mut body, identity, now, seconds);
         let response = self.http.send(method, &path, Content::Json(&body)).await?;
@@ -215,7 +215,7 @@ impl Writer {
             acquire(&mut body, identity, now, seconds);
             match self.replace(&key, &body).await {
                 Ok(body) => return Ok(Lock { key, body, seconds }),
-                // Its holder renewed it between the read and the write.
+                // The holder renewed the Lease between our read and our write.
                 Err(error) if error.is_stale() && attempt < 5 => attempt += 1,
                 Err(error) => return Err(error),
             }
@@ -257,7 +257,7 @@ impl Writer {
     ///
     /// # Errors
     ///
-    /// As [`Writer::renew`]; the lock then expires.
+    /// The same as for [`Writer::renew`]. A lock that could not be released expires by itself.
     pub async fn unlock(&self, lock: Lock) -> Result<(), Error> {
         let clear_holder = |body: &mut Value| {
             if let Some(spec) = body["spec"].as_object_mut() {
@@ -317,7 +317,8 @@ fn format_micro_time(time: Timestamp) -> String {
     format!("{time:.6}")
 }
 
-/// Parses the Lease's holder. An empty identity means none, since that is how client-go releases a Lease.
+/// Parses the Lease's holder. An empty identity means that the lock is free, since that is how client-go releases a
+/// Lease.
 fn holder(body: &Value) -> Option<LeaseHolder> {
     let spec = body.get("spec")?;
     let identity = spec.get("holderIdentity")?.as_str().filter(|identity| !identity.is_empty())?;

@@ -23,8 +23,8 @@ impl Http {
         Ok(self.once(&path, listed).await?.map(|ranges| ranges.concat()))
     }
 
-    /// Returns the body to retry with, if a LimitRange has refused a short-lived pod for requesting too little.
-    /// `None` for any other object or error, and if the LimitRanges cannot be listed.
+    /// If a LimitRange rejected a short-lived pod because its resource requests are too low, returns an adjusted
+    /// pod to retry with. `None` for any other object or error, and if the LimitRanges cannot be listed.
     pub(super) async fn fit_refused_pod(&self, pod: &Object, refusal: &Error) -> Option<Value> {
         let is_short_lived = pod.key.kind == Kind::Pod && pod.body["spec"]["restartPolicy"] == "Never";
         if !is_short_lived || !limit_range::can_fit(&refusal.to_string()) {

@@ -21,8 +21,8 @@ use crate::{
 
 /// The most bytes to read from a log. A healthy member logs less than this in a few seconds.
 const LOG_BYTES: u32 = 1 << 20;
-/// Roughly `LOG_BYTES` in lines. The kubelet sends the oldest lines first, so a byte limit alone would cut off the
-/// newest.
+/// The most lines to read from a log, chosen to add up to roughly `LOG_BYTES`. The kubelet sends the oldest lines
+/// first, so a byte limit alone would cut off the newest.
 const LOG_LINES: usize = 1500;
 /// How long we wait for a log. The API server would wait much longer for an unreachable kubelet.
 const KUBELET_TIMEOUT: Duration = Duration::from_secs(4);
@@ -40,7 +40,8 @@ impl Reader {
             Err(error) => return Proposal::Failed(error.to_string()),
         };
         let mut pod = pod_from(&set, names, ordinal);
-        // Add the labels and owner that the controller would, since policies and webhook selectors may use them.
+        // Add the labels and owner that the StatefulSet controller would add, since policies and webhook selectors
+        // may use them.
         let labels = &mut pod.body["metadata"]["labels"];
         labels["statefulset.kubernetes.io/pod-name"] = json!(pod.key.name);
         labels["apps.kubernetes.io/pod-index"] = json!(ordinal.to_string());

@@ -17,8 +17,8 @@ use crate::{
     world::observed::Neighbours,
 };
 
-/// Kinds that controllers derive from a stack's objects, with the stack's labels.
-/// On any other kind, the labels may have been copied, so only the name counts.
+/// Kinds that controllers derive from a stack's objects. We recognise these by the stack's label. Objects of other
+/// kinds are matched by name, because someone may have copied the label.
 const DERIVED_KINDS: [&str; 4] =
     ["Endpoints", "Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io"];
 
@@ -72,9 +72,11 @@ impl Reader {
         Ok(neighbours)
     }
 
-    /// Returns the other stacks in the namespace whose last applied stack file is known to have `[inherited]`.
+    /// Returns the other stacks in the namespace that are known to have been adopted. Their last applied stack file
+    /// has an `[inherited]` section.
     ///
-    /// The stacks are found by their pods. Adopted PVCs lack the stack label, and plans may not list ConfigMaps.
+    /// The stacks are found by their pods. Adopted PVCs lack the stack label, and planning must work without
+    /// permission to list ConfigMaps.
     pub(crate) async fn adopted_stacks(&self, names: &Names) -> BTreeSet<String> {
         let namespace = &names.namespace;
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::Pod, Some(namespace)));
@@ -94,7 +96,7 @@ impl Reader {
         adopted
     }
 
-    /// Returns `None` if the stack's journal cannot be read.
+    /// Returns whether a stack was adopted, or `None` if its journal cannot be read.
     async fn was_adopted(&self, namespace: &str, stack: &str) -> Option<bool> {
         let journal = self.journal(&Names::by_default(stack, namespace)).await.ok()?;
         let applied = applied_stack(&journal.found()?.0.run.as_ref()?.stack)?;
@@ -158,7 +160,7 @@ fn versions(group: &Value) -> Vec<&str> {
 
 /// The kinds of one group that can be listed in a namespace.
 fn listable_resources(root: &str, list: &Value, namespace: &str) -> Vec<Resource> {
-    // These are not stored objects.
+    // These API groups have no stored objects of their own.
     const SKIPPED_GROUPS: [&str; 2] = ["/apis/metrics.k8s.io", "/apis/events.k8s.io"];
     if SKIPPED_GROUPS.iter().any(|prefix| root.starts_with(prefix)) {
         return Vec::new();
@@ -213,7 +215,8 @@ fn neighbours_among(all: &[(&str, Value)], ours: &StackObjects<'_>) -> Neighbour
 }
 
 /// Whether to report an object as a neighbour. An object whose controller is in the namespace is omitted, because
-/// the controller stands for it. If the controller is elsewhere, the object is the only sign of it.
+/// listing the controller is enough. If the controller is elsewhere, the object is reported, since nothing else in
+/// the namespace reveals that controller.
 fn is_foreign(kind: &str, item: &Value, ours: &StackObjects<'_>, namespace_uids: &BTreeSet<&str>) -> bool {
     // Kubernetes creates these in every namespace, and recreates them.
     let namespace_defaults = [("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default")];

@@ -87,9 +87,9 @@ impl Reader {
         Lookup::Found(rejections)
     }
 
-    /// Finds the running pod that has `address` and already existed at time `at`, as `NAMESPACE/NAME`. Pods on the
-    /// host network share their address and are ignored. If listing all pods fails, searches only the namespaces of
-    /// the stack and its applications.
+    /// Returns the `NAMESPACE/NAME` of the running pod with `address`. The pod must have existed at time `at`. Pods
+    /// on the host network share their address and are ignored. If listing all pods fails, searches only the
+    /// namespaces of the stack and its applications.
     async fn find_pod_by_address(&self, desired: &Desired, address: IpAddr, at: Timestamp) -> Option<String> {
         let qualified_name = |pod: Value| {
             let existed = parse::metadata(&pod, "creationTimestamp")

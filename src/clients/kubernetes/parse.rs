@@ -79,8 +79,8 @@ pub fn pod(value: &Value) -> Pod {
     }
 }
 
-/// Returns when the pod became unready, or `None` if the etcd container is ready, even if the pod is not. An
-/// unscheduled pod has no `Ready` condition, so its creation time is used.
+/// Returns when the pod became unready. Returns `None` whenever the etcd container itself is ready. An unscheduled
+/// pod has no `Ready` condition, so its creation time is used.
 fn unready_since(pod: &Value) -> Option<Timestamp> {
     if etcd_container(pod, STATES).is_some_and(|etcd| etcd["ready"] == true) {
         return None;
@@ -217,7 +217,8 @@ fn listening_port(value: &Value, name: &str) -> Option<u16> {
     port_of(&option(etcd_container(value, CONTAINERS)?, name)?)
 }
 
-/// Whether etcd listens only without TLS on this side. If it has both `http` and `https` URLs, TLS can be used.
+/// Whether all of etcd's listen URLs for `side` (client or peer) use plain HTTP. One `https` URL is enough for us
+/// to use TLS.
 fn is_plain(value: &Value, side: Side) -> bool {
     let name = match side {
         Side::Client => "listen-client-urls",
@@ -247,7 +248,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
     {
         return Some(pod_level_trouble(scheduled));
     }
-    // The kubelet or the control plane stopped the whole pod: `Evicted`.
+    // The kubelet or the control plane stopped the whole pod, with a reason such as `Evicted`.
     if value.pointer("/status/phase").is_some_and(|phase| phase == "Failed")
         && let Some(status) = value.get("status").filter(|status| status["reason"].is_string())
     {
@@ -259,8 +260,8 @@ fn trouble(value: &Value) -> Option<Trouble> {
     let last_words =
         terminated.and_then(|terminated| text(terminated, "/message")).map(|words| words.trim().to_owned());
     let exit_code = terminated.and_then(|terminated| terminated["exitCode"].as_i64());
-    // A crash-looping container runs briefly on each restart. Keep reporting its data loss until it has passed its
-    // startup probe.
+    // A crash-looping container runs briefly on each restart. If its last exit showed data loss, keep reporting
+    // that until the container has passed its startup probe.
     let restarting = || {
         let reason = "Restarting".to_owned();
         let message = "it has not passed its startup probe".to_owned();

@@ -7,7 +7,7 @@ use crate::{
     value::object::{Kind, ObjectKey},
 };
 
-/// The discovery URL of the kind's API group and version, which lists their resources.
+/// The discovery URL that lists the resources in this kind's API group and version.
 pub fn group(kind: Kind) -> String {
     match kind.group_version() {
         ("", version) => format!("/api/{version}"),

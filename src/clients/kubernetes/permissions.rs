@@ -98,7 +98,7 @@ impl Reader {
     /// If an access review fails.
     pub async fn permissions_to_adopt(&self, names: &Names) -> Result<Vec<Permission>, Error> {
         let needed = [
-            // A WebSocket begins with a GET.
+            // Exec needs `get` too, because a WebSocket connection starts with a GET request.
             ("get", "", "pods/exec"),
             ("create", "", "pods/exec"),
             ("list", "", "secrets"),
@@ -108,8 +108,8 @@ impl Reader {
         join_all(needed.map(|requested| review_own_access(&self.http, requested))).await.into_iter().collect()
     }
 
-    /// Checks whether the guard may list nodes, if any of its repairs needs that. The other cluster-wide
-    /// permissions are not checked, to save requests during planning.
+    /// Checks whether the guard has permission to list nodes, unless none of its repairs needs the node list. The
+    /// other cluster-wide permissions are not checked, to save requests during planning.
     pub(crate) async fn guard_node_access(&self, desired: &Desired) -> ClusterView {
         check_cluster_view(desired, &VIEW[..1], |requested| {
             review_guard_access(&self.http, &desired.names, requested)
@@ -117,7 +117,7 @@ impl Reader {
         .await
     }
 
-    /// Whether the guard may list nodes, volumes and storage classes.
+    /// Checks whether the guard has permission to list nodes, volumes and storage classes.
     pub(crate) async fn guard_cluster_access(&self, desired: &Desired) -> ClusterView {
         check_cluster_view(desired, &VIEW, |requested| {
             review_guard_access(&self.http, &desired.names, requested)
@@ -153,8 +153,8 @@ async fn check_cluster_view<Answer: Future<Output = Result<Permission, Error>>>(
 
 /// Checks a permission of the guard's ServiceAccount, which need not exist yet.
 ///
-/// A namespace administrator cannot create a SubjectAccessReview, so this falls back to a local review. That can
-/// give a false positive, because it also counts RoleBindings, which never allow listing nodes.
+/// A namespace administrator cannot create a SubjectAccessReview, so this falls back to a local review. A local
+/// review can give a false positive: it counts RoleBindings, although a RoleBinding cannot grant access to nodes.
 async fn review_guard_access(http: &Http, names: &Names, requested: Permission) -> Result<Permission, Error> {
     let namespace = &names.namespace;
     let account = names.guard(Kind::ServiceAccount).name;
@@ -181,9 +181,8 @@ async fn review_guard_access(http: &Http, names: &Names, requested: Permission) 
     Ok(Permission { allowed, ..requested })
 }
 
-/// Checks every permission in parallel. A user who can do everything in the
-/// namespace is not checked for each resource in it: for an administrator, that
-/// is five requests instead of thirty.
+/// Checks every permission in parallel. If the user has wildcard access to the namespace, the checks for its
+/// individual resources are skipped. An administrator then needs five requests instead of thirty.
 pub async fn check(http: &Http, desired: &Desired) -> Result<Vec<Permission>, Error> {
     let everything = permission("*", "*", "*", Some(&desired.names.namespace));
     let everything = review_own_access(http, everything).await?.allowed;

@@ -1,8 +1,7 @@
 //! Runs a kubeconfig's credential plugin. kube can do that too, but reads its output without a
 //! limit.
 //!
-//! Its output and its environment may contain a token, so only its standard error
-//! is shown.
+//! The plugin's standard output and environment may contain a token, so only its standard error is shown.
 //! <https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins>
 
 use std::{
@@ -85,7 +84,7 @@ impl Plugin {
             };
             return Err(self.failed(&format!("failed with {status}: {stderr}")));
         }
-        // kubectl accepts YAML too. The parser's error would quote the output.
+        // kubectl accepts YAML too. Discard the parser's error, because it would quote the output.
         let printed: ExecCredential = serde_saphyr::from_slice(&printed)
             .map_err(|_| self.failed("did not print a valid ExecCredential"))?;
         printed.status.ok_or_else(|| self.failed("returned no credentials"))
@@ -137,7 +136,7 @@ async fn read_pipe(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> 
     }
 }
 
-/// Converts an error from credentials that kube obtains itself: a token file or an `auth-provider`.
+/// Converts kube's error from reading a token file or running an `auth-provider`.
 pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
     let name = describe_plugin(plugin);
     Error::Plugin(match error {

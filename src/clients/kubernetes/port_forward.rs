@@ -5,8 +5,9 @@
 //! reason, because "unexpected end of file" in the middle of a handshake explains
 //! nothing.
 //!
-//! Each message of the WebSocket starts with a byte for its channel, and the first one on each channel
-//! only names the port. kube's own forwarder sends messages of 4 KiB, which makes uploads slow.
+//! Each message of the WebSocket starts with a byte for its channel, and the first message on each channel holds
+//! only the port number. We avoid kube's own forwarder because it sends messages of 4 KiB, which makes uploads
+//! slow.
 
 use std::{
     future::pending,
@@ -166,7 +167,7 @@ fn connect_error(pod: &ObjectKey, error: kube::Error) -> io::Error {
     io::Error::other(text)
 }
 
-/// Shortens the kubelet's error message, which wraps that of the container runtime and includes sandbox IDs and
+/// Shortens the kubelet's error message, which wraps the container runtime's error and includes sandbox IDs and
 /// namespace paths.
 fn describe_kubelet_error(pod: &ObjectKey, port: u16, message: &str) -> String {
     if message.contains("connection refused") {

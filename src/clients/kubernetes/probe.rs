@@ -23,7 +23,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// How long a pod may take to be scheduled and to pull its image.
 const START_TIMEOUT: Duration = Duration::from_secs(75);
 
-/// How much of a container's log is read. etcdctl prints far less, but the stack file chooses the image.
+/// How much of a container's log is read. etcdctl prints far less, but the stack file can specify any image.
 const LOG_BYTES: u32 = 64 << 10;
 
 /// Container `waiting` reasons that will not resolve without intervention.
@@ -43,8 +43,8 @@ pub(crate) struct Printed {
 }
 
 impl Reader {
-    /// Returns the permissions for running a probe pod in `namespace` that are denied or could not be checked, each
-    /// as `VERB RESOURCE`.
+    /// Returns the permissions that we lack to run a probe pod in `namespace`, each as `VERB RESOURCE`. A
+    /// permission that cannot be checked counts as missing.
     pub(crate) async fn missing_probe_permissions(&self, namespace: &str) -> Vec<String> {
         let needed = [("create", "pods"), ("get", "pods"), ("delete", "pods"), ("get", "pods/log")];
         let asked = needed.map(async |(verb, resource)| {

@@ -11,7 +11,7 @@ use crate::{
 };
 
 impl Reader {
-    /// Lists the quotas of a namespace, if that is allowed.
+    /// Lists the quotas of a namespace, if we have permission.
     pub(super) async fn quotas(&self, namespace: &str) -> Result<Lookup<Vec<Quota>>, Error> {
         let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
         self.http.once(&path, self.http.optional(&path, "quotas", |body| Some(parse_quota(body)))).await

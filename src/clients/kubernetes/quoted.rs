@@ -1,7 +1,7 @@
 //! Redacts the values that the API server quotes in its errors and warnings.
 //!
-//! Validation, policies and webhooks quote what they object to, and some of them
-//! the whole object, including values that other tools set.
+//! Validation, policies and webhooks quote the value that they reject. Some quote the whole object, including
+//! values that other tools set.
 //!
 //! ```text
 //! spec: Invalid value: core.PodSpec{Env:[]core.EnvVar{Value:"hunter2"}}: field is immutable
@@ -16,7 +16,7 @@ use super::{content::Content, secret};
 use crate::value::object::NOT_SHOWN;
 
 /// Any run of this many bytes from a secret is redacted. Matching only whole secrets is not enough, because a
-/// message can quote any part of one, and Go escapes line breaks.
+/// message can quote any part of a secret, and Go escapes line breaks.
 const MATCH_BYTES: usize = 12;
 
 /// Secrets shorter than this are not redacted, because they could occur in any message by chance.
@@ -46,7 +46,8 @@ fn without_objects(text: &str) -> String {
     shown
 }
 
-/// Returns the offset just past the brace that closes the one at the start of `text`. Ignores braces in strings.
+/// `text` starts with an opening brace. Returns the offset just past the matching closing brace. Ignores braces in
+/// strings.
 fn end_of_object(text: &str) -> Option<usize> {
     let mut depth = 0;
     let mut in_string = false;

@@ -48,7 +48,8 @@ impl Reader {
         })
     }
 
-    /// Like [`Reader::pods`], but also finds pods with an ordinal below `members` that have lost their labels.
+    /// Like [`Reader::pods`], but also finds pods that have lost their labels. Only ordinals below `members` are
+    /// checked.
     ///
     /// Missing pods are looked up by name, so that a running member is never reported as having no pod. If no pod
     /// is missing, no extra request is sent.
@@ -82,9 +83,9 @@ impl Reader {
     }
 
     /// Reads a stack's objects, PVCs, journal and lock. The caller passes in `pods`, from [`Reader::pods`], because
-    /// it also needs them to query the members.
+    /// the caller also needs the pods to query the members.
     ///
-    /// If one object cannot be read, it is a [`Lookup::Failed`].
+    /// An object that cannot be read is reported as [`Lookup::Failed`].
     ///
     /// # Errors
     ///
@@ -148,7 +149,7 @@ impl Reader {
         }
     }
 
-    /// Returns the kinds of the stack's monitoring objects that the API server does not serve.
+    /// Returns the monitoring kinds that the stack uses but the API server does not serve.
     ///
     /// # Errors
     ///
@@ -288,7 +289,7 @@ impl Reader {
     }
 
     /// Whether nodes report allocatable ephemeral storage, based on a sample of up to ten. Almost all nodes do, so
-    /// this returns `true` if none can be read.
+    /// this returns `true` if no node can be read.
     pub async fn nodes_count_disk(&self) -> bool {
         let Ok(answer) = self.http.get("/api/v1/nodes?limit=10").await else { return true };
         let nodes = answer.body["items"].as_array().cloned().unwrap_or_default();
@@ -324,7 +325,7 @@ impl Reader {
         self.http.once(&path, self.http.optional(&path, what, |item| Some(parse(item)))).await
     }
 
-    /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if that is allowed.
+    /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if we have permission.
     pub(crate) async fn revisions(&self, desired: &Desired) -> Result<Lookup<Vec<Revision>>, Error> {
         let names = &desired.names;
         let path = format!(
@@ -339,7 +340,8 @@ impl Reader {
         Ok(list.map(|all| all.into_iter().filter_map(revision).collect()))
     }
 
-    /// Returns the stack's PVCs, and how many PVCs with data each other stack in the namespace has.
+    /// Returns the stack's PVCs. For each other stack in the namespace, also returns the number of PVCs that hold
+    /// data.
     ///
     /// The stack's PVCs are matched by name instead of by label, because the StatefulSet would also mount a PVC
     /// that another tool left under the same name.

@@ -1,7 +1,7 @@
 //! Records why a Job of the Helm chart failed.
 //!
-//! The reason is stored in a separate ConfigMap, because a Helm rollback deletes the Job and its log, and a stack
-//! that was refused may have neither a journal nor a lock.
+//! The reason is stored in a separate ConfigMap, because a Helm rollback deletes the Job and its log. The journal
+//! and the Lease cannot hold the reason, because they might not exist yet.
 
 use std::collections::BTreeMap;
 

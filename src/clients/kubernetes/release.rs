@@ -1,9 +1,8 @@
 //! Releases an object: the tool no longer manages it, and every value is kept.
 //!
-//! An empty apply would remove the fields that no other manager has set. So we
-//! write the list of managers itself, without our entries, at the version that
-//! was read. The server ignores an empty list; a list with one empty entry clears
-//! it.
+//! An empty apply would remove the fields that no other manager has set. Instead, we patch `managedFields` to drop
+//! our entries, provided that the object has not changed since we read it. The server ignores an empty list, so to
+//! clear `managedFields` we send a list with one empty entry.
 //! <https://kubernetes.io/docs/reference/using-api/server-side-apply/#clearing-managedfields>
 
 use http::Method;

@@ -1,5 +1,5 @@
-//! Removes one field from an object, whoever set it, with a JSON Patch that only
-//! applies to the version that was read.
+//! Removes one field from an object, regardless of who set the field. The JSON Patch fails if the object has
+//! changed since it was read.
 //! <https://www.rfc-editor.org/rfc/rfc6902>
 
 use http::Method;

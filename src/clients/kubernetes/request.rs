@@ -27,7 +27,8 @@ const READ_RETRY_WINDOW: Duration = Duration::from_secs(20);
 /// How long a write is retried while the server responds with 429. This is short, because a run checks its lock
 /// only before the first attempt.
 const WRITE_RETRY_WINDOW: Duration = Duration::from_secs(10);
-/// The longest delay before a retry, even if `Retry-After` asks for more. A run has to renew its lock in between.
+/// The longest delay before a retry, even if `Retry-After` asks for more. A longer delay could keep a run from
+/// renewing its lock.
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// Sends requests to one API server.
@@ -293,7 +294,7 @@ fn build_request(method: &Method, path: &str, content: &Content<'_>) -> Result<R
     }
 }
 
-/// The warnings of admission and validation.
+/// Returns the admission and validation warnings from a response's headers.
 fn warnings(headers: &HeaderMap) -> Vec<String> {
     let values = headers.get_all(header::WARNING).iter();
     values.filter_map(|value| warning(std::str::from_utf8(value.as_bytes()).ok()?)).collect()

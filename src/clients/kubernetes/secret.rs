@@ -115,7 +115,7 @@ pub fn password(body: &Value) -> (Password, Option<String>) {
     (Password { secret, is_set: password.is_some(), is_too_long }, password)
 }
 
-/// Builds the body of an apply that only succeeds at the UID and version of `live`. A Secret's current values are
+/// Builds an apply body with the UID and resource version of `live` as preconditions. A Secret's current values are
 /// included, because server-side apply deletes the fields that their manager omits.
 pub fn apply_body(wanted: &Object, live: &Value) -> Value {
     let mut body = wanted.body.clone();
@@ -138,11 +138,11 @@ pub fn object(key: &ObjectKey, mut body: Value, sent: &Value) -> Object {
     Object { key: key.clone(), body }
 }
 
-/// Removes the values of annotations and environment variables that the stack did
-/// not set, from an object and its job and pod templates, or from a pod.
+/// Redacts the values of annotations and environment variables that the stack did not set. This covers the object
+/// itself and any Job or pod templates in it.
 ///
-/// Annotations in claim templates are kept: they can never change, so an apply
-/// has to send them back exactly, and no tool stores copies there.
+/// Annotations in `volumeClaimTemplates` are kept. They are immutable, so an apply must send them back unchanged.
+/// No tool stores a copy of an object in them.
 pub fn hide(body: &mut Value, sent: &Value) {
     let applied = applied_fields(body);
     for part in ["", "/spec/template", "/spec/jobTemplate", "/spec/jobTemplate/spec/template"] {
@@ -179,7 +179,7 @@ fn hide_passwords(value: &mut Value) {
     }
 }
 
-/// Whether this flag or variable passes credentials. Shells also have a `-u` flag, so that only counts if its value
+/// Whether this flag or variable passes credentials. Shells also have a `-u` flag, so `-u` only counts if its value
 /// looks like `user:password`.
 fn is_credential(name: &str, value: &str) -> bool {
     let name = name.trim_matches(['"', '\'']);
@@ -191,7 +191,7 @@ fn is_credential(name: &str, value: &str) -> bool {
 pub fn without_passwords(command: &str) -> String {
     let mut shown = String::new();
     let mut previous_word = "";
-    // The quote that a secret has opened and not yet closed.
+    // The opening quote character, while we are inside a quoted secret.
     let mut open_quote = None;
     for piece in command.split_inclusive(char::is_whitespace) {
         let word = piece.trim_end();
@@ -216,9 +216,9 @@ pub fn without_passwords(command: &str) -> String {
     shown
 }
 
-/// Annotations that are never secret, each with the reason. Any other annotation may contain a copy of the object,
-/// as those of kubectl and kapp do, or of a Secret that the object uses. Annotations from the stack file need no
-/// entry, because that file is meant to be committed.
+/// Annotations that are never secret, each with the reason. Any other annotation may contain a copy of the object
+/// or of a Secret that the object uses. For example, kubectl and kapp store such copies. Annotations from the stack
+/// file need no entry, because that file is meant to be committed.
 const HARMLESS_ANNOTATIONS: [(&str, &str); 9] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
@@ -233,9 +233,9 @@ const HARMLESS_ANNOTATIONS: [(&str, &str); 9] = [
 
 /// Returns JSON pointers to the fields that earlier applies of the stack have set.
 ///
-/// Field ownership only counts if the object has the stack label. After an adoption we own every field, until an
-/// apply adds the label and removes the fields that we did not set. Ownership never counts for a Secret, because
-/// restoring one from a backup restores the label too.
+/// Field ownership only counts if the object has the stack label. Right after an adoption, we also own fields that
+/// the previous tool set. The next apply removes those fields and adds the label. Ownership never counts for a
+/// Secret, because restoring a Secret from a backup restores the label too.
 fn applied_fields(body: &Value) -> BTreeSet<String> {
     let is_labelled = body["kind"] != "Secret"
         && body.pointer("/metadata/labels").is_some_and(|labels| labels[STACK_LABEL].is_string());
@@ -246,8 +246,8 @@ fn applied_fields(body: &Value) -> BTreeSet<String> {
 
 fn hide_annotations(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, place: &str) {
     let wanted = sent.pointer(place);
-    // On these kinds the value must match too. Otherwise a pull request could reveal an annotation that holds a
-    // copy of the object, just by adding its name to the stack file.
+    // On these kinds, an annotation must match the stack file in both name and value. Otherwise a pull request
+    // could reveal an annotation that holds a copy of the object, just by adding its name to the stack file.
     let has_secrets = ["Secret", "StatefulSet", "CronJob"].iter().any(|kind| body["kind"] == *kind);
     let must_match = has_secrets && place == "/metadata/annotations";
     let all = body.pointer_mut(place).and_then(Value::as_object_mut);

@@ -1,8 +1,8 @@
 //! Renews the credentials for a connection to the API server.
 //!
-//! A client certificate is part of the TLS handshake, so new credentials mean new clients. They are
-//! made shortly before the old credentials expire, and when the server answers 401. This module
-//! does not know where credentials come from.
+//! A client certificate is part of the TLS handshake, so new credentials mean new clients. The new clients are
+//! built shortly before the old credentials expire, and when the server answers 401. This module does not know
+//! where credentials come from.
 
 use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
@@ -148,7 +148,7 @@ impl Session {
         latest.clone()
     }
 
-    /// Returns the login that replaces generation `rejected`, and starts it unless another request already has.
+    /// Returns the login that replaces generation `rejected`. Starts that login if no other request has started it.
     fn login_after_rejection(&self, rejected: u64) -> Login {
         let mut latest = self.latest();
         if latest.1 == rejected {

@@ -19,8 +19,8 @@ use tower::{BoxError, Service, ServiceExt as _};
 
 /// How long a spare connection stays usable. Servers and load balancers close idle connections.
 const MAX_AGE: Duration = Duration::from_secs(3);
-/// The maximum number of spare connections. They may all go unused, as for a directory of stacks that do not exist
-/// yet.
+/// The maximum number of spare connections. All of them might go unused, for example when none of the stacks in a
+/// directory exists yet.
 const MAX_SPARES: usize = 16;
 
 type Https = HttpsConnector<HttpConnector>;

@@ -41,7 +41,8 @@ use sources::Sources;
 /// How much of a log is read. etcd logs its options first, but a start script's output may precede them.
 const LOG_BYTES: usize = 1 << 20;
 
-/// The minimum time for which a failure is cached. A run reads pods several times a second.
+/// The minimum time for which a failure is cached. Failures are cached because a run reads pods several times a
+/// second.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
 /// Maps a container ID to the result of inspecting it and an expiry time. Only failures expire.

@@ -21,8 +21,8 @@ const VOLUMES: &str = "/api/v1/persistentvolumes";
 impl Reader {
     /// Lists the PersistentVolumes of the stack's StorageClass.
     ///
-    /// With dynamic provisioning, lists the volumes of any class that are bound in the stack's namespace instead,
-    /// and returns [`Lookup::Absent`] if there are none.
+    /// If the class uses dynamic provisioning, this instead lists all volumes bound to PVCs in the stack's
+    /// namespace, regardless of class. It returns [`Lookup::Absent`] if there are no such volumes.
     ///
     /// # Errors
     ///
@@ -50,8 +50,8 @@ impl Reader {
         self.volumes_with(|listed| listed.class == class).await
     }
 
-    /// Lists the PVCs in a namespace that are bound to hostPath or NFS volumes, whose files the kubelet does not assign
-    /// to a pod's `fsGroup`. Empty if volumes cannot be listed.
+    /// Lists the PVCs in a namespace that are bound to hostPath or NFS volumes. The kubelet does not apply a pod's
+    /// `fsGroup` to such volumes. Empty if volumes cannot be listed.
     pub(super) async fn pvcs_without_fs_group(&self, namespace: &str) -> Result<BTreeSet<String>, Error> {
         let volumes = self.volumes_with(|listed| listed.ignores_fs_group && !listed.volume.released).await?;
         let prefix = format!("{namespace}/");

@@ -1,8 +1,8 @@
 //! Explains errors from admission webhooks that are unresponsive or do not support dry runs, naming the webhook and
 //! its configuration object.
 //!
-//! The server reports these with a 500 or a 400, as if the server or the object
-//! were at fault. Neither is, and a retry does not help.
+//! The server reports these with a 500 or a 400, as if the server or the object were at fault. The real cause is
+//! the webhook, so a retry does not help.
 //! <https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/>
 
 use std::collections::BTreeMap;
@@ -23,7 +23,8 @@ fn webhook_name(message: &str) -> Option<&str> {
 }
 
 impl Reader {
-    /// Adds the webhook's name and a suggested fix to each dry-run result that failed because of such a webhook.
+    /// Adds the webhook's name and a suggested fix to each dry-run result that failed because a webhook was
+    /// unresponsive or does not support dry runs.
     pub(super) async fn name_webhooks(&self, answers: &mut BTreeMap<ObjectKey, Proposal>) {
         let failed = answers.values_mut().filter_map(|answer| match answer {
             Proposal::Failed(reason) if is_silent(reason) => Some(reason),

@@ -33,7 +33,8 @@ pub enum Expect {
     Absent,
     /// The object must be the one that was read earlier.
     Present {
-        /// The object's UID. Unlike a resource version, it stops an apply from recreating a deleted object.
+        /// The object's UID. It stops an apply from recreating a deleted object, which a resource version would not
+        /// do.
         uid: String,
         /// The object's resource version, if the object must also be unchanged.
         resource_version: Option<String>,
@@ -81,7 +82,7 @@ impl Writer {
     }
 
     /// Applies our fields of an existing object, and takes the fields in `take` from their managers. Fields and
-    /// managers are written as users write them, for example `spec.replicas` and `kubectl`.
+    /// managers use the notation that users type, for example `spec.replicas` and `kubectl`.
     ///
     /// A forced apply takes every conflicting field. It is therefore only sent after a dry run, with the same body
     /// and resource version, has shown that there are no other conflicts.
@@ -124,8 +125,8 @@ impl Writer {
         Ok(secret::object(key, answer.body, &body))
     }
 
-    /// Deletes the object with this UID, with its grace period. Does nothing if
-    /// it is already deleted, being deleted, or was recreated.
+    /// Deletes the object with this UID, using the object's own grace period. Does nothing if it is already
+    /// deleted, being deleted, or was recreated.
     ///
     /// # Errors
     ///
@@ -186,8 +187,8 @@ impl Writer {
         }
     }
 
-    /// Requests more storage for the PVC with this UID and version. Uses a merge patch, because an applied size
-    /// would be dropped by the next apply of the PVC's annotations.
+    /// Requests more storage for the PVC with this UID and version. Uses a merge patch. If we applied the size
+    /// instead, our next apply of the PVC's annotations would remove it.
     ///
     /// # Errors
     ///
@@ -201,8 +202,8 @@ impl Writer {
         grown.map(drop).map_err(Error::stale_if_not_found)
     }
 
-    /// Sets annotations on the object with this UID. This is not an apply, because the next apply
-    /// would have to repeat them, and would conflict with a value that others have set.
+    /// Sets annotations on the object with this UID. Uses a merge patch. With server-side apply, every later apply
+    /// would have to repeat the annotations, and would conflict if another manager had changed them.
     ///
     /// # Errors
     ///
@@ -231,9 +232,8 @@ impl Writer {
 
     /// Checks that the Secret with this UID still exists, or creates an empty Secret if `uid` is `None`.
     ///
-    /// An apply creates a missing object and changes an existing one, and no
-    /// precondition can require that it does not exist. So values are only
-    /// applied to a Secret that was seen before.
+    /// Server-side apply has no "must not exist" precondition, so it could modify a Secret that someone else has
+    /// just created. We therefore only apply values to a Secret that we have already read or created.
     ///
     /// # Errors
     ///

@@ -104,8 +104,8 @@ fn merge_files(list: &OsStr) -> Result<Kubeconfig, Error> {
     Err(Error::Kubeconfig(format!("none of the files in KUBECONFIG exists: `{list}`")))
 }
 
-/// Returns the requested context, or else the current one. Fails if it refers to an unknown cluster or user, since
-/// an unknown user would make every request anonymous.
+/// Returns the requested context, or else the current one. Fails if the context refers to an unknown cluster or
+/// user. An unknown user would make every request anonymous.
 pub fn choose(kubeconfig: &Kubeconfig, wanted: Option<&str>) -> Result<String, Error> {
     let failed = |what: String| Err(Error::Context(what));
     let names = kubeconfig.contexts.iter().map(|context| &context.name);

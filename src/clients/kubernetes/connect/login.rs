@@ -60,8 +60,8 @@ impl Login {
         Ok(Login { context, config, files, oidc })
     }
 
-    /// Reloads the credentials from the kubeconfig, where `oc login` and `tsh login` replace them. Keeps the old
-    /// credentials if the file is invalid or the context now points to another server.
+    /// Reloads the credentials from the kubeconfig, because `oc login` and `tsh login` write new credentials there.
+    /// Keeps the old credentials if the file is invalid or the context now points to another server.
     pub async fn read_again(&mut self) {
         let Some(kubeconfig) = kubeconfig::read_again(&self.files) else { return };
         let Ok(now) = Login::of(kubeconfig, Some(&self.context), Vec::new()).await else { return };
@@ -105,7 +105,8 @@ fn set_token(user: &mut AuthInfo, token: String) -> Option<()> {
 /// Gets credentials from a plugin.
 ///
 /// Plugins cache credentials until they expire by the local clock, but a server whose clock is ahead rejects them
-/// earlier. After a rejection, we wait for an imminent expiry and run the plugin again.
+/// earlier. If the rejected credentials are about to expire locally, we wait until they do and run the plugin
+/// again.
 async fn run_plugin(plugin: &Plugin, need: Need) -> Result<Issued, Error> {
     let run = async || {
         let issued = tokio::time::timeout(PLUGIN_DEADLINE, plugin.run()).await;

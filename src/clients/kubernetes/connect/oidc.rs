@@ -53,7 +53,7 @@ pub struct Oidc {
 
 /// The outcome of a token refresh. The two fields differ if the kubeconfig could not be written.
 struct Refresh {
-    /// The settings that the kubeconfig had afterwards.
+    /// The settings in the kubeconfig file after the refresh.
     on_disk: Settings,
     /// The settings with the newest tokens.
     newest: Settings,

@@ -1,5 +1,5 @@
-//! The hooks of a revision of a Helm release. Helm stores them beside the manifest, and runs the stored ones
-//! when it uninstalls the release or rolls it back. <https://helm.sh/docs/topics/charts_hooks/>
+//! The hooks of a revision of a Helm release. Helm stores them beside the manifest, and runs the stored hooks when
+//! it uninstalls the release or rolls it back. <https://helm.sh/docs/topics/charts_hooks/>
 
 use std::collections::BTreeSet;
 

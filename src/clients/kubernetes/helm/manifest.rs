@@ -43,7 +43,7 @@ const SUPPORTING_KINDS: [&str; 7] = [
     "Service",
 ];
 
-/// A revision's manifest, with the stack's names to identify etcd in it.
+/// A revision's manifest. The stack's names identify the objects that belong to etcd.
 pub struct Manifest<'a> {
     release: &'a Value,
     names: &'a Names,
@@ -119,7 +119,7 @@ impl<'a> Manifest<'a> {
         self.documents.iter().find(|document| self.is_etcd(document))
     }
 
-    /// Names the release's chart as the label `helm.sh/chart` does.
+    /// Returns the chart's name and version in the format of the `helm.sh/chart` label.
     pub fn chart_and_version(&self) -> String {
         ["name", "version"]
             .map(|field| self.release["chart"]["metadata"][field].as_str().unwrap_or_default())
@@ -164,8 +164,9 @@ impl<'a> Manifest<'a> {
         self.other_workload_documents().map(Document::name).collect()
     }
 
-    /// Returns the objects that etcd's pods need but that the release may still render without etcd. If we removed
-    /// such an object, the next upgrade would add it again, and rolling that upgrade back would delete it.
+    /// Returns the objects that etcd's pods need but that must stay in the release, because the chart might still
+    /// render them once etcd is disabled. If we removed such an object, the next upgrade would add it again, and
+    /// rolling that upgrade back would delete it.
     pub fn shared(&self) -> BTreeSet<String> {
         let needed = self.etcd().map(Document::pod_references).unwrap_or_default();
         let taken = self.etcd_objects();
@@ -212,8 +213,8 @@ impl<'a> Manifest<'a> {
         condition.split(',').next().map(|first| first.trim().to_owned())
     }
 
-    /// Returns the manifest without `objects`. `None` if the revision does not contain etcd, since any of those
-    /// objects are then there for another purpose.
+    /// Returns the manifest without `objects`. `None` if the revision does not contain etcd. In such a revision,
+    /// objects with these names serve another purpose.
     pub fn without(&self, objects: &BTreeSet<String>) -> Option<String> {
         let should_keep = |document: &&Document<'_>| {
             !self.is_in_stack_namespace(document) || !objects.contains(&document.name())

@@ -45,8 +45,8 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
 
 /// Translates a path that the kernel reports into the equivalent path under one of the container's `mountPath`s.
 ///
-/// The two differ if the `mountPath` goes through a symbolic link, as `/var/run/etcd` does in most images, because
-/// the kernel only reports resolved paths. Returns `None` unless exactly one such mount matches.
+/// The kernel resolves symbolic links, so its path differs if the `mountPath` contains a link. `/var/run/etcd` does
+/// in most images. Returns `None` unless exactly one such mount matches.
 fn under_declared_mount(data_dir: &str, links: &str, etcd: &Value) -> Option<String> {
     let mounted: Vec<&Path> =
         links.lines().filter(|line| !line.contains(" -> ")).filter_map(mount_point).collect();

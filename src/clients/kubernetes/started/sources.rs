@@ -1,8 +1,9 @@
 //! Resolves the environment variables and files that a container gets from ConfigMaps and Secrets.
 //!
-//! These objects show what the container would get if it started now. That matches the running container only if
-//! they have not changed since it started, which the timestamps in `managedFields` show for each key. Removing a
-//! key leaves no trace there, so `envFrom` is only trusted if the object is `immutable`.
+//! These objects show what the container would get if it started now. The running container has the same values
+//! only if the objects have not changed since it started. We check that for each key, using the timestamps in
+//! `managedFields`. Removing a key leaves no trace there, so `envFrom` is only trusted if the object is
+//! `immutable`.
 //! <https://kubernetes.io/docs/tasks/inject-data-application/define-interdependent-environment-variables/>
 
 use std::collections::BTreeMap;
@@ -107,7 +108,8 @@ impl Sources<'_> {
         Ok(Process { arguments, variables: variables.collect(), links: String::new() })
     }
 
-    /// Returns the values of all variables that come from Secrets, both now and when the process started.
+    /// Returns the values of all variables that come from Secrets. Includes both the Secret's current value and the
+    /// value that the process started with.
     ///
     /// Fails if a Secret in `envFrom` cannot be read, because any variable could have come from it.
     pub fn secrets(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
@@ -128,8 +130,8 @@ impl Sources<'_> {
             .collect())
     }
 
-    /// Returns the Go runtime and `preStop` hook variables that the pod spec sets, except those from Secrets.
-    /// Variables that only the image sets are omitted.
+    /// Returns the pod spec's variables that configure the Go runtime or the `preStop` hook, unless they come from
+    /// Secrets. Variables that only the image sets are omitted.
     pub fn other_variables(&self, process: &Process) -> BTreeMap<String, String> {
         let matters = |name: &str| OF_GO.contains(&name) || OF_STOP_HOOKS.contains(&name);
         let all =

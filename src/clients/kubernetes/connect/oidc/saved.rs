@@ -85,8 +85,8 @@ impl Saved {
             text = tokens.and_then(|(old, new)| replace_token(&text, key, old, new)).unwrap_or(text);
         }
         let before = fs::metadata(&self.path).ok().filter(|file| !file.permissions().readonly())?;
-        // Prefer a rename, so that readers never see a partial file. That does not work for a file with other hard
-        // links, which would keep the used token, or for a file that is itself a mount point.
+        // Prefer a rename, so that readers never see a partial file. A rename fails if the file is a mount point.
+        // It is also wrong if the file has other hard links, because they would keep the spent token.
         let is_renamed = before.nlink() == 1 && self.write_atomically(&text, &before).is_ok();
         (is_renamed || self.write_in_place(&text).is_ok()).then_some(())
     }
