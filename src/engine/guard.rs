@@ -59,10 +59,10 @@ impl Shared {
 struct Guard<'a> {
     handle: &'a Handle,
     reader: Reader,
-    /// Reused across rounds, because it tracks how long a lock has gone without renewal.
+    /// The writer is reused across rounds, because it tracks how long a lock has gone without renewal.
     writer: Writer,
-    /// Holds the default names until the mandate is read, so names that a stack file can override may be
-    /// wrong.
+    /// The names of the stack's objects. Until the mandate is read, these are the default names, which ignore any
+    /// overrides in the stack file.
     names: Names,
     who: String,
     status: &'a Shared,

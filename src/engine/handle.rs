@@ -115,14 +115,15 @@ impl Handle {
         Handle { snapshots: folder, ..self }
     }
 
-    /// Returns a handle that caches the responses that stacks have in common, for reading many stacks in one
-    /// pass. The cache is never refreshed, so do not apply with this handle.
+    /// Returns a handle for reading many stacks in one pass. The handle caches the API responses that the stacks
+    /// share. The cache is never refreshed, so do not apply plans with this handle.
     #[must_use]
     pub fn sharing(self, answers: &Answers) -> Self {
         Handle { cluster: self.cluster.sharing(answers), ..self }
     }
 
-    /// Returns the current time, corrected to the API server's clock after its first response.
+    /// Returns the current time. Once the API server has responded, the time is corrected to match the server's
+    /// clock.
     pub fn now(&self) -> Timestamp {
         self.clock.now()
     }
@@ -189,8 +190,8 @@ impl Handle {
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
         }
-        // An earlier approval may be stale, so we do not interrupt a repair for it here. If the approval is
-        // still valid, the guard is asked to yield when the run acquires the lock.
+        // If the caller passed an approval, do not interrupt the guard's repair yet, because the approval could be
+        // stale. If it is valid, the run asks the guard to yield later, when acquiring the lock.
         if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
             planned = self.plan(file, &intent).await?;
         }
@@ -233,8 +234,8 @@ impl Handle {
         ended
     }
 
-    /// Performs only the locking phase of [`Handle::apply`], for callers that report on the wait for the
-    /// lock.
+    /// Performs only the locking phase of [`Handle::apply`], so that the caller can show progress while waiting for
+    /// the lock.
     pub(crate) async fn lock<'a>(
         &'a self,
         ready: &'a Ready<'a>,
@@ -280,8 +281,8 @@ impl<'a> Proposal<'a> {
         if plan.is_applicable() { Ok(digest) } else { Err(NotReady::Blocked) }
     }
 
-    /// Runs the checks that do not need the lock. Returns `None` if the stack has already been destroyed or
-    /// released, because a run would create its lock and journal again.
+    /// Runs the checks that do not need the lock. Returns `None` if the stack has already been destroyed or released,
+    /// because a run would create the stack's lock and journal again.
     ///
     /// # Errors
     ///
@@ -290,7 +291,8 @@ impl<'a> Proposal<'a> {
         let digest = self.digest()?;
         let Planned { plan, desired, observed } = &self.planned;
         let is_begun = observed.live.journal.found().and_then(Journal::unfinished).is_some();
-        // Even if it has no steps, `destroy` must record that the data from an unfinished move was abandoned.
+        // After an unfinished move, `destroy` must run even without steps, to record that the copied data was
+        // abandoned.
         let has_copy = Unfinished::of(desired, observed)
             .is_some_and(|moving| matches!(moving.stage, Stage::Stopped | Stage::CopyLost(_)));
         if plan.is_empty() && self.intent.end.is_some() && !is_begun && !has_copy {
@@ -325,8 +327,8 @@ impl<'a> Ready<'a> {
     }
 }
 
-/// Returns the path of the first local snapshot to restore that is missing or has changed. Without this
-/// check, the restore would stop all members before failing.
+/// Checks the local snapshots that the plan restores, and returns the path of the first that is missing or has
+/// changed. Without this check, the restore would stop all members before failing.
 fn missing_snapshot(plan: &Plan) -> Option<&str> {
     let restored = plan.steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
         Action::Restore { snapshot, .. } => snapshot.as_ref(),

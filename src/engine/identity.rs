@@ -30,8 +30,8 @@ pub fn of_user(user: &str, now: Timestamp) -> String {
     }
 }
 
-/// Returns an identity whose liveness cannot be checked, so that its lock outlives this process and is held
-/// until it expires.
+/// Returns an identity whose liveness cannot be checked. A lock with this identity is held until it expires, even
+/// after this process has exited.
 pub fn outliving_this_run(now: Timestamp) -> String {
     format!("{}-unlock", of_this_run(now))
 }
@@ -79,7 +79,7 @@ fn host() -> String {
     input::text("/proc/sys/kernel/hostname", limit::SYSTEM_FILE).unwrap_or_default().trim().to_owned()
 }
 
-/// Identifies the current boot and PID namespace, outside of which a PID is meaningless.
+/// Identifies the current boot and PID namespace. A PID is only meaningful together with both.
 fn machine() -> Option<String> {
     let boot = input::text("/proc/sys/kernel/random/boot_id", limit::SYSTEM_FILE).ok()?;
     let namespace = fs::read_link("/proc/self/ns/pid").ok()?;

@@ -50,7 +50,8 @@ impl Planned {
         self.advice(intent, now).map(|advice| advice.remedy)
     }
 
-    /// Like [`remedy`](Self::remedy), but separates a last resort from the harmless step to try first.
+    /// Like [`remedy`](Self::remedy), but if the fix is a last resort, the harmless step to try first is returned
+    /// separately.
     pub(crate) fn advice(&self, intent: &Intent, now: Timestamp) -> Option<Advice> {
         let Planned { plan: made, desired, observed } = self;
         if *intent == Intent::default() {
@@ -73,8 +74,8 @@ impl Planned {
     }
 }
 
-/// Observes the stack and computes a plan. The clock is only read after the API server has responded, because
-/// a caller may set it from that response.
+/// Observes the stack and computes a plan. The clock is only read after the API server has responded, because a
+/// caller might set the clock from that response.
 ///
 /// # Errors
 ///
@@ -112,7 +113,7 @@ pub(crate) async fn with_snapshots_in(
     Ok(if new_defaults::choose(&mut kept.plan, &renewed.plan) { renewed } else { kept })
 }
 
-/// Like [`observe()`], but keeps the members' current defaults even if the plan restarts all of them.
+/// Like [`observe()`], but keeps the members' current defaults even if the plan restarts every member.
 ///
 /// # Errors
 ///
@@ -140,8 +141,8 @@ async fn read_and_plan(
     Ok(Planned { plan, desired, observed })
 }
 
-/// Returns the additional reads that planning a change requires. If the stack is as it was last applied, the
-/// dry-run results are already known, so this adds them to `observed` and skips most reads.
+/// Returns the additional reads that are needed to plan a change. If nothing has changed since the last apply, the
+/// dry-run results are already known. In that case, adds those results to `observed` and skips most reads.
 fn reads_for_possible_changes(desired: &Desired, observed: &mut Observed, intent: &Intent) -> Reads {
     if *intent == Intent::default()
         && let Some(known) = as_applied(desired, &observed.live)
@@ -152,7 +153,7 @@ fn reads_for_possible_changes(desired: &Desired, observed: &mut Observed, intent
     reads::for_changes(&observed.live)
 }
 
-/// Reads the data that `status` needs and that a plan without changes skips.
+/// Reads the additional data that `status` needs. Planning skips these reads if there are no changes.
 ///
 /// # Errors
 ///

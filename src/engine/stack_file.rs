@@ -71,7 +71,8 @@ impl StackFile {
         planned
     }
 
-    /// Adds the source locations and warnings that depend on this file or on others in its directory.
+    /// Adds this file's source locations to the plan. Also adds the warnings that depend on this file or on other
+    /// stack files in its directory.
     pub(super) fn complete(&self, planned: &mut Planned, intent: &Intent) {
         let Planned { plan, desired, observed } = planned;
         self.add_locations(plan);

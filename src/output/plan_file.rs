@@ -57,7 +57,7 @@ pub struct Made {
     pub plan: Plan,
     /// The unfinished run that the plan resumes, if any.
     pub unfinished: Option<Unfinished>,
-    /// The start time that the journal recorded for the last run before this plan was created.
+    /// When the journal's most recent run started, as of the time of planning.
     pub last_run: Option<Timestamp>,
 }
 
@@ -142,7 +142,7 @@ impl Saved {
         Ok(saved)
     }
 
-    /// Returns true if `text` may be a saved plan. Stack files are TOML, so they never start with `{`.
+    /// Returns true if `text` looks like a saved plan. Stack files are TOML, so they never start with `{`.
     pub fn looks_like_one(text: &str) -> bool {
         text.trim_start().starts_with('{')
     }

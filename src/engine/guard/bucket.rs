@@ -71,7 +71,7 @@ impl BucketTest {
     }
 }
 
-/// Writes a sample object the way a repair would, which needs no permission to read or list.
+/// Writes a sample object the way a repair writes a snapshot. The write needs no read or list permission.
 async fn write_sample(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
     let bucket = own_bucket(backup).map_err(|error| error.to_string())?;
     let address = backup.bucket.below(name);

@@ -1,6 +1,6 @@
 //! Schedules the guard's next round.
 //!
-//! Most changes wake the guard early. These intervals cover those that trigger no notification, such as a
+//! Most changes wake the guard early. These intervals cover the changes that trigger no notification, such as a
 //! certificate becoming due for renewal, a node being deleted or a pause expiring.
 
 use std::{
@@ -28,8 +28,8 @@ const BURST: usize = 15;
 pub enum Next {
     /// The round ran a task or found that the stack had changed, so observe again immediately.
     Immediately,
-    /// The task failed, so back off. The journal also limits retries, but writing the journal may be what
-    /// failed.
+    /// The task failed, so back off. The retry limit in the journal is not enough, because the guard might be unable
+    /// to write the journal.
     Failed,
     /// The stack is unhealthy. Holds the time at which a repair may become due, if known.
     Soon(Option<Timestamp>),

@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// The timeout for each wait. Matches the default for a user's run.
+/// The timeout for each wait within a step. Runs that a user starts have the same default.
 pub(super) const STEP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
 /// The outcome of a guard's task.
@@ -46,8 +46,8 @@ impl Ended {
         }
     }
 
-    /// Adds a warning that the bootstrap list may still be open. Any outcome but `Failed` becomes
-    /// `Disturbed`.
+    /// Adds a warning that the bootstrap list could not be sealed, so members without data might still start.
+    /// `Failed` stays `Failed`, and every other outcome becomes `Disturbed`.
     fn unsealed(self) -> Self {
         const UNSEALED_WARNING: &str = "the bootstrap list could not be sealed, so members without data \
              may be able to start until the next run";
@@ -114,7 +114,7 @@ async fn repair<W: World>(
     let has_nothing_to_resume =
         plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard;
     let outcome = if has_nothing_to_resume {
-        // The rest of the unfinished run has happened by itself, or is no longer needed.
+        // The unfinished run has no work left: its remaining changes are already in place or no longer needed.
         world.hold_lock().await?;
         finished(world).await?;
         Outcome::Completed
@@ -136,8 +136,8 @@ async fn repair<W: World>(
     };
     let is_sealed = ended == Ended::Completed || seal_bootstrap_list(plan, names, world, &options).await;
     let ended = if is_sealed { ended } else { ended.unsealed() };
-    // A pod is recreated before each attempt to replace its member. That must not reset the failure count,
-    // because the replacement may still fail.
+    // The guard recreates a member's pod before each attempt to replace the member. A successful recreation must not
+    // reset the failure count, because the replacement can still fail.
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     let only_recreates = actions.any(|action| matches!(action, Action::Restart { .. }));
     let count_failures = |journal: &mut Journal| match &ended {
@@ -152,8 +152,8 @@ async fn repair<W: World>(
     Ok(ended)
 }
 
-/// Builds the options for a repair, which uses the same stack file as the previous run. A repair that resumes
-/// that run keeps its digest, and therefore its snapshot.
+/// Builds the options for a repair, using the previous run's stack file. If the repair resumes the previous run, it
+/// reuses that run's digest, so that the run's snapshot is kept.
 fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
     let resumed = journal.unfinished().filter(|run| resumes(&run.actions, &action_hashes(&plan.steps)));
     let digest = resumed.map(|run| &run.digest).or(plan.digest.as_ref().map(|digest| &digest.0));
@@ -179,8 +179,8 @@ async fn update_journal<W: World>(world: &W, change: impl FnOnce(&mut Journal)) 
     world.write_journal(&after).await
 }
 
-/// Seals the bootstrap list after an incomplete repair, by applying the plan's last version of the list,
-/// which is always sealed. Returns false if the list may still be open.
+/// Seals the bootstrap list after an incomplete repair, so that members without data cannot start. The plan's last
+/// write to the list always seals it, so we perform that write. Returns false if sealing failed.
 async fn seal_bootstrap_list<W: World>(plan: &Plan, names: &Names, world: &W, options: &Options) -> bool {
     let is_list =
         |action: &&Action| matches!(action, Action::Apply { object, .. } if object.key == names.bootstrap());
@@ -196,7 +196,7 @@ async fn member_pods<W: World>(journal: &Journal, names: &Names, world: &W) -> V
     futures::future::join_all(ordinals.map(async |ordinal| (ordinal, world.pod(ordinal).await))).await
 }
 
-/// Returns true if something other than the run has deleted a pod, such as the next eviction of a node drain.
+/// Returns true if a member's pod was deleted by something other than this run, for example by a node drain.
 async fn is_disturbed<W: World>(
     plan: &Plan,
     names: &Names,

@@ -25,8 +25,8 @@ use crate::{
     world::observed::{Lookup, guard::ClusterView},
 };
 
-/// How long a step may continue after a user asks for the lock. Without a limit, a pod that is waiting for a
-/// node could hold the user up.
+/// How long a step is allowed to continue after a user asks for the lock. Without a limit, a step that waits for an
+/// unschedulable pod would keep the user waiting too.
 const GRACE: Duration = Duration::from_secs(15);
 
 /// Why the guard does nothing in this round.
@@ -123,8 +123,8 @@ impl Guard<'_> {
         Ok((is_approved || decision.task.is_none()).then_some((desired, decision)))
     }
 
-    /// Warns in advance about repairs that lack permissions outside the namespace. Granted permissions are
-    /// not rechecked during a fault, because the list requests would reveal their loss.
+    /// Warns in advance if the guard lacks the cluster-wide permissions that its repairs need. While the stack is
+    /// unhealthy, granted permissions are not rechecked: if they were revoked, the guard's list requests would fail.
     async fn check_view(&mut self, desired: &Desired, decision: &mut Decision) {
         if decision.is_calm || self.view != ClusterView::Granted {
             self.view = self.reader.own_cluster_access(desired).await;
@@ -135,8 +135,8 @@ impl Guard<'_> {
         }
     }
 
-    /// Returns the last applied stack if its mandate allows this guard to act on it. Returns `None` if the
-    /// mandate does not match while a run is in progress.
+    /// Returns the last applied stack if the guard's mandate (a ConfigMap) approves that stack. If not, returns
+    /// `None` while a run is in progress, and an error otherwise.
     async fn read_approved_stack(&mut self) -> Result<Option<Stack>, StoodDown> {
         let key = self.names.guard(Kind::ConfigMap);
         let unreadable = Inactive::Unreadable;
@@ -166,7 +166,8 @@ impl Guard<'_> {
         Err(StoodDown(Inactive::Mandate, why))
     }
 
-    /// Checks the task's permissions up front, so that a repair is not refused halfway through.
+    /// Checks up front that the guard has the permissions for `task`, so that a repair is not refused halfway
+    /// through.
     async fn require_permissions(&self, desired: &Desired, task: &Task) -> Result<(), StoodDown> {
         let repairs: Vec<Repair> = match task {
             Task::Repair(proofs, _) => proofs.keys().copied().collect(),
@@ -185,7 +186,7 @@ impl Guard<'_> {
         .into())
     }
 
-    /// Decides again now that no other run can change the stack, and runs the resulting task.
+    /// Observes the stack again, now that the lock keeps other runs from changing it. Then runs the task that is due.
     async fn run_task_under_lock(
         &mut self,
         locked_for: &Desired,
@@ -197,8 +198,8 @@ impl Guard<'_> {
             Task::Repair(proofs, _) => proofs.clone(),
             Task::OpenBreaker(..) => Default::default(),
         };
-        // A repair that was planned without a quorum stays unfinished until a later plan is empty. Closing it
-        // needs no notice.
+        // If a repair was planned without a quorum, its run stays unfinished until a later plan has no steps. That
+        // empty plan only marks the run as finished, so we publish no notice for it.
         let only_closes = matches!(&task, Task::Repair(_, plan) if plan.steps.is_empty() && proofs == self.published.completed);
         if !only_closes {
             for (repair, proof) in &proofs {

@@ -8,8 +8,8 @@ use jiff::{SignedDuration, Timestamp};
 use super::Guard;
 use crate::{plan::guard::Notice, world::observed::guard::Proofs};
 
-/// The number of remembered notices above which outdated ones are dropped. No single incident has this many,
-/// but a notice that quotes a server's error may differ every time.
+/// Outdated notices are forgotten once more than this many are remembered. No single incident needs this many, but a
+/// notice that quotes a server's error can have a different text in every round.
 const MAX_REMEMBERED: usize = 64;
 
 /// How long to wait before repeating a notice. By default, the API server deletes Events after an hour, and
@@ -30,7 +30,7 @@ pub struct Published {
 impl Published {
     /// Returns the current notices that are new or due to be repeated.
     fn due(&mut self, mut current: BTreeSet<Notice>, is_calm: bool, now: Timestamp) -> BTreeSet<Notice> {
-        // A crash-looping pod's notice disappears during each restart. Remember it, so that it is not
+        // A crash-looping pod's notice disappears during each restart. Remember the notice, so that it is not
         // published again after the next crash.
         let keeps_all = !is_calm && self.notices.len() <= MAX_REMEMBERED;
         self.notices.retain(|notice, at| {
@@ -58,8 +58,8 @@ impl Guard<'_> {
         self.publish_changes([notice], is_calm).await;
     }
 
-    /// Logs a notice and writes its Event. Returns false if the API server did not respond, so the write
-    /// should be retried.
+    /// Logs a notice and writes its Event. Returns false if the API server did not respond, in which case the caller
+    /// should retry.
     pub(super) async fn publish(&self, notice: &Notice) -> bool {
         let reason = notice.reason.to_string();
         let set = self.names.stateful_set();

@@ -11,7 +11,8 @@ pub fn is_running(id: u32) -> bool {
     !i32::try_from(id).ok().and_then(Pid::from_raw).is_some_and(is_missing) && !is_zombie(id)
 }
 
-/// In a container without an init process, a zombie persists for as long as its parent runs.
+/// Returns true if the process has exited but has not been reaped. In a container without an init process, a zombie
+/// persists for as long as its parent runs.
 fn is_zombie(id: u32) -> bool {
     stat(id)
         .and_then(|stat| stat.into_iter().next())

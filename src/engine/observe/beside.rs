@@ -22,8 +22,8 @@ use crate::{
 #[derive(Default)]
 pub struct Pulse(Clients);
 
-/// Returns the desired state adjusted to the live cluster, the observed state, and the connections to the
-/// members.
+/// Observes the stack. Returns the desired state (adjusted to the live cluster), the observed state, and open
+/// connections to the members.
 pub async fn observe_for_guard(reader: &Reader, stack: &Stack) -> Result<(Desired, Observed, Pulse), Error> {
     let wanted = desired(stack);
     let intent = Intent::default();

@@ -13,7 +13,8 @@ use crate::{
     },
 };
 
-/// Returns `Absent` if no guard pod is running, since the Deployment already shows that problem.
+/// Returns the obstacles that the guard reports, or `Absent` if no guard pod is running, since the Deployment already
+/// shows that problem.
 pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> {
     let pod = match reader.running_pod(&names.namespace, &pod_labels(names)).await {
         Ok(Some(pod)) => pod,

@@ -36,8 +36,8 @@ pub fn follower<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etc
     Some(voters.min_by_key(|(_, status)| status.leader == status.member_id)?.0)
 }
 
-/// Reads etcd's users and roles from a voter. Returns `Absent` if they do not affect the stack, or if there
-/// is no quorum.
+/// Reads etcd's users and roles from a voter. Returns `Absent` if auth is irrelevant to this stack, or if there is no
+/// quorum.
 pub async fn auth(
     Observed { members, live, .. }: &Observed,
     clients: &Clients,
@@ -45,12 +45,12 @@ pub async fn auth(
 ) -> Lookup<Auth> {
     let Members::Read(reading) = members else { return Lookup::Absent };
     let manages_auth = live.journal.found().is_some_and(|journal| !journal.auth.is_nothing());
-    // The auth setting determines whether a cluster can be adopted, and adoption preserves it.
+    // The auth setting determines whether a cluster can be adopted, and adoption preserves that setting.
     let is_adopted = !live.former.is_absent() || !stack.inherited.is_nothing();
     // The auth setting also determines whether members may stop verifying client certificates.
     let lacks_mutual_tls = stack.tls.clients != ClientTls::Mutual;
-    // Auth may have been enabled manually or by restored data, and may reject the users in these
-    // certificates.
+    // Someone might have enabled auth by hand, or restored data that has auth enabled. etcd could then reject the
+    // certificates in `tls.users`.
     let has_users = stack.auth.is_some() || !stack.tls.users.is_empty();
     if !reading.linearizable || !(has_users || manages_auth || is_adopted || lacks_mutual_tls) {
         return Lookup::Absent;
@@ -70,8 +70,8 @@ pub async fn auth(
     Lookup::Failed(reason)
 }
 
-/// Returns true if any member might run etcd 3.4 or older. In an adopted cluster, that includes every
-/// unresponsive member: even if its pod has a newer image, it can still be rolled back.
+/// Returns true if any member might run etcd 3.4 or older. In an adopted cluster, we assume that an unresponsive
+/// member might. A newer image in its pod proves nothing, because the image can still be rolled back.
 fn has_member_before_3_5(reading: &EtcdReading, is_adopted: bool) -> bool {
     let reported = reading.versions();
     // etcd 3.4 cannot be in the same cluster as 3.6 or later.
@@ -238,15 +238,15 @@ struct MemberResponse {
     list: Result<(Membership, bool), String>,
 }
 
-/// Replaces a pod's response with an error if its identity contradicts the journal. Returns the mismatches by
-/// member name.
+/// Finds the pods that report a different identity than the journal records, and replaces their responses with
+/// errors. Returns the mismatches by member name.
 fn reject_mismatched_members(
     answers: &mut [MemberResponse],
     names: &Names,
     journal: Option<&Journal>,
 ) -> BTreeMap<String, Mixup> {
-    // If an entirely different cluster has replaced the recorded one, the journal may be wrong instead. Keep
-    // the responses, and let the plan report the conflict.
+    // If an entirely different cluster has replaced the recorded one, the fault could lie with the journal rather
+    // than the pods. Keep the responses, and let the plan report the conflict.
     let is_successor = |answer: &MemberResponse| {
         let (Ok(status), Ok((list, _))) = (&answer.status, &answer.list) else { return true };
         journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))

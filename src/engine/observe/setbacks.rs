@@ -19,8 +19,8 @@ use crate::{
 /// How long to wait for the metrics of a member that has already failed to answer.
 const METRICS_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Returns the pods, with the last eviction of each unready pod, and the reasons why missing pods could not
-/// be created.
+/// Returns the pods, after adding the last eviction to each unready pod. Also returns the reason why each missing pod
+/// could not be created.
 pub async fn setbacks(
     reader: &Reader,
     names: &Names,

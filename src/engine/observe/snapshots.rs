@@ -25,8 +25,8 @@ pub async fn compare(
     Ok(Box::pin(keys::compare(&asked, sources, purpose)).await?.0)
 }
 
-/// Returns true if the snapshot of an unfinished run or a `destroy` still exists. It may have been saved on a
-/// CI runner that has since been deleted.
+/// Returns true if the last run's snapshot still exists. Only an unfinished run or a `destroy` counts. A snapshot can
+/// disappear, for example if it was saved on a CI runner that has since been deleted.
 pub async fn has_saved(live: &Live, stack: &Stack) -> bool {
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let counts = |run: &&Run| run.finished_at.is_none() || run.intended.end == Some(Ending::Destroy);

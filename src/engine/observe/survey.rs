@@ -272,8 +272,8 @@ impl<'a> Survey<'a> {
                 })
             }
             Read::Neighbours => {
-                // An object with one of the stack's names is not a neighbour, whoever created it. The plan
-                // checks those separately.
+                // An object whose name the stack uses is not a neighbour, even if someone else created it. The plan
+                // checks such objects separately.
                 let claims = (0..ORDINALS).map(|ordinal| names.claim(ordinal));
                 // Helper pods left by an unfinished run do not count either, because the next run deletes
                 // them first.

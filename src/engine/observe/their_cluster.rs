@@ -78,8 +78,8 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     }
 }
 
-/// Returns true if the server certificate covers the first pod's host name only with the cluster domain
-/// appended.
+/// Returns true if the server certificate covers the first pod's fully qualified host name, but not the same name
+/// without the cluster domain.
 fn has_long_names(names: &Names, observed: &Observed) -> bool {
     let certificate =
         observed.live.secrets.get(&names.server_secret()).and_then(|secret| secret.certificate.as_ref());
@@ -99,8 +99,8 @@ pub(crate) async fn refused_adoption(reader: &Reader, file: &str, clock: fn() ->
     (!plan.blocked.is_empty()).then_some(plan)
 }
 
-/// Returns the StatefulSet with the options that its members actually run with. If no member is running, it
-/// is returned as declared, and the stack file lists what could not be read.
+/// Returns the StatefulSet with the options that its members actually run with. If no member is running, returns
+/// `declared` unchanged, and the generated stack file lists what could not be read.
 fn as_started(declared: Object, starts: &Starts) -> Result<Object, String> {
     let namespace = declared.key.namespace.as_deref().unwrap_or_default();
     if let Some(Refusal { why, help }) = unseen(namespace, starts).into_iter().next() {

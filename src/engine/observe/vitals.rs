@@ -62,7 +62,8 @@ pub async fn read(
     reading.vitals
 }
 
-/// Adds findings from recent logs, for members whose counters do not show whether a problem is ongoing.
+/// Reads a member's recent log if its counters alone cannot show whether a problem is ongoing. Adds the findings to
+/// `reading`.
 pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
     let all = reading
         .vitals

@@ -16,7 +16,7 @@ use crate::{
     value::limit,
 };
 
-/// Reads the file that `stack_file` names as `path`.
+/// Reads the shared file at `path`, which `stack_file` extends.
 pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     let (name, found) = find(stack_file, path)?;
     let text = input::text(found, limit::STACK_FILE).map_err(|error| unreadable(&name, &error))?;

@@ -41,11 +41,11 @@ fn restart_badge(plan: &Plan) -> String {
     }
 }
 
-/// An object whose member data the plan deletes: a PVC, or a pod that stores the data itself.
+/// A PVC whose data the plan deletes, or a pod if members keep their data in their pods.
 pub struct Deleted {
     /// The PVC or pod.
     pub key: ObjectKey,
-    /// Whether the object is recreated, empty, for the same member.
+    /// Whether the member gets a new, empty PVC or pod afterwards.
     pub recreated: bool,
 }
 
@@ -60,7 +60,8 @@ pub fn deleted(plan: &Plan) -> Vec<Deleted> {
         .collect()
 }
 
-/// Tells pods from PVCs by name. A pod is named `STACK-ORDINAL`, and its PVC has an additional prefix.
+/// Returns whether `name` refers to a pod or a PVC. A pod is named `STACK-ORDINAL`, and its PVC has an additional
+/// prefix.
 fn pod_or_pvc_kind(plan: &Plan, name: &str) -> Kind {
     let ordinal = name.strip_prefix(&plan.stack).and_then(|rest| rest.strip_prefix('-'));
     let is_pod = ordinal.is_some_and(|rest| rest.parse::<usize>().is_ok());

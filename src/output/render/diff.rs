@@ -22,7 +22,8 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
     let mut text = format!("{}\n", style.bold("Objects"));
     let keys = plan.changes.iter().map(|change| &change.key).chain(deleted.iter().map(|claim| &claim.key));
     let longest = keys.map(|key| key.to_string().chars().count()).max().unwrap_or(0);
-    // Labels such as "verified" form a column next to the names if there is room. Otherwise they go below.
+    // Labels such as "verified" form a column next to the names if there is room. Otherwise each label goes below its
+    // name.
     let column = if longest + 15 <= style.width { Some(longest) } else { None };
     let mut group_size = 1;
     for (index, change) in plan.changes.iter().enumerate() {

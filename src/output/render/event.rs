@@ -130,7 +130,8 @@ pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> St
     cluster_down_with(way_back, None, target, "", style)
 }
 
-/// Like `cluster_down`, but `end` selects the command that resumes the run, and `resume` holds its flags.
+/// Like `cluster_down`, but customizes the command that resumes the run. `end` selects the subcommand, and `resume`
+/// holds the flags.
 pub(crate) fn cluster_down_with(
     way_back: Option<WayBack>,
     end: Option<Ending>,

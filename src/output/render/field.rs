@@ -11,7 +11,7 @@ use super::{
 };
 use crate::plan::{Change, FieldChange, Source};
 
-/// Service fields that the API server allocates. Their values in a dry run differ from those of the real write.
+/// Service fields that the API server allocates. A dry run allocates different values than the real write.
 const SERVER_ALLOCATED_FIELDS: [&str; 4] = [".nodePort", ".clusterIP", ".clusterIPs", ".healthCheckNodePort"];
 
 const SERVER_ALLOCATED_PLACEHOLDER: &str = "(chosen by the API server)";
@@ -139,8 +139,8 @@ pub fn is_nested(value: &Value) -> bool {
     }
 }
 
-/// Compares two values recursively, and returns the nested fields that differ. An object or array that is replaced
-/// by another type is reported as a removal followed by an addition.
+/// Compares two values recursively, and returns the nested fields that differ. If an object or array changes to
+/// another type, the change is reported as a removal followed by an addition.
 pub fn parts(path: &str, before: &Value, after: &Value) -> Vec<FieldChange> {
     let pairs: Vec<(String, Option<&Value>, Option<&Value>)> = match (before, after) {
         (Value::Object(before), Value::Object(after)) => {

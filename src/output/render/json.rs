@@ -160,8 +160,8 @@ fn step((index, step): (usize, &crate::plan::Step)) -> Step {
     }
 }
 
-/// Names a step after its main action, which is the first that is not bookkeeping. Falls back to the first action,
-/// or to "wait" if the step has no actions.
+/// Returns the name of the step's first action that is not bookkeeping. Falls back to the first action, or to "wait"
+/// if the step has no actions.
 fn step_kind(step: &crate::plan::Step) -> String {
     const BOOKKEEPING_ACTIONS: [&str; 4] = ["apply", "begin_founding", "record_member", "forget_member"];
     let action_name = |action| json!(action)["do"].as_str().map(str::to_owned);

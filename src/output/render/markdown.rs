@@ -84,7 +84,7 @@ pub struct Links<'a> {
 pub struct Markdown {
     /// The Markdown source.
     pub text: String,
-    /// Whether details were omitted to fit the limit. If so, `text` says which.
+    /// Whether details were omitted to fit the limit. If so, `text` says what is missing.
     pub truncated: bool,
 }
 

@@ -7,8 +7,8 @@ use crate::{
     value::object::Kind,
 };
 
-/// Drops the full manifests from updates that are only shown as field diffs. Afterwards the plan cannot be saved,
-/// applied, or printed as JSON or with `-vv`.
+/// Drops an updated object's full manifests if the renderers only show its changed fields. Afterwards the plan cannot
+/// be saved, applied, or printed as JSON or with `-vv`.
 pub(crate) fn outline(plan: &mut Plan) {
     // The renderers need these manifests to show where a CronJob sends backups, which traffic a NetworkPolicy
     // allows, and which Service fields the API server allocated.

@@ -68,7 +68,7 @@ fn dot_row(count: usize, label: &str, dots: &Markup) -> Markup {
     }
 }
 
-/// Draws a bar that is `percent` full. From 80%, the bar has the colour of an unhealthy member.
+/// Draws a bar that is `percent` full. At 80% or more, the bar has the colour of an unhealthy member.
 pub fn gauge(percent: i64, label: &str) -> Markup {
     let percent = percent.clamp(0, 100);
     let class = if percent >= 80 { "down" } else { "up" };

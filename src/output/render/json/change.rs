@@ -151,8 +151,8 @@ pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
 /// The value of `basis.semantics` in plans saved by the first release.
 const FIRST_RELEASE_SEMANTICS: u32 = 4;
 
-/// Reports an update for an object that is listed as unchanged even though a step applies it. The first release
-/// saved its plans that way.
+/// Builds an `update` entry for an object that a step applies but that the plan lists as unchanged. Plans saved by
+/// the first release contain such objects.
 fn changed_by_steps(plan: &Plan, object: &Object) -> ResourceChange {
     let key = &object.key;
     let diff = Diff {
@@ -284,7 +284,7 @@ fn path_keys(change: &Change, field: &str) -> Vec<Value> {
 
 /// Returns an object's body without its status and server-maintained metadata.
 ///
-/// A Secret should have no values at this point, but any that it has are masked as a precaution.
+/// A Secret's values should already have been removed. As a precaution, any remaining values are masked.
 fn sanitized_body(kind: Kind, body: &Value) -> Value {
     let mut body = plan::stable(body);
     if kind != Kind::Secret {

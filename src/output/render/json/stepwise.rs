@@ -6,7 +6,8 @@ use crate::{
     value::object::{Object, ObjectKey},
 };
 
-/// Counts the existing objects that only membership steps update. A membership step is one with a voter tally.
+/// Counts the existing objects that are updated by membership steps and by no other step. A step is a membership step
+/// if it has a `tally`.
 pub fn count(plan: &Plan) -> usize {
     let updated = plan.changes.iter().filter(|change| change.verb == Verb::Update).map(|change| &change.key);
     let only_in_membership_steps = |key: &&ObjectKey| {

@@ -1,7 +1,7 @@
 //! Groups plans that make the same change to different stacks, for example after a shared file was edited.
 //!
 //! The comparison covers each plan's full Markdown text, plus the values that the text masks or summarizes.
-//! [`DIFFERENCES`] lists what it ignores.
+//! [`DIFFERENCES`] lists what the comparison ignores.
 
 use serde_json::json;
 
@@ -34,8 +34,8 @@ pub fn group_equivalent<'t, 'a>(told: &'t [Told<'a>]) -> Vec<Vec<&'t Told<'a>>> 
 /// A plan in the form that is used to compare it with other plans.
 struct ComparablePlan {
     text: String,
-    /// The file name, namespace and stack name. They are matched in this order, because the first two may contain
-    /// the later ones.
+    /// The file name, namespace and stack name. They are matched in this order, because a file name can contain the
+    /// namespace, and both can contain the stack name.
     names: [String; 3],
 }
 
@@ -60,7 +60,7 @@ impl ComparablePlan {
         ComparablePlan { text, names }
     }
 
-    /// Compares the two texts, treating the stacks' respective names as equal where they appear as whole words.
+    /// Returns true if the two texts differ only in their `names`. A name only matches as a whole word.
     fn is_equivalent_to(&self, other: &ComparablePlan) -> bool {
         let mut left = self.text.as_str();
         let mut right = other.text.as_str();

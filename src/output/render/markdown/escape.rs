@@ -131,7 +131,8 @@ fn escape_word(token: &str) -> String {
     }
 }
 
-/// Puts a trimmed `)` back on `core` if it closes a `(` in the word, as in `f(x)`. `inner` is the untrimmed word.
+/// Returns `core` with its trailing `)` restored, if that parenthesis closes a `(` in the word, as in `f(x)`. `inner`
+/// is the word before it was trimmed to `core`.
 fn restore_closing_paren<'a>(inner: &'a str, core: &'a str) -> &'a str {
     let opens = core.matches('(').count() > core.matches(')').count();
     let end = core.len() + usize::from(opens && inner[core.len()..].starts_with(')'));
@@ -195,8 +196,8 @@ pub fn link(label: &str, url: &str) -> Option<String> {
     (is_http && url.len() <= 2000 && url.chars().all(is_allowed)).then(|| format!("[{label}](<{url}>)"))
 }
 
-/// Shortens long runs of one character, which keeps our delimiters short too. Markdown parsers only count up to 80
-/// backticks around a code span, and up to 255 tildes around a code block.
+/// Shortens long runs of `repeated`, because a delimiter must be longer than any such run. Markdown parsers only
+/// count up to 80 backticks around a code span, and up to 255 tildes around a code block.
 fn shorten_repeats(text: &str, repeated: char) -> String {
     const LONGEST: usize = 16;
     let mut run = 0;

@@ -13,7 +13,7 @@ use crate::{
     report::{command, reasons},
 };
 
-/// Rates how dangerous a plan is. A failure to apply the plan takes precedence over its content.
+/// Rates how dangerous a plan is. A plan that failed to apply gets the highest level, whatever it changes.
 pub fn danger(told: &Told<'_>) -> Danger {
     match &told.saved.content {
         _ if told.news.as_ref().is_some_and(|news| news.stopped) => Danger::Stopped,
@@ -22,7 +22,7 @@ pub fn danger(told: &Told<'_>) -> Danger {
     }
 }
 
-/// Returns the emoji for a plan's status update or, if it has none, for its danger level.
+/// Returns the emoji for the plan's status update. Without a status update, returns the emoji for the danger level.
 pub fn symbol(told: &Told<'_>) -> &'static str {
     match (&told.news, danger(told)) {
         (Some(news), _) => news.symbol,

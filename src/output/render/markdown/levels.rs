@@ -54,8 +54,8 @@ impl Levels {
         self.sections == Sections::Whole && self.changes.iter().all(|level| *level == Level::Whole)
     }
 
-    /// Shortens the diffs until they have shrunk by the given amount. If they cannot shrink at all, reduces the
-    /// sections by one level instead. Returns false if there is nothing left to drop.
+    /// Shortens the diffs to save `excess` bytes. If no diff can be shortened, moves to the next `Sections` level
+    /// instead. Returns false if there is nothing left to drop.
     pub fn shrink(&mut self, sizes: &[DiffSizes], excess: usize) -> bool {
         let mut saved = 0;
         while saved < excess {
@@ -72,7 +72,8 @@ impl Levels {
         true
     }
 
-    /// Picks the longest diff among those shown in the most detail. Returns its index and its next shorter level.
+    /// Finds the diffs that have the most detailed level, and picks the longest. Returns that diff's index and the
+    /// level to shorten it to.
     fn next_diff_to_shorten(&self, sizes: &[DiffSizes]) -> Option<(usize, Level)> {
         let most_detailed = *self.changes.iter().min()?;
         let shorter = match most_detailed {

@@ -63,7 +63,8 @@ pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     Markdown { text: format!("{before}{details}{after}"), truncated }
 }
 
-/// Returns the text before the plan sections (headline and table) and after them (truncation note and footer).
+/// Returns the text that surrounds the plan sections. The header has the headline and the table, and the footer
+/// includes the truncation note.
 fn header_and_footer(
     told: &[Told<'_>],
     groups: &[Group<'_, '_>],
@@ -150,14 +151,14 @@ struct GroupSections {
 }
 
 /// Renders a section for each group that has changes, errors or a status update. The available space is divided by
-/// weight, and any that a section does not use goes to the later ones.
+/// weight, and unused space passes to the later sections.
 fn group_sections(groups: &[Group<'_, '_>], links: &Links<'_>, limit: Limit) -> GroupSections {
     let shown: Vec<&Group<'_, '_>> = groups
         .iter()
         .filter(|group| danger(group[0]) != Danger::None || has_status_update(group[0]))
         .collect();
     let section_links = Links { head: None, base: None, run: None, plans: links.plans };
-    // Larger groups get more space, because their plan represents more stacks and all of those must be listed.
+    // Larger groups get more space, because their section represents more stacks and must list every stack.
     let weights: Vec<usize> =
         shown.iter().map(|group| space_weight(group[0]) * (1 + group.len().ilog2() as usize)).collect();
     let mut text = String::new();

@@ -119,7 +119,7 @@ fn summarize_change(change: &Change) -> String {
     join_cell_parts(&parts, change, "reapplied")
 }
 
-/// Joins the parts of a cell. If there are none, uses the change's first note, or else the fallback word.
+/// Joins the parts of a cell. If `parts` is empty, returns the change's first note, or `fallback` if it has no notes.
 fn join_cell_parts(parts: &[String], change: &Change, fallback: &str) -> String {
     if parts.is_empty() {
         first_note(change).unwrap_or_else(|| fallback.to_owned())
