@@ -140,7 +140,7 @@ pub struct Plan {
     pub digest: Option<Digest>,
     /// The inputs to the digest.
     pub basis: Basis,
-    /// Objects to create or change, in the order of a first apply.
+    /// Objects to create or change, in the order in which a new stack creates them.
     pub changes: Vec<Change>,
     /// Objects that already match the desired state.
     pub unchanged: Vec<ObjectKey>,
@@ -168,7 +168,7 @@ pub struct Plan {
     pub version: String,
     /// The requested one-time operations, resolved to the exact members and objects that they affect.
     pub intended: Intended,
-    /// The snapshot from an earlier run that this run keeps in the journal.
+    /// A snapshot that an earlier run saved. This run keeps the snapshot's entry in the journal.
     #[serde(default)]
     pub saved: Option<Snapshot>,
     /// The stack's objects as the journal will list them.
@@ -182,7 +182,7 @@ pub struct Plan {
     pub voters: BeforeAfter,
     /// How many voters can be lost before the first step.
     pub can_lose: usize,
-    /// The reads that failed. A plan with any of these is never applied.
+    /// The reads that failed. A plan with a failed read is never applied.
     pub unread: Vec<Unread>,
 }
 
@@ -300,7 +300,7 @@ impl Plan {
         self.blocked.iter().any(|blocked| model::admission_help::is_missing_service_account(&blocked.reason))
     }
 
-    /// Returns true if the digest, if there is one, matches the basis.
+    /// Returns true if the digest matches the basis, or if the plan has no digest.
     pub fn has_its_digest(&self) -> bool {
         self.digest.as_ref().is_none_or(|digest| *digest == Digest::of(&self.basis))
     }

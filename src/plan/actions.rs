@@ -49,7 +49,7 @@ pub struct Inputs<'a> {
     pub removals: &'a [Removal],
     /// Objects to delete because the stack file no longer names them, with their UIDs.
     pub pruned: Vec<(ObjectKey, String)>,
-    /// Objects to recreate because an immutable field differs, and how.
+    /// Objects to recreate because an immutable field differs, each with details of how it is recreated.
     pub recreated: BTreeMap<ObjectKey, Recreated>,
     /// The recorded cluster ID.
     pub cluster_id: Option<Id>,
@@ -134,8 +134,8 @@ pub fn sized(inputs: &Inputs<'_>, is_recreation_pending: bool, replicas: usize) 
     apply(inputs, &body, fill)
 }
 
-/// Returns the StatefulSet to apply. Its immutable fields keep their live values, unless an earlier step has
-/// deleted it.
+/// Returns the StatefulSet to apply. Its immutable fields keep their live values, unless an earlier step has deleted
+/// the live StatefulSet.
 pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object {
     let wanted = &inputs.desired.stateful_set;
     let is_new = inputs.recreated.contains_key(&wanted.key) && !is_recreation_pending;
@@ -145,9 +145,9 @@ pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object 
 
 /// Applies the bootstrap ConfigMap with the given `Window`, which says which members may start without data.
 ///
-/// The live cluster token is kept. If there is none yet, the executor fills it in: the first member gets a new
-/// token, and the members that join it reuse that token. After the bootstrap, pods still read a token, but its
-/// value does not matter.
+/// The live cluster token is kept. If no token exists yet, the executor fills one in: the first member gets a new
+/// token, and the members that join it reuse that token. After the bootstrap, pods still read a token, but its value
+/// does not matter.
 pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
     let joins_first_member = inputs.starts_empty && *window != Window::Founding;

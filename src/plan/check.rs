@@ -1,7 +1,7 @@
 //! Preflight checks, which run before anything is written.
 //!
 //! A StatefulSet's dry run does not validate its pods or PVCs. A missing StorageClass, an exhausted quota and a Pod
-//! Security violation all pass it and fail later, so we check them separately.
+//! Security violation all pass that dry run and cause failures later, so we check them separately.
 
 use std::collections::BTreeMap;
 
@@ -52,8 +52,8 @@ fn unchecked(name: &str, detail: impl Into<String>) -> Checked {
     (Check::new(name, Outcome::Unchecked, detail), None)
 }
 
-/// Runs the checks, and returns their results and the reasons that block the plan. Too few nodes or volumes for a
-/// growing stack only cause a warning, because an autoscaler may add more.
+/// Runs the checks, and returns their results and the reasons that block the plan. If a growing stack lacks nodes or
+/// volumes, we only warn, because an autoscaler may add more.
 pub fn checks(
     given: Given<'_>,
     members: &Moves,
@@ -134,7 +134,8 @@ fn replaced_ordinal(Moved { before, after, .. }: &Moved) -> Option<usize> {
     Some(*ordinal).filter(|ordinal| *ordinal < before.wanted)
 }
 
-/// Returns the replica count at the time a replacement joins. Members removed by then have freed their nodes.
+/// Returns the StatefulSet's replica count when the replacement for `ordinal` joins. Members that earlier steps
+/// remove no longer occupy a node at that point.
 fn replicas_at_join(moves: &[Moved], ordinal: usize) -> usize {
     let joins = |moved: &&Moved| moved.after.members.get(&ordinal) == Some(&Listed::Invited);
     moves.iter().find(joins).or(moves.last()).map_or(ORDINALS, |moved| moved.before.replicas)

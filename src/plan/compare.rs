@@ -92,8 +92,8 @@ pub fn compare(given: Given<'_>) -> Comparison {
     for object in desired.objects().into_iter().filter(|object| object.key != desired.namespace.key) {
         result.compare_object(given, object);
     }
-    // Bad certificates only cut off members that are running with them. New pods start after the certificates
-    // are issued, and members that await adoption do not use our certificates.
+    // A bad certificate only makes a member unreachable if the member has already loaded it. New pods start after the
+    // certificates are issued, and members that await adoption do not use our certificates.
     let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     result.cut_off = runs
@@ -128,7 +128,7 @@ pub fn only(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
     result
 }
 
-/// Returns true if the members are unreachable, or have no quorum, until this certificate is issued.
+/// Returns true if the problem with this certificate makes the members unreachable or breaks their quorum.
 fn breaks_connections(desired: &Desired, key: &ObjectKey, reason: &IssueReason) -> bool {
     let names = &desired.names;
     let used = [

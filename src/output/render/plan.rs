@@ -174,13 +174,14 @@ fn namespace_suffix(plan: &Plan) -> &'static str {
     }
 }
 
-/// Returns the parts of the header line on etcd's current state: health, leader, database size and alarms.
+/// Returns the parts of the header line that describes etcd's current state: health, leader, database size and
+/// alarms.
 pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     let Etcd { cluster_id, members, healthy, has_quorum, leader, alarms, .. } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
     let up = voters.iter().filter(|voter| healthy.contains(&voter.name)).count();
-    // Voters that we could not reach may still be healthy. If a quorum has just responded, enough of them must be.
+    // Voters that we could not reach might still be healthy. If a quorum has just responded, most voters are healthy.
     let may_have_quorum = *has_quorum || plan.checks.iter().any(|check| check.name == plan::Check::QUORUM);
     let known = if up < quorum(voters.len()) && may_have_quorum { "known to be " } else { "" };
     let health = format!("{up} of {} {known}healthy", count(voters.len(), "voter"));
@@ -210,7 +211,7 @@ pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     parts
 }
 
-/// Formats the database size with the members' current quota or, if that is unknown, the stack file's quota.
+/// Formats the database size and the quota that the members run with. Falls back to the stack file's quota.
 fn format_database_size(etcd: &Etcd) -> String {
     let size = bytes(u64::try_from(etcd.db_size).unwrap_or(0));
     match etcd.running_quota {
@@ -264,7 +265,7 @@ fn paragraph(lines: String) -> String {
 
 /// Returns the names of the checks that could not run, grouped by reason.
 ///
-/// Some checks are repeated for each member. Their name is listed only once per reason.
+/// Some checks are repeated for each member. Each check's name is listed only once per reason.
 pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
     for Check { name, outcome, detail } in checks {

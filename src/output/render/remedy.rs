@@ -11,8 +11,8 @@ pub fn remedy(remedy: &Remedy, target: &str, style: Style) -> String {
     render_labelled_remedy("Next: ", remedy, target, style)
 }
 
-/// Like [`remedy`], but also handles a last resort. That is shown after the safe step, together with the condition
-/// under which it may be used.
+/// Like [`remedy`], but also handles a fix that is a last resort. The safe step comes first, followed by the last
+/// resort and the condition for using it.
 pub(crate) fn advice(advice: &Advice, target: &str, style: Style) -> String {
     let Some(LastResort { try_first, condition, step }) = &advice.last_resort else {
         return remedy(&advice.remedy, target, style);

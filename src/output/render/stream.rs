@@ -344,7 +344,8 @@ pub fn event_json(event: &Event, elapsed: Duration, now: Timestamp) -> Value {
     run_event_json(event, None, elapsed, now)
 }
 
-/// Like `event_json`. `end` says whether the run destroys or releases the stack, and so which command resumes it.
+/// Like `event_json`, but also handles runs that destroy or release the stack. `end` selects the command that is
+/// suggested for resuming the run.
 pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Duration, now: Timestamp) -> Value {
     let (message, rest) = match event.clone() {
         Event::StepStart { number, of, title } => {

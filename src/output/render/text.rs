@@ -47,7 +47,8 @@ fn diff_parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) 
     (minus, plus)
 }
 
-/// Shortens the unchanged range `shared` to the parts that border on a difference, and replaces the rest with `…`.
+/// Shortens the unchanged range `shared`. Keeps the parts that are next to a difference, and replaces the rest with
+/// `…`.
 fn shorten_unchanged(all: &[&str], shared: Range<usize>, is_at_end: bool) -> Vec<Part> {
     let is_at_start = shared.start == 0;
     let context_parts = usize::from(!is_at_start) + usize::from(!is_at_end);

@@ -67,8 +67,8 @@ impl Approval {
         Some(Intent { end, delete, skip_snapshot, stop_first, verify, restore, ..Intent::default() })
     }
 
-    /// Checks that this approval covers `plan`. Returns the full digest of `plan`, or of the approved run if
-    /// that has already started.
+    /// Checks that this approval covers `plan`, and returns the plan's full digest. If the approved run has already
+    /// started, returns that run's digest instead.
     pub(crate) fn covers(&self, plan: &Plan, live: &Live, intent: &Intent) -> Result<String, NotApproved> {
         let journal = live.journal.found();
         if let Some(SavedApproval { target, last_run }) = &self.saved {

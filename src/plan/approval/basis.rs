@@ -93,7 +93,7 @@ fn object_input(observed: &Observed, key: &ObjectKey) -> Value {
 /// Returns the requested operations in the form in which they are hashed.
 ///
 /// The UIDs of the pods to restart are left out, because a pod that is recreated in the meantime should still be
-/// restarted. The start time of the latest run, if it finished, takes their place, so that one approval covers
+/// restarted. If the latest run has finished, we hash its start time instead. This ensures that one approval covers
 /// only one restart.
 fn operations_input(intended: &Intended, live: &Live) -> Value {
     let mut value = json!(intended);

@@ -101,8 +101,8 @@ impl Digest {
         }
     }
 
-    /// Returns the parts in which `other` differs from this digest. If `other` is only a prefix, the parts that
-    /// it lacks are not compared.
+    /// Returns the parts in which `other` differs from this digest. If `other` is abbreviated, only the parts that it
+    /// has digits for are compared.
     pub fn differs(&self, other: &str) -> Vec<Part> {
         let part = |digest: &str, index: usize| {
             let from = BINDING_DIGITS + index * DIGITS_PER_PART;

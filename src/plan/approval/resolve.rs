@@ -1,9 +1,8 @@
-//! Resolves one-time operations to what is there.
+//! Resolves the names in one-time operations to the exact members and objects that they affect.
 //!
-//! A flag names a member; a plan names its identity. `--replace orders-1` means the
-//! member and the claim that have that name now. Once that member is gone the request is
-//! fulfilled, so an interrupted run keeps its requests in the journal and needs no flags
-//! to resume.
+//! A flag refers to a member by name, but a plan refers to it by ID. For example, `--replace orders-1` resolves to
+//! the current member ID and PVC UID of `orders-1`. The request is fulfilled once that member is gone. A run can
+//! therefore keep its requests in the journal, and needs no flags to resume after an interruption.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,13 +33,13 @@ use crate::{
     },
 };
 
-/// What was asked for, by identity.
+/// The result of resolving the requested operations.
 pub struct Resolved {
-    /// The identities, including those of an unfinished run.
+    /// The resolved operations, including any from an unfinished run.
     pub intended: Intended,
-    /// Why some requests have none.
+    /// The problems that prevent requests from being resolved.
     pub unresolved: Vec<Blocked>,
-    /// What to know about the requests, if all have one.
+    /// A warning that a restored database would be full. Only set if every request was resolved.
     pub warning: Option<String>,
 }
 
@@ -54,7 +53,8 @@ pub fn resolve(
 ) -> Resolved {
     let live = &observed.live;
     let mut intended = intent.unfinished_run(live).map(|run| run.intended.clone()).unwrap_or_default();
-    // A person who resumes a repair makes it their own run. A member that is back needs none.
+    // When a user resumes the guard's repair, the run no longer counts as a repair. Members that respond again do not
+    // need to be replaced.
     if !std::mem::take(&mut intended.repairs).is_empty() {
         let is_back =
             |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(Known::answer).is_some();
@@ -73,7 +73,7 @@ pub fn resolve(
         }
     }
     if intent.maintain {
-        // A second `--maintain` starts over, because there may be more to free by now.
+        // A second `--maintain` starts over, because there may be more space to free by now.
         (intended.maintain, intended.maintained) = (true, None);
     }
     unresolved.extend(takes(desired, observed, intent, foreign, &mut intended.take));
@@ -88,7 +88,8 @@ pub fn resolve(
     Resolved { intended, unresolved, warning }
 }
 
-/// Adds the members to replace: those that were named, and those that have no volume or have lost their pod.
+/// Adds the members named by `--replace` to `replace`. Also adds adopted members that have no volume yet, and members
+/// whose data was lost with their pod. Returns an error for each name that cannot be resolved.
 fn replacements(
     desired: &Desired,
     observed: &Observed,
@@ -106,7 +107,8 @@ fn replacements(
         }
     }
     for known in roster.members().filter(|known| adopt_cluster::has_no_volume(desired, observed, known)) {
-        // The start script of a chart may have added the member again, with another ID.
+        // A Helm chart's start script might have re-added the member with a new ID, so always use a voter's current
+        // ID.
         if known.is_voter() || !replace.contains_key(&known.name) {
             replace.insert(known.name.clone(), Replaced { id: known.id(), started: true, claim_uid: None });
         }
@@ -121,7 +123,8 @@ fn replacements(
     blocked
 }
 
-/// Adds the fields to take: those that were named, those in the stack file, and replicas that others may set.
+/// Adds the fields named by `--take` and `ownership.take` to `take`. If others are allowed to scale the stack, or a
+/// repair scales it, also adds the StatefulSet's replica count. Returns an error for each invalid `--take`.
 fn takes(
     desired: &Desired,
     observed: &Observed,
@@ -148,13 +151,14 @@ fn takes(
     blocked
 }
 
-/// The pods that exist now, each with its UID.
+/// Returns the UID of each existing pod, keyed by pod name.
 pub fn every_pod(live: &Live) -> BTreeMap<String, String> {
     let pods = live.pods.found().into_iter().flatten();
     pods.map(|pod| (pod.name.clone(), pod.uid.clone())).collect()
 }
 
-/// The object of this stack in which the named manager owns the field.
+/// Returns the live object that contains the field to take. Fails if the object is not part of this stack, or if the
+/// named manager does not own the field.
 fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Result<&'a Object, Blocked> {
     let Some(object) = desired.objects().into_iter().find(|object| one.is_of(&object.key)) else {
         return Err(Blocked::because(
@@ -185,19 +189,20 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
     ))
 }
 
-/// Whether a replacement is unfinished: the old member is still listed, or none is. Once
-/// a new one is listed, the name means that one.
+/// Returns true if the replacement of `name` is unfinished: etcd lists either the old member or no member for that
+/// name. Once etcd lists the new member, `name` refers to the new member.
 fn is_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &str) -> bool {
     let Some(old) = replace.get(name) else { return false };
     let listed = roster.members().find(|known| known.name == name).and_then(|known| known.listed);
     listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
 }
 
-/// The member and the claim that have this name now. A claim that was recreated since the
-/// member was recorded holds none of its data, unless it came from a backup and names a cluster.
+/// Resolves `name` to the member ID and PVC UID to replace. If the PVC was recreated after the member was recorded,
+/// the new PVC has none of the member's data, so we use the recorded UID. The exception is a new PVC that is
+/// annotated with a cluster ID, because that PVC was restored from a backup.
 fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replaced, Blocked> {
     let highest = roster.highest_listed();
-    // A member that does not exist yet joins without being asked to.
+    // A member that does not exist yet cannot be replaced. The plan adds it even without `--replace`.
     let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
     if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {
         return Err(Blocked::because(
@@ -221,7 +226,7 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     };
     let recorded = known.record.filter(|recorded| known.id() == Some(recorded.id));
     let is_used = !desired.names.data_in_pods && known.claim.is_some_and(|claim| claim.cluster_id.is_some());
-    // Without a claim there is nothing to delete: the next one is new.
+    // If the PVC is gone, there is nothing to delete, because the member will get a new PVC anyway.
     let is_gone = !desired.names.data_in_pods && known.claim.is_none();
     let claim_uid = if is_used || is_gone { None } else { recorded.map(|recorded| &recorded.claim_uid) };
     Ok(Replaced {

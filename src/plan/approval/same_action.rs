@@ -29,8 +29,8 @@ pub fn action_hashes(steps: &[Step]) -> Vec<String> {
 
 /// Returns true if the remaining action hashes, `left`, are a subsequence of `approved`.
 ///
-/// Restarts and defragmentations may come in any order. So may updates to the PodDisruptionBudget, which depend
-/// on how many voters remain.
+/// The order of restarts and defragmentations is ignored. The order of PodDisruptionBudget updates is ignored too,
+/// because those updates depend on how many voters remain.
 pub fn resumes(approved: &[String], left: &[String]) -> bool {
     let snapshot = action_hash(&Action::Snapshot);
     let mut unmatched = approved.iter().filter(|hash| !is_restart_or_defrag(hash));
@@ -44,9 +44,9 @@ pub fn resumes(approved: &[String], left: &[String]) -> bool {
 
 /// Returns true if `plan` contains only the remaining work of the approved `run`.
 ///
-/// Every action and every removed member must have been approved. The plan must also not drop a snapshot that
-/// the run has yet to save, whether through `--skip-snapshot` or because a restore has no member left to save it
-/// from.
+/// Every action and every removed member must have been approved. If the run has yet to save an approved snapshot,
+/// the plan must not skip that snapshot. A plan skips it with `--skip-snapshot`, or if a restore has no member left
+/// to take the snapshot from.
 pub fn is_left_of(run: &Run, plan: &Plan, skips_snapshot: bool) -> bool {
     let cannot_save = plan.intended.restore.is_some() && !plan.steps.iter().any(Step::saves_snapshot);
     !(owes_snapshot(run) && (skips_snapshot || cannot_save))

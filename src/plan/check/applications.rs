@@ -25,8 +25,9 @@ pub fn are_due(plan: &Plan, intent: &Intent) -> bool {
 
 /// Returns the `probe` command to suggest after the plan is applied.
 ///
-/// It probes as the first application whose Secret the plan creates or, for a new stack, as any client. Returns
-/// `None` if the plan creates neither, or if the probe might be refused.
+/// If the plan creates an application's Secret, the command uses the first such application's identity. Otherwise, a
+/// new stack gets a probe for any allowed client, and an existing stack gets `None`. Also returns `None` if `probe`
+/// might refuse the command.
 pub fn probe_after(plan: &Plan, desired: &Desired) -> Option<String> {
     let creates =
         |key: &ObjectKey| plan.changes.iter().any(|change| change.key == *key && change.verb == Verb::Create);
@@ -77,8 +78,8 @@ fn blocked_namespaces_note(desired: &Desired, live: &Live) -> Option<String> {
     })
 }
 
-/// Returns a note if the server certificate lacks the client auth usage. etcd's HTTP gateway uses it as a client
-/// certificate when connecting to its own member.
+/// Returns a note if the server certificate lacks the client auth usage. etcd's HTTP gateway presents the server
+/// certificate as its client certificate when connecting to its own member.
 fn missing_client_auth_note(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.server_secret();
     let facts = live.secrets.get(&key)?.certificate.as_ref()?.as_ref().ok()?;

@@ -11,13 +11,14 @@ use crate::{
     world::observed::{Lookup, Proposal},
 };
 
-/// Blocks the plan if it sets a disk amount for backup pods that the API server rejects. Any other rejection is
-/// only a warning, because it must not delay a repair of the members.
+/// Blocks the plan if it changes the backup pods' ephemeral storage and the API server rejects the new amount. Any
+/// other rejection is only a warning, because a CronJob must not delay a repair of the members.
 pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<String>) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for job in changed_cron_jobs(desired, &observed.live) {
         let message = match observed.proposals.get(&scheduled_pod(job).key) {
-            // The dry run uses the default ServiceAccount, which a new namespace gets a moment later.
+            // Ignore a missing ServiceAccount. The dry run uses the default ServiceAccount, which appears a moment
+            // after the namespace is created.
             Some(Proposal::Rejected { message, .. })
                 if !admission_help::is_missing_service_account(message) =>
             {

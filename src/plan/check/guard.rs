@@ -21,7 +21,8 @@ use crate::{
 /// How long a new guard may take to start.
 const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
-/// Returns warnings if the guard is paused, has open circuit breakers, is not Ready or may not list nodes.
+/// Returns warnings if the guard is paused, has open circuit breakers, is not Ready or lacks permission to list
+/// nodes.
 pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     if desired.stack.guard.is_none() || desired.stack.hibernate {
         return Vec::new();
@@ -49,7 +50,8 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
         .collect()
 }
 
-/// Returns true if the plan writes a mandate with `lost-volume`, although `cluster.data_folder` limits that repair.
+/// Returns true if the plan writes a mandate that allows the `lost-volume` repair, and `cluster.data_folder` is set.
+/// That setting limits which empty volumes the guard can repair.
 pub fn approves_limited_repair(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.guard(Kind::ConfigMap);
     let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
@@ -86,8 +88,8 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String>
             "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
             lacks.join(", ")
         )),
-        // Only warn when the repair is first enabled. Otherwise, a user who may not check the guard's permissions
-        // would see this in every plan.
+        // Only warn when the repair is first enabled. Otherwise, a user who is not allowed to check the guard's
+        // permissions would see the warning in every plan.
         ClusterView::Unknown(why) if is_newly_allowed(desired, live) => Some(format!(
             "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
              could not be checked ({why}). {grant}"
@@ -96,7 +98,8 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String>
     }
 }
 
-/// Returns true if the stack file allows a repair that replaces members, and the live mandate does not yet.
+/// Returns true if the stack file allows a repair that replaces members, but the live mandate does not allow that
+/// repair yet.
 fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
     let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
     let before = mandate.map(|config_map| mandated(&config_map.body)).unwrap_or_default();
@@ -108,8 +111,8 @@ fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
         .any(|repair| repair.replaces() && !before.contains(&repair))
 }
 
-/// Warns if the guard's Deployment is unavailable. This covers an unusable mandate, which fails the readiness
-/// probe.
+/// Warns if the guard's Deployment is unavailable. An unusable mandate also causes this warning, because it makes the
+/// readiness probe fail.
 fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
     let key = desired.names.guard(Kind::Deployment);
     let conditions = &live.object(&key)?.body["status"]["conditions"];

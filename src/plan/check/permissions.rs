@@ -6,7 +6,7 @@ use crate::{
     world::observed::Permission,
 };
 
-/// Checks the permissions, counting each once however many objects need it.
+/// Checks the required permissions. A permission that several objects need is counted once.
 pub fn permissions(required: &[Permission]) -> Checked {
     if required.is_empty() {
         return unchecked("rights", NOBODY_ASKED);
@@ -41,9 +41,9 @@ fn describe(missing: &[&Permission]) -> String {
 /// The file of `deploy/` that grants a permission.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Grant {
-    /// Granted by `apply.yaml` or, for an identity that only plans, by the given file.
+    /// Granted by `apply.yaml`. A user who only plans gets the permission from the given file instead.
     Basic(&'static str),
-    /// Granted by an additional file, whether the identity applies or only plans.
+    /// Granted by the given additional file, both for planning and for applying.
     Addition(&'static str),
     NoFile,
 }

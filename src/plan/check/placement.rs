@@ -59,8 +59,8 @@ pub fn room<'a>(
     Err(reasons)
 }
 
-/// Returns the reason that a node accepts none of the stack's pods, regardless of what else runs on it. A node from
-/// a recording has no labels or taints, so we only check that it is Ready and schedulable.
+/// Returns why a node cannot run any of the stack's pods, ignoring the other pods on that node. A node from a
+/// recording has no labels or taints, so we only check that it is Ready and schedulable.
 pub fn rejection_reason(desired: &Desired, node: &Node) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     if !node.ready {
@@ -75,7 +75,7 @@ pub fn rejection_reason(desired: &Desired, node: &Node) -> Option<&'static str> 
     (!matches_node_constraints(spec, node)).then_some("excluded by `placement`")
 }
 
-/// Returns a member's volume if none of the nodes that can reach it accepts the stack's pods.
+/// Returns a member's volume if it is stranded: no node can both reach the volume and run the stack's pods.
 pub fn stranded_volume<'a>(
     desired: &Desired,
     live: &Live,
@@ -88,7 +88,7 @@ pub fn stranded_volume<'a>(
     reached.all(|node| rejection_reason(desired, node).is_some()).then_some(volume)
 }
 
-/// Returns true if a new member would find a volume on a node that does not exist yet.
+/// Returns true if a newly added node would have a volume for a new member. Always true with dynamic provisioning.
 pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
     let is_usable = |volume: &Volume| volume.free && can_bind(desired, volume) && volume.reaches_new_nodes();
     live.volumes
@@ -97,7 +97,7 @@ pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
         .is_none_or(|all| all.iter().any(is_usable))
 }
 
-/// Returns true if none of the volumes was provisioned dynamically, so that no more can be expected.
+/// Returns true if none of the volumes was provisioned dynamically. We then assume that no new volumes will appear.
 pub fn are_statically_provisioned(volumes: &[Volume]) -> bool {
     !volumes.iter().any(|volume| volume.on_demand)
 }

@@ -1,7 +1,7 @@
 //! Checks the additional resources that the members need against the namespace's ResourceQuotas.
 //!
-//! Kubernetes enforces quotas on each pod and PVC separately. The dry run of one pod can pass even though three do
-//! not fit, and the run would then get stuck halfway through adding members or expanding volumes.
+//! Kubernetes enforces quotas on each pod and PVC separately. The dry run of one pod can pass even though three pods
+//! do not fit, and the run would then get stuck halfway through adding members or expanding volumes.
 //!
 //! We take the amounts from the dry-run results, so they include what admission adds, such as LimitRange defaults.
 
@@ -45,8 +45,8 @@ pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)
     Some((Check::new("quota", outcome, format!("{what} {}", names.join(", "))), blocked))
 }
 
-/// Returns the storage changes, by StorageClass, from replacing members whose new PVC has a different class or
-/// size. The old PVC counts as a negative amount.
+/// Returns how storage use changes in each StorageClass when members are replaced. Only includes members whose new
+/// PVC has a different class or size. The old PVC counts as a negative amount.
 fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
     if given.desired.claim.is_none() {
         return Vec::new();
@@ -65,7 +65,7 @@ fn replacement_storage(given: Given<'_>) -> Vec<(Option<String>, Quantity)> {
 
 /// The inputs for computing how much more of each resource the members need.
 struct Demand<'a> {
-    /// The desired number of members. `pods` and `claims` count those that already have a pod or a PVC.
+    /// The desired number of members. `pods` and `claims` count the members that already have a pod or a PVC.
     members: usize,
     pods: usize,
     claims: usize,
@@ -86,7 +86,8 @@ impl<'a> Demand<'a> {
         let Given { desired, observed, roster, .. } = given;
         let members = usize::from(desired.stack.members);
         let has_pod = |known: &&Known<'_>| known.pod.is_some_and(|pod| !pod.terminating);
-        // The dry run used the next pod or PVC to be created or, if there is none, the first member's.
+        // The dry run used the next pod or PVC to be created. If nothing will be created, it used the first member's
+        // pod or PVC.
         let stored = |next: Option<Object>, first: &'a Object| {
             &admitted(observed, &next.as_ref().unwrap_or(first).key).unwrap_or(first).body
         };
@@ -162,7 +163,8 @@ impl<'a> Demand<'a> {
         )
     }
 
-    /// Returns the additional amount needed of the quota resource `name`, or `None` if members do not use it.
+    /// Returns how much more of the quota resource `name` the members need, or `None` if they do not use that
+    /// resource.
     fn needed_amount(&self, name: &str, with_claims: bool) -> Option<Quantity> {
         let count = |number: usize| Quantity::milli(1000) * number;
         let claims = self.members - self.claims.min(self.members);

@@ -1,7 +1,7 @@
 //! Checks that a replaced or restarted member will have a node to run on.
 //!
-//! An autoscaler only adds a node for a pod that is already waiting, so with `placement.autoscaler`
-//! a missing node is only a warning. A new node does not help if it cannot reach the volume.
+//! An autoscaler only adds a node for a pod that is already waiting, so with `placement.autoscaler` a missing node is
+//! only a warning. The plan is still blocked if a new node could not reach the member's volume.
 
 use super::{Checked, nodes_unchecked, passed, placement, unchecked};
 use crate::{
@@ -82,7 +82,7 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> 
     Some(blocked(member, reason, &help, can_follow))
 }
 
-/// Blocks the plan, unless an autoscaler is expected and `new_node_helps`.
+/// Blocks the plan, unless an autoscaler is expected and `new_node_helps` is true.
 fn report_no_node(
     given: Given<'_>,
     subject: &str,

@@ -18,8 +18,8 @@ use crate::{
 };
 
 impl Comparison {
-    /// Blocks a plan that would roll out a disk limit low enough to cause evictions. If the cluster exists and
-    /// its pod template is unchanged, only warns, so that repairs can proceed.
+    /// Blocks a plan that would roll out a disk limit low enough to cause evictions. If the cluster exists and its
+    /// pod template is unchanged, the low limit is only a warning, so that repairs can proceed.
     pub(super) fn check_disk_limit(&mut self, Given { desired, observed, bootstrapped, .. }: Given<'_>) {
         if !desired.stack.storage.is_on_node() {
             return;

@@ -19,7 +19,7 @@ use crate::{
     world::rules::certificates::{Flaw, whole},
 };
 
-/// A certificate's renewal is overdue when less than this many days, and less than a quarter of its lifetime, remain.
+/// Renewal is overdue if a certificate expires within this many days and is in the last quarter of its lifetime.
 const RENEWAL_OVERDUE_DAYS: i64 = 14;
 
 impl Comparison {
@@ -203,7 +203,8 @@ fn missing_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<
     let names = &given.desired.names;
     let members = usize::from(given.desired.stack.members).min(ORDINALS);
     let is_named = |host: &String| {
-        // Allow a wildcard for an adopted cluster, whose members already connect to each other with it.
+        // Allow a wildcard in an adopted cluster, because its members already use the certificate for peer
+        // connections.
         let allows_wildcard = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
         facts.dns_names.contains(host) || (allows_wildcard && facts.is_for(host))
     };

@@ -1,7 +1,7 @@
 //! Explains what to do when the namespace rejects the default memory limit.
 //!
 //! This can surprise users: the limit does not appear in the stack file, and a restored stack gets the current
-//! default even if it used to run with less.
+//! default even if it used to run with a lower limit.
 
 use super::Comparison;
 use crate::{desired::Desired, plan::model::given::Given, value::object::Kind, world::observed::Proposal};

@@ -39,7 +39,7 @@ impl Comparison {
                 ),
                 "set `cluster.version` to the etcd version in that image",
             ),
-            // Otherwise the default version would be treated as the requested one.
+            // Without this check, the plan would assume that the user wants to change to the default version.
             Some(what) if runs.minor != wanted.minor => self.block(
                 Code::UnknownVersion,
                 format!("the members run etcd {runs}, but {what} does not name an etcd version and `cluster.version` is \
@@ -140,8 +140,8 @@ fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_
     })
 }
 
-/// Returns true if a version change would skip its checks and snapshot because no member responds. Rolling back
-/// a change that brought down every member is exempt.
+/// Returns true if a version change would skip its checks and snapshot because no member responds. Returns false if
+/// the plan rolls back the version change that brought every member down.
 fn would_skip_upgrade_checks(Given { desired, observed, roster, bootstrapped, .. }: Given<'_>) -> bool {
     let fails_since = |start| {
         let mut pods = roster.members().filter_map(|member| member.pod);

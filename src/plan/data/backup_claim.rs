@@ -10,9 +10,9 @@ use crate::{
 
 /// Blocks the plan if `backup.claim` names a member's PVC, and reports a backup PVC that does not exist.
 ///
-/// A missing PVC only blocks a new plan that adds or changes `[backup]`. Other plans get a warning, so that repairs
-/// and restores can continue. If the PVC exists, a plan that adds or changes `[backup]` warns that deleting the
-/// namespace also deletes the backups.
+/// A missing PVC only blocks a plan that adds or changes `[backup]` and does not resume a run. Other plans get a
+/// warning, so that repairs and restores can continue. If the PVC exists, a plan that adds or changes `[backup]`
+/// warns that deleting the namespace also deletes the backups.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_claim() else { return };
     let namespace = &desired.names.namespace;

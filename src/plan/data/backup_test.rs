@@ -24,8 +24,8 @@ use crate::{
 /// Returns true if the backup should be tested after this plan, because `[backup]` has changed since the last run or
 /// the last test failed.
 ///
-/// If the last run was interrupted, or destroyed or released the stack, it is treated as having had no `[backup]`. A
-/// plan that destroys or releases the stack never tests the backup.
+/// The last run's `[backup]` is ignored if that run was interrupted or was a `destroy` or `release`. Any `[backup]`
+/// then counts as changed. A plan that destroys or releases the stack never tests the backup.
 pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
@@ -46,7 +46,8 @@ pub fn failure<'a>(
 ) -> Option<&'a FailedTest> {
     let failed = live.failed_backup_test.as_ref()?;
     if failed.why.starts_with(OLDER_IMAGE) {
-        // A streamer of that image may well become Ready, because it knows nothing of `keep_daily`.
+        // A Ready streamer proves nothing here. The streamer does not use `keep_daily`, so it can become Ready even
+        // with the older image.
         let persists = older_image_failure(desired).is_some() && last_backup < Some(failed.at);
         return persists.then_some(failed);
     }
@@ -71,8 +72,8 @@ pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
     )
 }
 
-/// Says that backups fail with an image of an earlier release; `None` if the stack file has no key that such an
-/// image is sure to refuse.
+/// Returns the error message for a `backup.image` from an older release. Returns `None` unless the stack file sets a
+/// key that older images reject: `backup.compress` or `backup.keep_daily`.
 pub fn older_image_failure(desired: &Desired) -> Option<String> {
     let backup = desired.stack.backup.as_ref()?;
     let key = if backup.compress {
@@ -91,11 +92,11 @@ pub fn older_image_failure(desired: &Desired) -> Option<String> {
     ))
 }
 
-/// The failure of a test that was interrupted, or ran out of time.
+/// The error message for a backup test that was interrupted or timed out.
 pub const UNFINISHED: &str = "the test did not finish";
 
-/// Names the NetworkPolicies that may have kept the test's pod from the bucket. `None` if the failure `why` has
-/// another cause, or if no policy restricts the pod's egress.
+/// Returns a hint that lists the NetworkPolicies that might block the test pod's connection to the bucket. Returns
+/// `None` if the error `why` points to another cause, or if no policy restricts the pod's egress.
 pub fn egress_hint(desired: &Desired, pod: &Object, policies: &[Value], why: &str) -> Option<String> {
     let backup = desired.stack.backup.as_ref().filter(|backup| backup.bucket.claim().is_none())?;
     let may_be_blocked =

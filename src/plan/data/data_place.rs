@@ -1,15 +1,15 @@
 //! Checks that the stack file still points to the location of the members' data.
 //!
 //! The location cannot change once the members have data. If the stack file pointed elsewhere, the data would appear
-//! to be lost, and advice based on that would be harmful. So the plan reports the changed key and draws no
-//! conclusions about the data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and the
-//! bootstrap list.
+//! to be lost, and the advice for recovering lost data would be harmful. So the plan reports the changed key and
+//! draws no conclusions about the data. Without a journal, `compare` and `destroy` fall back on the StatefulSet and
+//! the bootstrap list.
 //!
 //! `own_folder` is the value of `cluster.data_folder`: a directory with one subdirectory per member, named after the
 //! member's pod.
 //!
 //! For example, the journal records that the members keep their data on volumes, and someone changes `storage.kind`
-//! so that they would keep it in their pods. The plan is blocked, and says to set the key back to `"volume"`.
+//! to keep the data in the pods instead. The plan is blocked, and says to set the key back to `"volume"`.
 
 use super::folders::has_unrecorded_cluster;
 use crate::{

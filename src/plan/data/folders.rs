@@ -13,8 +13,8 @@ use crate::{
     world::observed::{Claim, Journal, Live, Lookup, VolumeRecord},
 };
 
-/// Returns `live` with the journal and the volume record (an annotation on the PVCs) updated as the next run would
-/// store them.
+/// Returns `live` with a corrected journal and volume record (an annotation on the PVCs). The next run would store
+/// the same corrections.
 ///
 /// The updated journal describes the cluster in the data directory that the bootstrap ConfigMap names. A deleted
 /// journal is rebuilt from the volume record.
@@ -60,8 +60,8 @@ pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, Str
     unreadable.map_or(Ok(record), Err)
 }
 
-/// Returns true if the members were switched away from the data directory that last served clients, and no run made
-/// that switch.
+/// Returns true if something other than a run switched the members away from the data directory that last served
+/// clients.
 pub(super) fn is_unapproved(desired: &Desired, live: &Live) -> bool {
     let can_switch_back = live
         .journal
@@ -76,8 +76,8 @@ pub(super) fn may_be_outdated(desired: &Desired, live: &Live) -> bool {
         .is_ok_and(|record| record.served.other_than(&data_folder(desired, live)).next().is_some())
 }
 
-/// Returns true if a bootstrap has started on the first member's PVC, which may therefore hold data even if no
-/// cluster ID was recorded. If the bootstrap has not recorded a PVC's UID yet, the current PVC is assumed to match.
+/// Returns true if a bootstrap has started on the first member's PVC. That PVC might hold data even if no cluster ID
+/// was recorded. If the bootstrap has not recorded a PVC's UID yet, the current PVC is assumed to match.
 pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
     founding

@@ -1,8 +1,8 @@
 //! Plans restoring individual keys into a running cluster, and checks that doing so is safe.
 //!
 //! To *put back* keys is to write their old values with ordinary etcd requests. This is how `--restore` works with
-//! `--prefix`, and in clusters without volumes. The *origin* is the snapshot or revision that has the old values.
-//! They are compared with the cluster at revision `planned_at`, and any key that changes after that revision is
+//! `--prefix`, and in clusters without volumes. The *origin* is the snapshot or revision that has the old values. The
+//! old values are compared with the cluster at revision `planned_at`, and any key that changes after that revision is
 //! skipped.
 //!
 //! For example, `/app/a` was deleted at revision 110, `/app/b` was changed at 115, and the cluster is at 120.
@@ -46,8 +46,8 @@ pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
         && means_keys(&desired.names, intent.prefix.as_ref())
 }
 
-/// Returns the key restore requested by the command line or by an unfinished run, and whether that run has already
-/// written the keys. Repeating the unfinished run's command keeps its `planned_at`.
+/// Returns the key restore that the command line or an unfinished run requests. The boolean is true if the unfinished
+/// run has already written the keys. If the user repeats that run's command, the run's `planned_at` is kept.
 fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
     let unfinished = run.and_then(|run| run.put_back.clone());
@@ -262,7 +262,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
             help,
         ));
     }
-    // A move creates the client Service early, and a plan restores keys as soon as that Service exists.
+    // A plan restores keys as soon as the client Service exists. But a move creates that Service before the cluster.
     if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
         let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
         return Some(cannot_restore(

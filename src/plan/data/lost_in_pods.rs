@@ -4,9 +4,9 @@
 //! being asked. Once too few voters have data to form a quorum, the cluster can only be rebuilt from a surviving
 //! member's snapshot or from a backup.
 //!
-//! For example, if one of three members loses its pod, the next plan replaces that member. If two lose their pods
-//! at once, the plan is blocked, and advises `--recover`, which saves the data of the third and starts a new
-//! cluster with its keys.
+//! For example, if one of three members loses its pod, the next plan replaces that member. If two lose their pods at
+//! once, the plan is blocked, and advises `--recover`, which saves the third member's data and starts a new cluster
+//! from that data.
 
 use crate::{
     plan::{
@@ -39,7 +39,8 @@ pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (
     })
 }
 
-/// When a plan creates a cluster without volumes, warns how many lost pods it takes to lose all data.
+/// If the plan creates a cluster without volumes, returns a warning that says how many pods must be lost for all data
+/// to be lost.
 pub fn warning(given: Given<'_>) -> Option<String> {
     let members = usize::from(given.desired.stack.members);
     let fatal_losses = members - quorum(members) + 1;
@@ -53,7 +54,7 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     })
 }
 
-/// Blocks deleting the pods while an unresponsive member's pod may hold the newest data. Returns `None` if a quorum
+/// Blocks the deletion of the pods if an unresponsive member might have the newest data. Returns `None` if a quorum
 /// of voters responds, because one of them has every acknowledged write.
 pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     let responding_voters =

@@ -11,8 +11,8 @@ use crate::{
     world::observed::{Intended, Journal, Live},
 };
 
-/// Returns the `--restore` argument naming the snapshot whose keys may be missing. Returns `None` once the client
-/// Service exists.
+/// If a snapshot's keys might still be missing, returns the `--restore` argument for that snapshot. Returns `None`
+/// once the client Service exists.
 pub fn origin(desired: &Desired, live: &Live) -> Option<String> {
     if live.object(&desired.names.client_service()).is_some() {
         return None;

@@ -10,9 +10,9 @@
 //! Until then, the fence can be lifted. The *copy* is the source's data, restored on the first member's volume. The
 //! journal records the move's *phase*: `Open`, `Fenced`, `Stopping` or `Stopped`.
 //!
-//! For example, a run is killed in the phase `Fenced`, while it copies. The next `apply` fences, copies and waits
-//! for the stop again, and `apply --abandon` lifts the fence. In the phase `Stopped`, `--abandon` is refused, and
-//! the help says how to finish or go back.
+//! For example, a run is killed while copying data, in the phase `Fenced`. The next `apply` fences the source again,
+//! copies the data, and waits for the source to stop. Alternatively, `apply --abandon` lifts the fence. In the phase
+//! `Stopped`, `--abandon` is refused, and the help says how to finish the move or return to the source.
 
 use super::{
     folders,
@@ -191,7 +191,8 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
     if unfinished.stage == Stage::Serves {
         return Ok(());
     }
-    // Only the run that recorded the source as stopped may continue without trying to connect to it.
+    // We need the source's address to check that the source is down. The only exception is resuming the run that has
+    // already recorded the source as stopped.
     if live.source == Some(Err(UNNAMED.to_owned()))
         && (phase == Phase::Stopping || !has_unfinished_move_run(live))
     {
@@ -219,8 +220,9 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
         .map_or(Ok(()), |demands| require_compatible_data(desired, demands))
 }
 
-/// Warns if the plan starts members on data copied by an earlier move whose run is no longer in the journal, and the
-/// source does not respond. The source may have accepted writes since it was copied, and we cannot check.
+/// Warns if the plan starts members on copied data that could be stale. This applies if the journal no longer has the
+/// run that copied the data, and the source does not respond. We then cannot check whether the source has accepted
+/// writes since the copy.
 pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let unfinished = Unfinished::of(desired, observed)?;
     if has_unfinished_move_run(&observed.live) {
@@ -238,8 +240,9 @@ pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intende
     })
 }
 
-/// Returns the remaining parts of the move that must finish before any member starts, or nothing if the plan is not a
-/// move. A resumed move fences and copies the source again, unless the user has already been asked to stop it.
+/// Returns the parts of the move that must still run before any member starts. The list is empty if the plan is not a
+/// move. A resumed move fences and copies the source again, unless the user has already been asked to stop the
+/// source.
 pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
     match intended.move_source_id().map(|_| recorded_phase(&observed.live)) {
         Some(Phase::Fenced) if has_unfinished_move_run(&observed.live) => {
@@ -273,9 +276,9 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     .costing((part == MovePart::Fence).then(|| Cost::Downtime { member: "the source".to_owned() }))
 }
 
-/// Returns warnings that identify the source, say what its clients need, and list how the stack differs from it. If
-/// the source is stopping or stopped and does not respond, only warns that it cannot be compared with the copied
-/// data.
+/// Returns the warnings for a move: which cluster is the source, what its clients need, and how the stack differs
+/// from the source. A source that is stopping or stopped might not respond. The only warning is then that the source
+/// cannot be compared with the copied data.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) =
         (recorded_phase(&observed.live), &observed.live.source)

@@ -13,8 +13,8 @@
 //! that starts members on either of them then needs `--allow-rollback`.
 //!
 //! For example, the journal says `data-7`, and the ConfigMap says `data`. If the journal has an unfinished
-//! `--restore previous`, that run has changed the ConfigMap. If it has none, someone else has, and `data-7` may have
-//! writes that `data` lacks.
+//! `--restore previous`, that run has changed the ConfigMap. Otherwise someone else changed the ConfigMap, and
+//! `data-7` may have writes that `data` lacks.
 
 use crate::{
     desired::{Names, VOLUME_RECORD, restored_folder},
@@ -128,9 +128,9 @@ impl<'a> PvcAnnotations<'a> {
     }
 }
 
-/// Returns true if the PVCs were annotated with a new cluster ID after the volume record was written, as happens in a
-/// restore by an older release. Returns false if the record has no cluster or move, since it could then be the newer
-/// one.
+/// Returns true if the PVCs were annotated with a new cluster ID after the volume record was written. This happens
+/// when an older release restores the stack. Returns false if the record has neither a cluster nor a move, because
+/// such a record could be newer than the annotations.
 fn is_record_outdated(record: &VolumeRecord, annotations: &PvcAnnotations<'_>) -> bool {
     let is_comparable = has_cluster(&record.journal) || record.journal.moving.is_some();
     is_comparable && annotations.cluster_id.is_some_and(|id| !record.journal.knows_cluster(id))
@@ -161,7 +161,8 @@ fn compare_freshness(
     if record.predates_cluster_of(journal) {
         return Freshness::JournalIsNewer;
     }
-    // A journal that names no data directory predates every restore, even if the annotations now name a restored one.
+    // A journal that names no data directory predates every restore, even if the annotations now name a restored
+    // directory.
     let has_dormant_cluster = journal.cluster_id.is_some_and(|id| record.journal.is_dormant(id));
     let recorded_folder = annotations.active_folder(&record.journal);
     if annotations.active_folder(journal) == recorded_folder && !has_dormant_cluster {
@@ -193,8 +194,9 @@ fn accept_inherited_folder(names: &Names, journal: &mut Journal) {
     }
 }
 
-/// Adds the ConfigMap's directory to the journal, with unknown contents, if the cluster is known to be in another
-/// directory. That happens if a ConfigMap outlives both the journal and the record of a restore.
+/// Handles a ConfigMap that names a directory that the journal does not know. If the cluster is known to be in
+/// another directory, adds `folder` to the journal with unknown contents. This happens if both the journal and the
+/// record of a restore are lost, but the ConfigMap remains.
 fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &PvcAnnotations<'_>) {
     let active = annotations.active_folder(journal).to_owned();
     // If there was never a restore, the directories can only differ because `inherited.data_dir` has changed.
@@ -215,7 +217,8 @@ fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &PvcAnno
     journal.set_aside.insert(folder.to_owned(), DormantCluster::default());
 }
 
-/// Makes the cluster in the ConfigMap's directory the current one, because that is the data that members start on.
+/// Makes the cluster in the ConfigMap's directory the journal's current cluster, because that is the data that
+/// members start on.
 fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder: &str) {
     let Some(target) = journal.set_aside.get(folder) else { return };
     let is_switched_by_run = target.is_new || is_returning_to(journal, folder);

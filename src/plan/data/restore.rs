@@ -67,7 +67,8 @@ pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
 pub use version::{changes_version, old_version};
 use version::{check_restore_version, version_for_data};
 
-/// Marks a volume in `Intended::read` that has the data of another cluster. No real database has revision 0.
+/// The revision that `Intended::read` stores for a volume with another cluster's data. No real database has revision
+/// 0.
 const FOREIGN_DATA_REVISION: Option<i64> = Some(0);
 
 /// Stores the requested restore in `intended`, and returns any problems that block it. If the restore is pending,
@@ -112,7 +113,8 @@ fn requested_restore(
     let mut blocked = Vec::new();
     let source = match &intent.restore {
         None | Some(Restore::Revision(_)) => {
-            // Until a member has started on the snapshot, check it again, because the stack file may have changed.
+            // The stack file might have changed, so recheck the snapshot's compatibility until a member has started
+            // on its data.
             let needs_recheck = |run: &&Run| {
                 pending(desired, live, &run.intended).is_some()
                     || live.journal.found().is_some_and(|journal| journal.cluster_id.is_none())
@@ -135,8 +137,9 @@ fn requested_restore(
         }
         Some(Restore::Survivors) => Source::Survivors,
         Some(Restore::Moved) => return (restore_for_move_in(live, begun), blocked),
-        // Resume an interrupted `--restore previous`. If it has already switched directories, "previous" now means
-        // the directory that it switched away from, so treating this as a new request would undo it.
+        // Resume an interrupted `--restore previous`. If that run has already switched directories, "previous" now
+        // means the directory that the run left. Treating the command as a new request would therefore undo the
+        // switch.
         Some(Restore::Previous) if is_returning => return (begun, blocked),
         Some(Restore::Previous) => match previous::folder(desired, live, roster) {
             Ok(folder) => Source::Folder(folder),
@@ -159,8 +162,9 @@ fn requested_restore(
     (Some(restored), blocked)
 }
 
-/// Returns the restore for `--move-in`. It resumes the unfinished move if there is one. Otherwise its source is the
-/// fenced cluster or, failing that, the cluster at `ETCDCTL_ENDPOINTS`. Returns `None` if no source is known.
+/// Returns the restore for `--move-in`, reusing an unfinished move if there is one. A new move copies from the
+/// cluster that is already fenced, or else from the cluster at `ETCDCTL_ENDPOINTS`. Returns `None` if no source is
+/// known.
 fn restore_for_move_in(live: &Live, begun: Option<Restored>) -> Option<Restored> {
     begun.filter(|begun| matches!(begun.source, Source::Cluster(_))).or_else(|| {
         let moving = live.journal.found().and_then(|journal| journal.moving.as_ref());
@@ -354,7 +358,7 @@ fn check_conflicting_flags(intent: &Intent) -> Option<Blocked> {
 /// Returns the problems that prevent the restore from starting. Most would otherwise appear only after the members
 /// had stopped.
 ///
-/// `recreate` is true if the StatefulSet has to be recreated, which only a recovery may do.
+/// `recreate` is true if the StatefulSet has to be recreated, which is only allowed in a recovery.
 pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
@@ -408,11 +412,11 @@ fn check_nodes_ready(roster: &Roster<'_>) -> Option<Blocked> {
     Some(cannot_restore(format!("{name} cannot be stopped, because {node} does not answer"), help))
 }
 
-/// Blocks a restore that would wait for an unscheduled pod. Members start in order, so a member whose volume no node
-/// can reach holds up all later members.
+/// Blocks a restore that would wait for an unscheduled pod. Members start in order. If no node can reach one member's
+/// volume, none of the later members can start.
 ///
-/// The first member is always checked. With a quorum, so is every other member but the last. Without a quorum, even
-/// one running member is an improvement.
+/// If the cluster has a quorum, checks all members except the last, and always the first. Without a quorum, checks
+/// only the first member, because even one running member is an improvement.
 fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, roster, .. } = given;
     let needed = if roster.has_quorum() { usize::from(desired.stack.members).max(2) - 1 } else { 1 };

@@ -12,7 +12,8 @@ use crate::{
     world::{observed::Intended, recording::Recording},
 };
 
-/// The last step of a run that was approved as `aaaa`, and a cluster whose journal has that run, unfinished.
+/// Simulates an interrupted run with the digest `aaaa`. Returns a plan with only the run's last step, and live state
+/// whose journal records the unfinished run.
 fn interrupted() -> (Plan, Live) {
     let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).expect("a saved plan");
     let plan = Plan {

@@ -1,6 +1,7 @@
-//! Works out where `network.allow_clients` lets `probe --from` run.
+//! Works out which namespaces and pod labels `probe --from` can use, given `network.allow_clients`.
 //!
-//! The `probe` command uses the same rule as the messages that suggest it, so it never refuses a suggested probe.
+//! The `probe` command and the messages that suggest a probe share these rules, so a suggested probe is never
+//! refused.
 //!
 //! For example, `allow_clients` admits only pods in `shop` that have the label `app=web`. If an application has its
 //! Secret there, the advised command has `--from shop --label app=web`. If not, no probe is advised.
@@ -21,7 +22,7 @@ pub fn is_left_out(desired: &Desired, client: Client<'_>) -> bool {
     keep_out(&own, desired.names.ports.client, client)
 }
 
-/// Returns true if the stack's NetworkPolicy would block the probe's pod, so that its failure would say nothing
+/// Returns true if the stack's NetworkPolicy would block the probe's pod. The probe's failure would then say nothing
 /// about applications. `namespace_labels` is `None` if the namespace was not read.
 pub fn is_refused(desired: &Desired, sender: &Sender<'_>, namespace_labels: Option<&Value>) -> bool {
     let any_pod = Client { namespace: sender.namespace, namespace_labels, labels: None };
@@ -31,9 +32,9 @@ pub fn is_refused(desired: &Desired, sender: &Sender<'_>, namespace_labels: Opti
         && !fails_like_the_application
 }
 
-/// Returns the command that probes as the first application, or else from the stack's namespace. A stack without
-/// TLS needs no Secret, so any namespace that `allow_clients` names will do too. Returns `None` if all of these
-/// might be refused.
+/// Returns the first `probe` command that is sure not to be refused, or `None`. Tries each application's identity,
+/// and then the stack's own namespace. Without TLS, a probe needs no Secret, so this also tries the namespaces in
+/// `allow_clients`.
 pub fn command(desired: &Desired) -> Option<String> {
     let mut namespaces = vec![desired.names.namespace.as_str()];
     if !desired.uses_tls() {
@@ -50,8 +51,8 @@ pub fn command(desired: &Desired) -> Option<String> {
     })
 }
 
-/// Returns the command that probes as this user. Returns `None` if the user has no application Secret, or the probe
-/// might be refused.
+/// Returns the command that probes with this user's identity. Returns `None` if the user has no application Secret,
+/// or the probe might be refused.
 pub fn command_for(desired: &Desired, name: &str) -> Option<String> {
     let user = desired.stack.tls.users.iter().find(|user| user.name == name)?;
     let namespace = user.mounted.as_ref()?.namespace.as_deref()?;
@@ -62,7 +63,7 @@ pub fn command_for(desired: &Desired, name: &str) -> Option<String> {
 fn with_admitted_labels(desired: &Desired, &Sender { namespace, user, .. }: &Sender<'_>) -> Option<String> {
     let admitted_labels = allowed_clients(desired)
         .filter_map(|peer| serde_json::from_value(peer["podSelector"]["matchLabels"].clone()).ok());
-    // The namespace has not been read, so the command must work with and without the labels that selectors ask for.
+    // The namespace's labels are unknown, so the command must work whether or not they match the policy's selectors.
     let only_name = json!({ NAMESPACE_NAME: namespace });
     let sender = [BTreeMap::new()]
         .into_iter()

@@ -61,7 +61,7 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
 }
 
 /// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
-/// Returns `None` if the stack does not use TLS, or if the user supplies its CA and it cannot be compared.
+/// Returns `None` if the stack does not use TLS, or if the stack has a user-supplied CA that we cannot compare.
 fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
     let authority = certificate_in(live, &desired.names.client_authority());
     let signer =
@@ -83,7 +83,7 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
 }
 
 /// Warns if the Service is for clients outside Kubernetes, but the member list would only have names that resolve
-/// inside. Some clients take their endpoints from that list.
+/// inside Kubernetes. Some clients take their endpoints from that list.
 fn internal_addresses_warning(desired: &Desired) -> Option<String> {
     let service = &desired.stack.service;
     (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {

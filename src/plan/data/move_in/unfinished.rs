@@ -42,7 +42,7 @@ pub struct Unfinished<'a> {
 pub enum Stage {
     /// The source has all data, and no member may start.
     BeforeTheStop,
-    /// The source has stopped. No member has been started on the copy, so it has accepted no write.
+    /// The source has stopped. No member has been started on the copy, so the copy has no new writes.
     Stopped,
     /// A member could have started on the copy, so the copy may have writes that the source lacks.
     MayServe,
@@ -123,7 +123,7 @@ impl<'a> Unfinished<'a> {
     pub fn is_copy_dispensable(self) -> bool {
         match self.stage {
             Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(CopyWrites::None) => true,
-            // The PVC may have been recreated and bound to the same volume.
+            // If a PVC exists, the data might have survived: a recreated PVC can bind to the same volume.
             Stage::CopyLost(CopyWrites::Possible) => self.claims.is_empty(),
             Stage::MayServe | Stage::Serves => false,
         }
