@@ -1,5 +1,5 @@
-//! Decides what the guard does next. The guard only makes a repair that the stack file lists and whose fault is
-//! proven, and it always does so through an ordinary plan.
+//! Decides what the guard does next. The guard only makes a repair if the stack file lists the repair and the fault is
+//! proven. Every repair runs as an ordinary plan.
 //!
 //! ```text
 //! standing   decides whether the guard may act at all; a user's run takes priority
@@ -18,11 +18,10 @@
 //! - A plan's *scope* is the set of repairs that it is limited to.
 //! - `begun` always holds the repairs of the journal's unfinished run.
 //!
-//! For example, a stack of three members allows `lost-node`, and `guard.wait` is five minutes. At 10:00 the guard
-//! sees that the node with the volume of `orders-2` was deleted. The decision has a notice and no task, and
-//! schedules another check for 10:05. If the fault persists, the other two members are healthy and no limit is
-//! reached, the guard then plans as for `apply --replace orders-2`. That plan becomes the task if it passes
-//! vetting.
+//! For example, a stack of three members allows `lost-node`, and `guard.wait` is five minutes. At 10:00 the guard sees
+//! that the node with the volume of `orders-2` was deleted. The decision has a notice and no task, and schedules
+//! another check for 10:05. If the fault persists, the other two members are healthy and no limit is reached, the guard
+//! then plans the equivalent of `apply --replace orders-2`. That plan becomes the task if it passes vetting.
 //!
 //! [`decide`] is called for every observation, and again once the guard holds the lock.
 
@@ -67,7 +66,7 @@ pub struct Decision {
     /// Why the guard is inactive, or `None` if it is active. An inactive guard has no task, except that it can
     /// still renew certificates while the members are `Unreachable`.
     pub inactive: Option<Inactive>,
-    /// The repairs that are proven to be needed or unfinished, whether or not they are allowed.
+    /// The repairs whose faults are proven, and the unfinished repairs. Includes repairs that are not allowed.
     pub needed: BTreeSet<Repair>,
     /// The notices to publish as Events.
     pub notices: BTreeSet<Notice>,
@@ -150,7 +149,8 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
 }
 
 impl Decision {
-    /// Returns true if `time` has been reached. Otherwise, moves `again_at` to no later than `time`.
+    /// Returns true if `time` has been reached. Otherwise, makes sure that the guard looks again by `time`, by updating
+    /// `again_at`.
     fn is_due(&mut self, time: Timestamp, now: Timestamp) -> bool {
         if time > now {
             self.again_at = Some(self.again_at.map_or(time, |earliest| earliest.min(time)));
@@ -178,7 +178,7 @@ impl Decision {
     /// Returns the needs that are due: the stack file names their repair, they have no obstacle, their wait is
     /// over, and the limits allow them. A repair is made for all of its subjects, or for none.
     ///
-    /// Unfinished repairs that may not resume are removed from `begun`.
+    /// Unfinished repairs that are not allowed to resume are removed from `begun`.
     fn due_needs<'a>(
         &mut self,
         context: GuardContext<'_>,
@@ -240,9 +240,9 @@ impl Decision {
         }
     }
 
-    /// Plans one run for `needs` and the unfinished repairs in `begun`, and adds the needs to the plan's counters
-    /// for the limits. Returns `None`, and adds a notice, if vetting objects: for example because the plan is
-    /// blocked, or has a step that a guard may not take.
+    /// Plans one run for `needs` and the unfinished repairs in `begun`. The plan counts the needs against the guard's
+    /// limits. If vetting rejects the plan, adds a notice and returns `None`. For example, the plan could be blocked,
+    /// or have a step that is forbidden to the guard.
     fn plan_repair(
         &mut self,
         context: GuardContext<'_>,
@@ -275,7 +275,8 @@ impl Decision {
 }
 
 /// Translates needs into a request to the planner: the scope that the plan is limited to, and the flags that a user
-/// would type. If a need only asks for a new pod, the scope is reduced to that, and no member is replaced.
+/// would type. If a need only asks for a new pod, the scope is reduced to recreating that pod, and no member is
+/// replaced.
 fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -> (Scope, Intent) {
     let GuardContext { desired, roster, .. } = context;
     let mut scope = Scope { repairs: begun, recreate: needs.iter().find_map(|need| need.recreate) };
@@ -286,7 +287,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
     if scope.recreate.is_some() {
         scope.repairs.retain(|repair, _| *repair == Repair::LostVolume);
     }
-    // Scaling down deletes the data of members without PVCs. They must be repaired in the same run, because no
+    // Scaling down deletes the data of members without PVCs. Those members must be repaired in the same run, because no
     // member can join while another is down.
     if scope.any(Repair::scales) && context.lists_repair(Repair::LostPod) && proofs::has_lost_pods(context) {
         scope.repairs.entry(Repair::LostPod).or_insert_with(|| {

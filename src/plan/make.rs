@@ -139,7 +139,7 @@ fn plan_for_intent(
     if intent.skip_snapshot {
         return plan_with(Snapshot::Skipped);
     }
-    // An interrupted run's snapshot only covers that run's remaining steps. A plan that does more needs a new
+    // An interrupted run's snapshot only covers that run's remaining steps. A plan with additional steps needs a new
     // snapshot.
     if let Some(run) = snapshot::saved_by(live, intent, now)
         && !restore::saves_again(desired, live)

@@ -1,4 +1,4 @@
-//! Checks that a plan does not start members on older data than clients last used.
+//! Checks that a plan does not start members on data that is older than the data clients last used.
 //!
 //! This applies to every plan that starts a cluster on existing data, regardless of flags. If writes may be missing,
 //! the plan describes them, explains how to return to the newer data, and needs `--allow-rollback`.
@@ -180,7 +180,8 @@ fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str
     Some(descriptions.reduce(|joined, next| format!("{joined}, or {next}"))? + doubt)
 }
 
-/// Describes a data directory by its cluster ID or, failing that, by the snapshot that was restored into it.
+/// Describes a data directory by its cluster ID. If the ID is unknown, names the snapshot that was restored into the
+/// directory.
 fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &str) -> String {
     let (founding, cluster) = match journal.set_aside.get(folder) {
         Some(dormant) => (&dormant.founding, dormant.cluster_id),
@@ -196,8 +197,9 @@ fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &s
     format!("{what} in the folder {}", backquoted(folder))
 }
 
-/// Adds a warning and requires `--allow-rollback` if the plan would serve data that may lack recent writes: an older
-/// data directory, moved data that could not be compared with its source, or partly restored keys.
+/// Adds a warning and requires `--allow-rollback` if the members would serve data that could lack recent writes. There
+/// are three cases: the data directory is outdated, `--move-in` could not compare its copy with the source, or only
+/// some keys were restored.
 ///
 /// A pending restore never starts members on the current directory, so it only gets a warning about the newer data.
 pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
@@ -230,8 +232,8 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     }
 }
 
-/// Whether clients can reach the data after this step. With volumes, that is any step that starts members. Without
-/// volumes, it is the step that creates the client Service, because the keys are put back before that.
+/// Returns true if this step lets clients reach the data. With volumes, any step that starts members does so. Without
+/// volumes, the keys are restored first, and clients get access when the client Service is created.
 fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
     let names = &desired.names;
     step.actions.iter().any(|action| match action {

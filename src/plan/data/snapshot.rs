@@ -1,8 +1,8 @@
 //! Decides whether a plan must save a snapshot before it deletes members or data, or can reuse an earlier one.
 //!
 //! For example, a scale-down from 5 to 3 members saves a snapshot, removes one member, and is interrupted. An hour
-//! later, on the same machine, the rest of the run needs no new snapshot. Two days later, or on a machine that
-//! lacks the file, it does.
+//! later, on the same machine, the rest of the run needs no new snapshot. Two days later, or on a machine that lacks
+//! the file, the run saves a new snapshot.
 
 use jiff::{SignedDuration, Timestamp};
 
@@ -41,8 +41,8 @@ impl Snapshot {
 /// machine can access it. Returns `None` if the run is being abandoned.
 pub fn saved_by<'a>(live: &'a Live, intent: &Intent, now: Timestamp) -> Option<&'a Run> {
     let run = intent.unfinished_run(live)?;
-    // An upgrade across several minor versions saves a snapshot before each, so the saved snapshot may belong to an
-    // earlier stage of the upgrade.
+    // An upgrade across several minor versions saves one snapshot per version. The saved snapshot could belong to an
+    // earlier stage of the upgrade, so it is not reused.
     let snapshot_hashes = action_hashes(&[Step::snapshot()]);
     if run.actions.iter().filter(|hash| snapshot_hashes.contains(hash)).count() > 1 {
         return None;

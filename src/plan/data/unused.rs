@@ -5,8 +5,8 @@
 
 use crate::world::roster::Known;
 
-/// Returns true if the member's PVC has never held etcd data and is not being deleted, so the member can join with
-/// it.
+/// Returns true if the member can join with its existing PVC: the PVC has never held etcd data and is not being
+/// deleted.
 pub fn is_unused(member: &Known<'_>) -> bool {
     member.listed.is_none()
         && member.record.is_none()

@@ -35,8 +35,8 @@ pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
 
 /// Returns the newest backup of the members' cluster, or `None` if no cluster is recorded or it has no backup.
 ///
-/// If the cluster's history has diverged, the members may be on any branch. This then picks the branch whose newest
-/// backup has the lowest revision.
+/// If the cluster's history has diverged, the members could be on any branch. We then take the newest backup of each
+/// branch, and return the backup with the lowest revision.
 pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     judge(desired, live)
         .of_cluster(recorded_cluster_id(desired, live)?)
@@ -74,8 +74,8 @@ pub fn help(desired: &Desired, live: &Live) -> Option<String> {
 
 /// The backups that may have writes which the members lack.
 ///
-/// Without a quorum, backups of the members' own history are not compared by revision here. A volume may have newer
-/// data than any responding member, so that comparison waits until a run has read the volumes.
+/// Without a quorum, a backup of the members' own history is not included just for having a higher revision. A volume
+/// could have newer data than any responding member, so revisions are compared once a run has read the volumes.
 pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
     let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
     let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
@@ -83,8 +83,8 @@ pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec
     judge(desired, &observed.live).beyond(cluster, revision).into_iter().cloned().collect()
 }
 
-/// Returns the path of the snapshot or point in time that replaces all of the cluster's data, whether it is restored
-/// onto volumes or key by key. Returns `None` for all other plans, including those with `--prefix`.
+/// Returns the path of the snapshot or point in time that replaces all of the cluster's data. The data can be restored
+/// onto volumes or key by key. Returns `None` for all other plans, including plans with `--prefix`.
 pub fn source(intended: &Intended) -> Option<&str> {
     let keys = intended.put_back.as_ref().filter(|keys| keys.prefix.0.is_empty()).map(|keys| &keys.origin);
     match (intended.restore.as_ref().map(|restored| &restored.source), keys) {
@@ -125,8 +125,8 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
 
 /// Builds the pod that restores the backup at `source`, or the members' own data if `source` is `None`.
 ///
-/// The pod bumps the revision past that of every backup, so that no revision that clients have seen is reused.
-/// Counting the earlier restores in the journal is not enough, because the journal may have been recreated.
+/// The pod raises the revision above every backup's revision, so that etcd never reuses a revision that clients have
+/// seen. Counting the earlier restores in the journal is not enough, because the journal may have been recreated.
 pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
     let judge = judge(desired, live);
     let from = source.map_or_else(|| of_members(desired, live), |path| Some(judge.locate(path)?.1));
@@ -135,9 +135,8 @@ pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Obje
     restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
 }
 
-/// Returns how many steps must finish before the cluster serves the data that the user chose to restore. The run
-/// records the choice at that point. Returns `None` if the plan makes no such choice, or destroys or releases the
-/// stack.
+/// Returns the number of steps after which the cluster serves the restored data. At that point, the run records which
+/// data the user chose. Returns `None` if the plan chooses no data, or if it destroys or releases the stack.
 pub fn chosen_after(plan: &Plan, names: &Names) -> Option<usize> {
     let serves = |action: &Action| match action {
         Action::Apply { object, expects: Expects::Absent, .. } => object.key == names.client_service(),

@@ -84,8 +84,8 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     } else if deletions.snapshot {
         deletions.disconnect = clients::disconnect(desired, observed, &deletions);
     }
-    // If there is no journal, the run creates one. It must be deleted too, or later plans would report the
-    // deleted data as missing.
+    // If there is no journal, the run creates a new journal. The run must delete that journal too, or later plans would
+    // report the deleted data as missing.
     let records = live.has_records() || !deletions.claims.is_empty() || plan.recorded.is_some();
     deletions.records =
         records && deletions.namespace.is_none() && kept_pvcs(live, &deletions).next().is_none();
@@ -98,8 +98,9 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     plan.voters.after = 0;
 }
 
-/// Blocks the plan if the stack file's storage settings do not match the StatefulSet, because the data would
-/// appear to be deleted already. This can happen if the journal is gone or an adoption is unfinished.
+/// Blocks the plan if the stack file's storage settings do not match the StatefulSet. The plan would look for the data
+/// in the wrong place, and conclude that it is already deleted. A mismatch can occur if the journal is gone or an
+/// adoption is unfinished.
 fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     let names = &desired.names;
     let set = observed.live.object(&names.stateful_set())?;
@@ -118,8 +119,8 @@ fn storage_mismatch(desired: &Desired, observed: &Observed) -> Option<Blocked> {
     ))
 }
 
-/// Blocks the plan if garbage collection would delete objects outside the stack, because a stack object owns
-/// them.
+/// Blocks the plan if a deleted object owns objects outside the stack. Garbage collection would delete those objects
+/// too.
 fn block_cascading_deletes(plan: &mut Plan, live: &Live) {
     let owned: Vec<&str> = live.neighbours.owned.iter().map(String::as_str).collect();
     if !owned.is_empty() {
@@ -146,8 +147,8 @@ fn pods_to_stop(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<us
     pods.filter_map(|pod| desired.names.ordinal_named(&pod.name)).collect()
 }
 
-/// Resolves the names given with `--delete` to their current UIDs, and adds them to those of an interrupted
-/// destroy.
+/// Resolves the names given with `--delete` to their current UIDs. The result also includes the objects that an
+/// interrupted destroy was asked to delete.
 fn resolve_delete_requests(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> Intended {
     let begun = intent.unfinished_run(live).filter(|run| run.intended.end == Some(Ending::Destroy));
     let mut delete = begun.map(|run| run.intended.delete.clone()).unwrap_or_default();
@@ -220,8 +221,8 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
     deletions
 }
 
-/// Selects the PVCs to delete, each with the reason: those named with `--delete`, and those with this
-/// cluster's data if `storage.on_destroy` is `delete`.
+/// Selects the PVCs to delete, each with its reason. A PVC is deleted if `--delete` names it. If `storage.on_destroy`
+/// is `delete`, every PVC with this cluster's data is deleted too.
 fn pvcs_to_delete(plan: &Plan, desired: &Desired, live: &Live) -> Vec<(Target, &'static str)> {
     let deletes_by_default = desired.destroys_claims();
     let claims = live.claims.found().into_iter().flatten();
@@ -304,7 +305,7 @@ fn warn_of_what_stays(
     }
     let unrecorded = roster.members().filter(|known| known.has_started() && known.record.is_none());
     let unrecorded: Vec<&str> = unrecorded.map(|known| known.name.as_str()).collect();
-    // The run records healthy voters before they stop.
+    // Healthy voters need no warning, because the run records them in the journal before stopping them.
     let is_healthy = |name: &&str| {
         plan.etcd
             .as_ref()

@@ -1,7 +1,7 @@
 //! Releases a stack: everything keeps running, and this tool no longer manages it.
 //!
-//! A release removes the two labels that identify this tool's objects, and its entry in `managedFields`. It
-//! keeps the labels that the Services and the StatefulSet use to select pods. The guard and the journal are
+//! A release removes the two labels that identify this tool's objects, and this tool's entry in `managedFields`. The
+//! release keeps the labels that the Services and the StatefulSet use to select pods. The guard and the journal are
 //! deleted.
 
 use super::{destroy::pvc_key, unfinished_adoption};

@@ -1,8 +1,8 @@
 //! Undoes the first steps of an adoption when the stack is released, so that its chart can manage the cluster again.
 //!
-//! Before it restarts any member, an adoption changes the peer URLs and disarms the `preStop` hooks. The release
-//! restores the peer URLs. It only prints the commands that re-arm the hooks, because the chart may restart every
-//! pod when it takes the cluster back, and an armed hook would then remove its member.
+//! Before an adoption restarts any member, it changes the peer URLs and disarms the `preStop` hooks. The release
+//! restores the peer URLs, but only prints the commands that re-arm the hooks. The chart might restart every pod when
+//! it takes the cluster back, and each armed hook would then remove its member.
 
 use crate::{
     desired::{Desired, Names},
@@ -68,10 +68,10 @@ fn restore_peer_urls(names: &Names, member: &Known<'_>) -> Option<Action> {
     was_changed.then(|| Action::SetPeerUrls { name: member.name.clone(), peer_urls })
 }
 
-/// Returns the peer URLs that the pod advertises, by which a chart's scripts look up their member.
+/// Returns the peer URLs that the pod advertises. A chart's scripts use these URLs to look up the pod's member.
 ///
-/// An advertised `localhost` or IP address may never have worked. In that case, and if the URLs could not be read, the
-/// member keeps its pod's address, with the scheme on which the pod listens.
+/// Falls back to the pod's own address, with the scheme that the pod listens on. The fallback applies if the URLs could
+/// not be read, or if they point elsewhere. For example, `localhost` or an IP address might never have worked.
 fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
     let own = if pod.plain.contains(&Side::Peer) { plain } else { tls };
     let is_equivalent =
@@ -82,8 +82,9 @@ fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
     }
 }
 
-/// The command first waits for the chart's restarts. `kubectl rollout status` cannot be trusted with that: it reports a
-/// new StatefulSet that has taken over running pods as complete before the first pod has restarted.
+/// Returns the command that re-arms a member's `preStop` hook once the chart has restarted the pods. The command does
+/// not wait with `kubectl rollout status`. If a new StatefulSet has taken over running pods, `rollout status` reports
+/// success before the first pod has restarted.
 fn rearm_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<String> {
     let hook = member.pod?.stop_hook.as_ref()?;
     let kubectl = format!("kubectl --namespace {}", names.namespace);

@@ -24,7 +24,7 @@ const HOUR: SignedDuration = SignedDuration::from_hours(1);
 /// The time between attempts at a repair that keeps failing and has no breaker.
 const REPEATED_FAILURE_DELAY: SignedDuration = SignedDuration::from_mins(5);
 
-/// The maximum number of defragmentations per day, and of replica count resets per hour.
+/// The limit for two kinds of repair: defragmentations per day, and resets of the replica count per hour.
 const MAX_REPEATS: usize = 3;
 
 /// Why a repair is not made.
@@ -37,10 +37,10 @@ pub enum Limited {
     Until(Timestamp, String),
 }
 
-/// Returns the entry to add to the journal's counters for repairing `need`. Returns `None` if the need is exempt or
-/// an earlier attempt already counted it, so retries do not count against the limits.
+/// Returns the journal entry that counts the repair of `need` against the limits. Returns `None` if the need is exempt.
+/// Also returns `None` if an earlier attempt was counted, so that retries do not use up the limits.
 ///
-/// An earlier attempt is recognized by the need's identity. If the need has none, an unfinished run of the same
+/// An earlier attempt is recognized by the need's identity. If the need has no identity, an unfinished run of the same
 /// repair counts as an earlier attempt.
 pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     let Need { repair, subject, identity, .. } = need;
@@ -60,8 +60,8 @@ pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
 
 /// Returns the limit that currently prevents `repair`, if any.
 ///
-/// Pass no needs to check whether an unfinished repair may resume. Only an open breaker or a recent failure
-/// prevents that.
+/// To check whether an unfinished repair can resume, pass an empty `needs`. Only an open breaker or a recent failure
+/// prevents resuming.
 pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
     let GuardContext { journal, now, .. } = context;
     if journal.guard.breakers.contains_key(&repair) {

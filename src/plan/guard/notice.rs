@@ -69,7 +69,7 @@ impl Notice {
         Notice { reason: Reason::GuardStoodDown, repair: None, message, obstacle: None }
     }
 
-    /// Reports that the guard could not make `repair`, because it may not list the resources in `lacks`.
+    /// Reports that the guard could not make `repair`, because it has no permission to list the resources in `lacks`.
     pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
         let message = format!(
             "the repair is blocked, because the guard has no permission to list {}. {}",
@@ -119,8 +119,8 @@ impl Notice {
         Notice { obstacle: Some(Obstacle { text, is_of_access: true, unreached: Vec::new() }), ..notice }
     }
 
-    /// Reports that `repair` is blocked, quoting the proof of its first need. If `needs` has no entry for the
-    /// repair, it is left over from an unfinished run.
+    /// Reports that `repair` is blocked, quoting the proof of its first need. If `needs` has no entry for the repair,
+    /// the repair is left over from an unfinished run.
     pub(super) fn blocked(repair: Repair, why: &str, needs: &[&Need]) -> Self {
         let message = match needs.iter().find(|need| need.repair == repair) {
             Some(need) => format!("{repair}: {}, but {why}", need.proof),
@@ -138,8 +138,9 @@ impl Notice {
         )
     }
 
-    /// Creates a notice that refers the user to `status`, which fetches the guard's obstacles. A notice about
-    /// missing access omits the referral, because it already explains how to grant the access.
+    /// Creates a notice for an obstacle, with a hint to run `status`, which fetches the guard's obstacles. If the
+    /// obstacle is a missing permission, the hint is omitted, because the text already explains how to grant the
+    /// permission.
     fn of(repair: Option<Repair>, obstacle: Obstacle) -> Self {
         let message = if obstacle.is_of_access {
             obstacle.text.clone()
@@ -172,8 +173,8 @@ fn bucket_help(names: &Names) -> String {
 
 /// Sanitizes an obstacle's text for display in `status`.
 ///
-/// The text is untrusted, because the guard's pod could run any image. Commands are only left intact at the end of
-/// the text, and only if we derive exactly the same commands from the stack file.
+/// The text is untrusted, because the guard's pod could run any image. A command stays intact only if it ends the text
+/// and exactly matches a command that we derive from the stack file.
 pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> String {
     let grants = desired
         .bindings()

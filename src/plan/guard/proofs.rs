@@ -4,10 +4,10 @@
 //! A proven fault becomes a `Need`. A need may have an *obstacle*: a reason why repairing the fault now would be
 //! unsafe. A fault that the guard cannot repair becomes a `Concern`, which is only reported.
 //!
-//! For example, etcd has raised NOSPACE with a quota of 2 GiB, and no database has more than 1 GiB in use. That
-//! proves the need for `space`. With 1.8 GiB in use, it would prove the need for `history`. If `orders-1` is also
-//! down, the need has the obstacle that `orders-1` is not healthy, and `orders-1` itself is a concern unless its
-//! data is proven to be lost.
+//! For example, etcd has raised NOSPACE with a quota of 2 GiB, and no database has more than 1 GiB in use. That proves
+//! the need for `space`. With 1.8 GiB in use, it would prove the need for `history`. If `orders-1` is also down, that
+//! unhealthy member is an obstacle to the repair. `orders-1` is then also a concern unless its data is proven to be
+//! lost.
 
 use jiff::SignedDuration;
 
@@ -37,7 +37,7 @@ mod size;
 
 pub use size::{has_old_claim, scaled_during};
 
-/// A percentage of the quota. A full database with less than this in use only needs to be defragmented.
+/// If a full database uses less than this percentage of its quota, defragmenting it is enough.
 const MAX_USED_PERCENT: u64 = 80;
 
 /// A repair that is proven to be needed, for one subject.
@@ -49,7 +49,7 @@ pub struct Need {
     /// Identifies this occurrence of the fault, so that its repair is counted once: a member's ID, a certificate's
     /// hash, a PVC's UID or the StatefulSet's generation. Empty if there is no such value.
     pub identity: String,
-    /// The UID of the pod that has shown a lost volume; `None` for other needs.
+    /// The UID of the pod in which the volume appeared to be lost. `None` for other needs.
     pub pod: Option<String>,
     /// A description of the evidence, for Events and the journal.
     pub proof: String,
@@ -61,8 +61,8 @@ pub struct Need {
     pub obstacle: Option<String>,
     /// If set, the guard only recreates the pod at this ordinal, and does not replace the member yet.
     pub recreate: Option<usize>,
-    /// The ordinal and ID of the member, if its proof may be too old to justify deleting its PVC. Once such a need
-    /// is due, the guard recreates the pod to get a fresh proof.
+    /// The member's ordinal and ID, set if the proof could be too old to justify deleting the PVC. Once the need is
+    /// due, the guard recreates the pod to get a fresh proof.
     pub stale_proof: Option<(usize, Id)>,
     /// Whether the repair is exempt from being counted against the limits.
     pub is_exempt_from_limits: bool,
@@ -75,7 +75,7 @@ pub struct Concern {
     pub message: String,
     /// How long the concern must last before it is reported. Zero for faults that cannot be transient.
     pub wait: SignedDuration,
-    /// Whether the guard lacks a permission, and the message says how to grant it.
+    /// Whether the concern is a missing permission. If so, the message says how to grant the permission.
     pub is_of_access: bool,
     /// The running members that the guard cannot connect to, if that is the concern.
     pub unreached: Vec<Unreached>,
@@ -147,8 +147,7 @@ pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
     needs
 }
 
-/// Returns true if any member kept its data in its pod and has lost it, whether or not the member has a new pod
-/// yet.
+/// Returns true if any member has lost the data that it kept in its pod. The member need not have a new pod yet.
 pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> bool {
     desired.names.data_in_pods && lost_in_pods::lost(roster, desired.stack.members.into()).next().is_some()
 }
@@ -187,10 +186,10 @@ fn full_database(context: GuardContext<'_>) -> Option<Need> {
     })
 }
 
-/// Returns an obstacle unless the cluster can tolerate stalling a member or deleting its PVC.
+/// Explains why it is unsafe to stall a member or delete its PVC now. Returns `None` if it is safe.
 ///
-/// That requires a quorum and at least three voters, all healthy. `except` is the member to be replaced, which
-/// counts as a voter but need not be healthy.
+/// Safety requires a quorum and at least three voters, all healthy. `except` is the member to be replaced, which counts
+/// as a voter but need not be healthy.
 fn health_obstacle(context: GuardContext<'_>, except: Option<&Known<'_>>) -> Option<String> {
     let is_other = |known: &&Known<'_>| except.is_none_or(|except| except.ordinal != known.ordinal);
     let others = || context.roster.members().filter(is_other).filter(|known| known.is_voter());

@@ -1,9 +1,9 @@
 //! Decides whether the guard may act at all. It *stands down* if it cannot read the stack, if there is no cluster
 //! to repair, or if a user is changing the stack.
 //!
-//! For example, a user's `apply` is killed after 2 of 5 steps. While that run still holds the lock, the guard
-//! reports nothing. Once the lock has expired, the guard reports the unfinished run, but still repairs nothing,
-//! because a run of its own would erase the user's approval.
+//! For example, a user's `apply` is killed after 2 of 5 steps. While that run still holds the lock, the guard reports
+//! nothing. Once the lock has expired, the guard reports the unfinished run, but still repairs nothing, because
+//! starting a new run would erase the user's approval.
 
 use super::GuardContext;
 use crate::{
@@ -17,7 +17,8 @@ use crate::{
 pub enum Inactive {
     /// The guard cannot read the stack.
     Unreadable,
-    /// The journal does not match the guard's mandate (its ConfigMap), or either was written by another version.
+    /// The journal does not match the guard's mandate (its ConfigMap), or one of the two was written by another
+    /// version.
     Mandate,
     /// The guard lacks a permission for a repair that is due.
     Forbidden,
@@ -49,9 +50,11 @@ impl Inactive {
     }
 }
 
-/// Returns the reason that the guard must not act and an optional message for the user, or `None` if it may act.
+/// Returns why the guard must not act, with an optional message for the user. Returns `None` if the guard is free to
+/// act.
 ///
-/// A pause is checked last. A paused guard still collects proofs, which would be wrong in any of the other cases.
+/// A pause is checked last, because a paused guard still collects proofs. If any other reason applies too, the guard
+/// must not collect proofs.
 pub fn inactive_reason(
     GuardContext { desired, observed, journal, now, .. }: GuardContext<'_>,
 ) -> Option<(Inactive, Option<String>)> {

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{value::member::Id, world::roster::Known};
 
-/// How long etcd's exit in a new pod remains recent enough to justify deleting the PVC.
+/// After etcd exits in a new pod, the exit justifies deleting the PVC for this long.
 const PROOF_MAX_AGE: SignedDuration = SignedDuration::from_mins(1);
 
 /// How long a new pod may take to start etcd. Attaching a volume to another node takes minutes.
@@ -54,13 +54,13 @@ impl Waits {
         since.saturating_add(wait).unwrap_or(Timestamp::MAX)
     }
 
-    /// Returns true if the member's volume also appeared to be lost in a pod before `uid`. The first call for a
-    /// member stores `uid` and returns false.
+    /// Returns true if the member's volume also appeared to be lost in an earlier pod than the pod `uid`. The first
+    /// call for a member stores `uid` and returns false.
     pub(super) fn is_second_pod(&mut self, member: Id, uid: &str) -> bool {
         self.first_pods.entry(member).or_insert_with(|| uid.to_owned()) != uid
     }
 
-    /// Notes that the wait is over for a member, and that its pod `uid` is to be recreated.
+    /// Records that the member's wait is over, and that the guard will recreate the pod `uid`.
     pub(super) fn retry(&mut self, member: Id, uid: &str, now: Timestamp) {
         self.retries.insert(member, Retry { old_pod: uid.to_owned(), asked_at: now, failed_at: None });
     }
@@ -78,8 +78,8 @@ impl Waits {
     /// Drops the waits of faults that have cleared, so that a recurring fault starts a new wait. Also forgets the
     /// pods of members that are no longer down.
     ///
-    /// The wait for a lost volume is kept while the member is down in the same pod. A crash-looping pod briefly
-    /// shows no exit during each restart, which must not reset the wait.
+    /// The wait for a lost volume is kept while the member is down in the same pod. Each time a crash-looping container
+    /// restarts, its status briefly shows no exit. That gap must not reset the wait.
     pub(super) fn forget_cleared_faults(
         &mut self,
         context: GuardContext<'_>,

@@ -22,8 +22,8 @@ use crate::plan::{
     trust::access,
 };
 
-/// Builds the plan. If `snapshot` is `Owed`, the first stage that needs a snapshot saves it for the later stages
-/// too.
+/// Builds the plan. If `snapshot` is `Owed`, the first stage that needs a snapshot saves it, and the later stages reuse
+/// it.
 pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, intent, .. } = request;
     let live = &observed.live;

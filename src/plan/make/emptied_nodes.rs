@@ -118,8 +118,8 @@ fn is_saved_in_bucket(plan: &Plan, desired: &Desired, live: &Live, intent: &Inte
         && earlier.is_some_and(|snapshot| snapshot.path.starts_with(bucket.cloud.scheme()))
 }
 
-/// Builds the "volumes" check, which reports whether other nodes can mount the volumes. The check is needed even
-/// when the result is unknown, because its presence is what causes the PersistentVolumes to be fetched.
+/// Builds the "volumes" check, which reports whether other nodes can mount the volumes. The check is added even if its
+/// result is unknown, because the PersistentVolumes are only fetched for plans that have this check.
 fn volume_check(live: &Live, local: &[&KeptPvc<'_>], unknown: &[&KeptPvc<'_>]) -> Check {
     let (outcome, detail) = match &live.volumes {
         _ if !local.is_empty() => {

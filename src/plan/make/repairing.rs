@@ -67,9 +67,8 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
         .sealed(desired, observed)
 }
 
-/// Limits `request.intended` to the operations that this run should perform and record. Operations inherited from
-/// an unfinished repair are only kept if they have started or are still needed, so that the guard never acts on
-/// stale evidence.
+/// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished
+/// repair is only kept if it has started or is still needed. This keeps the guard from acting on stale evidence.
 fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     let Request { desired, observed, intent, roster, intended, .. } = request;
     let begun = intent.unfinished_run(&observed.live).map(|run| run.intended.repairs.clone());
@@ -79,8 +78,8 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     if !scope.is_about_members() {
         return;
     }
-    // A member that has not been removed yet is only replaced on fresh evidence. If its data was in its pod, the
-    // loss of the pod is enough.
+    // If etcd still lists a member, replacing that member requires fresh evidence. For a member that kept its data in
+    // its pod, the loss of the pod is evidence enough.
     let is_still_listed = |old: &Replaced| old.id.is_some_and(|id| roster.with_id(id).is_some());
     intended.replace.retain(|name, old| {
         desired.names.data_in_pods || intent.replace.contains(name) || !is_still_listed(old)
@@ -184,8 +183,8 @@ fn plan_members(
     if !given.desired.names.data_in_pods {
         comparison.blocked.extend(failed);
     }
-    // Only a resize changes the PodDisruptionBudget. A member that is down does not count for the budget, whether
-    // or not etcd lists it.
+    // Only a resize changes the PodDisruptionBudget. Replacing a member needs no change: the budget ignores a member
+    // that is down, whether or not etcd lists it.
     let budget = if scope.has(Repair::Sizes) {
         budget::schedule(given, &moves, comparison)
     } else {
@@ -211,8 +210,9 @@ fn plan_members(
 
 /// Returns the ordinals whose PVCs hold no data, so that new members can reuse them.
 fn ordinals_with_unused_pvcs(given: Given<'_>) -> BTreeSet<usize> {
-    // A scale-up only starts once the contents of each new PVC are known. If the journal already has the new size,
-    // a PVC without a cluster ID is therefore unused, even if the pod that reported this is gone.
+    // A scale-up only starts once the guard knows what each new PVC contains. If the journal has the new size, the
+    // scale-up has started, so a PVC without a cluster ID is unused. This holds even if the pod that found the PVC
+    // empty is gone.
     let size = given.observed.live.journal.found().and_then(|journal| journal.guard.size);
     let was_unused = |known: &Known<'_>| {
         let is_unannotated =

@@ -77,8 +77,8 @@ impl<'a> Request<'a> {
         comparison
     }
 
-    /// Returns the reasons to block a repair that `compare::only` does not find: an unresolved intent, a journal
-    /// copied from another namespace, and dangerous foreign fields in the objects in `keys`.
+    /// Returns additional reasons to block a repair, beyond those from `compare::only`. They are an unresolved intent,
+    /// a journal copied from another namespace, and dangerous foreign fields in the objects that `keys` names.
     pub fn repair_blockers(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
         let in_objects: Vec<Foreign> =
             self.foreign.iter().filter(|field| keys.contains(&field.key)).cloned().collect();
@@ -94,8 +94,8 @@ impl<'a> Request<'a> {
         // Objects that belong to others or are being adopted are reported as a whole, not field by field.
         foreign.retain(|field| !adopt::is_of_others(desired, live, &intended.adopt, &field.key));
         foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
-        // A journal copied from another namespace does not block a restore, which starts a new cluster and records
-        // only this namespace.
+        // A journal copied from another namespace does not block a restore. The restore starts a new cluster and
+        // records only this namespace.
         let is_restoring = restore::pending(desired, live, intended).is_some();
         if !is_restoring {
             comparison.blocked.extend(inventory::foreign(desired, live));

@@ -139,7 +139,7 @@ fn build_restore_state(
             .and_then(|journal| journal.set_aside.get(folder))
             .cloned()
             .unwrap_or_default();
-        // Check the data directory again, because an unfinished run may have chosen it long ago.
+        // Check again that the data directory is usable, because an unfinished run could have chosen it long ago.
         if let Some(why) = previous::obstacle(desired, live, &cluster) {
             let help = format!("{} keeps the current data", Command::abandon());
             return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);

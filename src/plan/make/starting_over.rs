@@ -47,8 +47,8 @@ pub enum Recovery {
 /// Returns the recovery that `intent` or the unfinished run requests, if any. Always returns `None` for a stack
 /// with volumes and for a guard's repair.
 ///
-/// Restoring a snapshot only counts as a recovery if there is no `--prefix`, and the cluster has lost its quorum
-/// and may be discarded.
+/// Restoring a snapshot counts as a recovery under three conditions: there is no `--prefix`, the cluster has lost its
+/// quorum, and discarding the cluster is allowed.
 pub fn requested_recovery(
     desired: &Desired,
     observed: &Observed,
@@ -124,8 +124,8 @@ fn recreated_objects(desired: &Desired) -> [ObjectKey; 3] {
     [desired.names.client_service(), desired.names.stateful_set(), desired.names.bootstrap()]
 }
 
-/// Predicts the observed state after the old cluster is removed. Its members, pods, PVCs and `recreated_objects`
-/// are gone, and the journal records no cluster.
+/// Predicts the observed state after the old cluster is removed. The members, their pods and PVCs, and the objects from
+/// `recreated_objects` are gone, and the journal records no cluster.
 fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed {
     let mut emptied = Observed { members: Members::NotRunning, handshakes: [].into(), ..observed.clone() };
     let live = &mut emptied.live;
@@ -138,7 +138,7 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
     live.keys = None;
     live.evidence = Default::default();
     live.snapshots = Default::default();
-    // The old pods still count against the observed quotas, so the new pods are not checked against those quotas.
+    // Skip the quota check for the new pods, because the observed quota usage still includes the old pods.
     live.quotas = Lookup::Found(Vec::new());
     live.journal = live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster() });
     emptied

@@ -45,8 +45,8 @@ struct Adjustment {
     min_available: usize,
 }
 
-/// Decides when the budget changes during the moves. If a decrease must wait for a later plan, it is removed from
-/// the comparison's changes.
+/// Decides when the budget changes during the moves. A decrease that must wait for a later plan is removed from
+/// `comparison`.
 pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> Schedule {
     let Some(budget) = &given.desired.budget else { return Schedule::default() };
     let live = given.observed.live.object(&budget.key);
@@ -81,8 +81,8 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
         || is_changed && live_value.is_none()
         || live_value.is_some_and(|live_value| live_value != first))
     .then_some(first);
-    // The dry run only reports a field manager conflict if it changes the value. Here the value only changes
-    // temporarily, so we look for other managers ourselves.
+    // A dry run only reports a field manager conflict for a value that it changes. `minAvailable` ends at its live
+    // value here, so the dry run misses the temporary change. We look for other managers ourselves.
     if let Some(live) = live
         && live_value == Some(wanted)
         && highest_value != wanted
@@ -112,8 +112,8 @@ impl Schedule {
         else {
             return vec![step];
         };
-        // The budget can only be lowered once the pod no longer counts as Ready. Unless this step deletes the pod
-        // itself, that takes a separate step, which runs after this step's waits.
+        // The budget can only be lowered once the pod no longer counts as Ready. If this step does not delete the pod,
+        // a separate step lowers the budget after this step's waits.
         let deletes_pod =
             |action: &Action| matches!(action, Action::Empty { .. } | Action::DeleteClaim { .. });
         if !self.is_permanent_decrease && step.actions.iter().any(deletes_pod) {

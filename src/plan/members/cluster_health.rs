@@ -161,7 +161,8 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let is_full = guarded
         .iter()
         .any(|(state, precondition)| state.space == Space::Full && needs_room(state, precondition));
-    // A lower quota cannot rely on `--maintain` in the same plan, since we cannot predict how much it frees.
+    // `--maintain` cannot make room for a lower quota in the same plan, because we cannot predict how much space it
+    // frees.
     let lowers_quota_too_early =
         given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
     let full = (is_full || lowers_quota_too_early).then(|| {
@@ -175,7 +176,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     });
     let raised = health_checks()
         .find_map(|(health, precondition)| blocked_by_alarms(roster, &health.forbidding(precondition)));
-    // Version skew does not block restarts, because they may be what resolves it.
+    // Version skew does not block restarts, because restarting can resolve the skew.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
     let skew = match size_to_keep(moves) {
@@ -256,8 +257,8 @@ fn predict_health(given: Given<'_>, state: &State) -> Health {
     // A database that exceeds the desired quota gets its own message, so its NOSPACE alarm is skipped here.
     let is_reported_separately = |alarm: &&Alarm| alarm.is_of_space() && state.space != Space::Regained;
     let alarms = roster.reading.into_iter().flat_map(|reading| &reading.alarms);
-    // `--move-in` blocks writes to its source with a CORRUPT alarm (the fence), which is copied with the data. It
-    // is cleared before a second member joins, so it blocks nothing.
+    // `--move-in` blocks writes to the source cluster with a CORRUPT alarm (the fence). The alarm is copied with the
+    // data. The run clears it before a second member joins, so the alarm does not block the plan.
     let fence =
         given.observed.live.journal.found().and_then(|journal| Some(journal.moving.as_ref()?.fence.alarm()));
     let alarms = alarms
@@ -395,7 +396,8 @@ fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     }
 }
 
-/// If the moves resize the cluster, returns the current size, at which a version change must finish first.
+/// Returns the cluster's current size if the moves would resize the cluster. An unfinished version change must be
+/// completed at that size first.
 ///
 /// Returns `None` when growing a cluster that tolerates no failures. Such a cluster grows before its members
 /// restart, so mixed versions are expected, and an interrupted run must be able to resume.
@@ -414,7 +416,8 @@ fn blocked_by_version_skew(reading: &EtcdReading, size: usize) -> Option<Blocked
     let answers = || reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     let minors: BTreeSet<Option<String>> = answers().map(|(_, status)| minor(&status.version)).collect();
     let all: Vec<String> = answers().map(|(name, status)| format!("{name} {}", status.version)).collect();
-    // Allow skew when adopting a cluster with an old etcd version, which is upgraded and given volumes at once.
+    // Allow version skew while adopting a cluster that runs 3.3 or 3.4. Such a cluster is upgraded and gets its volumes
+    // at the same time.
     let is_on_the_way = |status: &Status| status.version.parse().is_ok_and(Version::is_on_the_way);
     let adopts = answers().any(|(_, status)| is_on_the_way(status));
     (minors.len() > 1 && !adopts).then(|| {

@@ -49,8 +49,8 @@ pub enum MemberState {
     Known(Box<State>),
     /// Member changes are blocked for these reasons.
     Blocked(Vec<Blocked>),
-    /// The members could not be queried, need new certificates first, or would change their peer port. Each of
-    /// these is reported elsewhere.
+    /// The state cannot be determined: the members could not be queried, need new certificates first, or would change
+    /// their peer port. Other checks report each of these cases.
     Unknown,
 }
 
@@ -224,8 +224,9 @@ fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, s
     }
 }
 
-/// Excludes members that have lost their PVC from the joint restart that reloads the CAs, provided that the rest
-/// form a quorum. Restarting would delete their data. They count as dead, since the others will reject them.
+/// Members restart together to reload their CAs. This skips the members that have lost their PVCs, because restarting
+/// would delete their data. The skipped members count as dead, since the restarted members will reject them. Nothing is
+/// skipped unless the remaining members form a quorum.
 fn skip_restarts_that_lose_data(mut state: State) -> State {
     let left: BTreeSet<usize> = state.refusing.intersection(&state.without_claim).copied().collect();
     if !state.in_pods && state.voters().saturating_sub(left.len()) >= quorum(state.voters()) {
@@ -247,8 +248,8 @@ fn remaining_maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) ->
 
 /// If the StatefulSet was deleted, works out how to recreate it.
 ///
-/// It needs a replica for every member pod that exists or must return, or it would delete running members. Without
-/// a quorum, the member list may be incomplete, so pods and journal records count too.
+/// The new StatefulSet needs a replica for every member pod that exists or must return. With fewer replicas, it would
+/// delete running members. Without a quorum, the member list may be incomplete, so pods and journal records count too.
 fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> Option<Gone> {
     let Given { desired, observed, roster, .. } = given;
     if !observed.live.objects.get(&desired.names.stateful_set()).is_some_and(Lookup::is_absent) {
@@ -267,7 +268,8 @@ fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> 
 fn listed_members(given: Given<'_>) -> BTreeMap<usize, (Id, Listed)> {
     let Given { observed, roster, .. } = given;
     let by_claims = members_inferred_from_pvcs(given);
-    // After the journal was deleted, an interrupted run may have recorded only the member that was joining.
+    // The journal can omit members. If it was deleted, an interrupted run may have recreated it with only the joining
+    // member.
     let highest_recorded =
         roster.members().filter(|known| known.record.is_some()).map(|known| known.ordinal).max();
     let is_left_out = |known: &Known<'_>| {
@@ -295,8 +297,8 @@ const UNKNOWN_ID: Id = Id(0);
 
 /// Infers the members from their PVCs if the journal lists none, for example after a `destroy` that kept the PVCs.
 ///
-/// Returns nothing unless every PVC is annotated with a cluster ID. A former member whose PVC was kept is included,
-/// which is safe because etcd will not let it rejoin.
+/// Returns nothing unless every PVC is annotated with a cluster ID. The result includes a former member if its PVC was
+/// kept. That is safe, because etcd will not let a removed member rejoin.
 fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let none = Journal::default();
@@ -373,8 +375,8 @@ fn pending_replacements(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -
     given.intended.replace.iter().filter_map(progress).collect()
 }
 
-/// Returns the voters that must be recorded: their journal entry is missing or has a different ID or peer URL, or
-/// their PVC is not annotated with the current cluster ID and data directory.
+/// Returns the voters that must be recorded. A voter qualifies if its journal entry is missing or has a different ID or
+/// peer URL. It also qualifies if its PVC is not annotated with the current cluster ID and data directory.
 fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> BTreeSet<usize> {
     let folder = data_folder(given.desired, &given.observed.live);
     let has_wrong_annotations = |claim: &Claim| {
@@ -418,7 +420,7 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
             return Some(match members.contains_key(&known.ordinal) {
                 true if replaced.is_some_and(|old| old.id == known.id() && is_new(old)) => Volume::Fresh,
                 true => Volume::Held,
-                // Only the recorded pod holds old data. Any other pod is empty and waiting to join.
+                // Only the pod that the journal recorded holds old data. Any other pod is empty and waiting to join.
                 false if is_recorded => Volume::Old,
                 false => Volume::Fresh,
             });
@@ -443,8 +445,9 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
     all.chain(elsewhere).collect()
 }
 
-/// Returns the members whose pods do not match the desired template, or that the user asked to restart. If the
-/// template changes, this includes missing pods, which the old template may have prevented from being created.
+/// Returns the members whose pods do not match the desired template, or that the user asked to restart. If the template
+/// changes, members without pods are included too, because the old template could be the reason that their pods are
+/// missing.
 fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let stateful_set = live.object(&desired.names.stateful_set());
@@ -465,8 +468,8 @@ fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
 
 /// Returns the controller revision of the StatefulSet's current pod template, or `None` if it has no status yet.
 ///
-/// If the controller has not observed the template yet, returns an earlier revision with the same template or,
-/// failing that, `Some("")`, which matches no pod.
+/// If the controller has not observed the template yet, returns an earlier revision with the same template. If there is
+/// no such revision, returns `Some("")`, which matches no pod.
 pub fn current_revision<'a>(live: &'a Live, stateful_set: &'a Object) -> Option<&'a str> {
     let body = &stateful_set.body;
     let observed_generation = body.pointer("/status/observedGeneration").and_then(Value::as_i64)?;

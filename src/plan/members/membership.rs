@@ -148,7 +148,8 @@ impl<'a> DraftMoves<'a> {
         (Moves { moves, voters, can_lose, complete, to_return: 0..0 }, MemberFindings { unread, ..findings })
     }
 
-    /// Warns of a member that has not answered since its pod changed, unless the plan restarts it or is blocked.
+    /// Warns about a member that has not responded since its pod changed. Returns `None` if the plan restarts that
+    /// member, or if member changes are blocked.
     pub fn to_revert(&self) -> Option<String> {
         match self.state {
             MemberState::Known(state) => unreachable::to_revert(self.given, &state.rollout.outdated),
@@ -190,12 +191,13 @@ impl<'a> DraftMoves<'a> {
         warnings
     }
 
-    /// Returns true if a lost quorum is the only blocker and the planned object changes might restore it. They
-    /// cannot if too many members have lost their data.
+    /// Returns true if a lost quorum is the only blocker and the planned object changes might restore quorum. No object
+    /// change can help if too many members have lost their data.
     fn may_regain_quorum(&self) -> bool {
         let Given { desired, observed, roster, .. } = self.given;
         let MemberState::Blocked(reasons) = self.state else { return false };
-        // A deleted StatefulSet does not count: recreating it takes a move, and a blocked state has no moves.
+        // Recreating a deleted StatefulSet cannot help here. It takes a move, and no moves are planned from a blocked
+        // state.
         let gone = Some(desired.names.stateful_set()).filter(|key| observed.live.object(key).is_none());
         let may_help = |change: &Change| {
             change.key != desired.names.budget()
@@ -221,8 +223,8 @@ fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Opt
         .then(|| format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"))
 }
 
-/// Returns true if no further plan is needed after these moves. Orphaned pods always need one, because we cannot
-/// tell whether they are outdated until the new StatefulSet has adopted them.
+/// Returns true if no further plan is needed after these moves. Orphaned pods always need another plan, because we
+/// cannot tell whether they are outdated until the new StatefulSet has adopted them.
 fn is_complete(state: &State, moves: &[Moved]) -> bool {
     let last = moves.last().map_or(state, |last| &last.after);
     !state.has_orphans()
@@ -231,8 +233,8 @@ fn is_complete(state: &State, moves: &[Moved]) -> bool {
         && (state.hibernates || !state.recorded || last.quorum)
 }
 
-/// Blocks an adoption that would have to scale the other tool's StatefulSet. We cannot change that StatefulSet
-/// before recreating it, and only recreate it when it has a pod for every member.
+/// Blocks an adoption that would have to scale the other tool's StatefulSet. We must recreate that StatefulSet before
+/// changing it, but we only recreate it once every member has a pod.
 fn blocked_by_unadopted_stateful_set(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     let key = given.desired.names.stateful_set();
     let applies_stateful_set =

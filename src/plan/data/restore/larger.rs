@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded. The result is
-/// empty unless the StatefulSet is being `recreated`, because new PVCs would otherwise be just as small.
+/// empty unless `recreated` is true, because the old StatefulSet would create PVCs of the old size again.
 pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
         claim.requested < Some(given.desired.stack.storage.size) && !may_grow(&given.observed.live, claim)
@@ -28,9 +28,9 @@ pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     given.ordinals(|member| recreated && member.claim.is_some_and(is_small))
 }
 
-/// Returns true if the restore may also recreate the StatefulSet. This is only allowed when recovering from full
-/// volumes, and only if every PVC ends up with the desired size. Every undersized PVC must be reachable from a node,
-/// or it would be deleted without being read.
+/// Returns true if the restore is allowed to recreate the StatefulSet. The restore must be a recovery from full
+/// volumes, and every PVC must end up with the desired size. A node must be able to mount each undersized PVC, or the
+/// recovery would delete that PVC without reading it.
 pub fn may_recreate(given: Given<'_>) -> bool {
     let size = given.desired.stack.storage.size;
     let small = too_small(given, true);
@@ -38,15 +38,15 @@ pub fn may_recreate(given: Given<'_>) -> bool {
         small.contains(&member.ordinal) && !member.is_stranded()
             || member.claim.is_none_or(|claim| claim.requested == Some(size))
     };
-    // Stopped members have no logs to show that their volumes are full.
+    // An unfinished restore is enough, because members that it has stopped have no logs to show a full volume.
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
     let is_due = run.is_some_and(|run| run.intended.restore.is_some())
         || given.roster.members().any(Known::is_full_for_good);
     given.restore.is_some_and(Restored::is_recovery) && is_due && given.roster.members().all(fits)
 }
 
-/// Blocks a recovery onto a full volume that cannot be expanded and is not being replaced. Suggests doubling its
-/// size.
+/// Blocks a recovery onto a full volume that cannot be expanded and is not being replaced. Suggests doubling
+/// `storage.size`.
 pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> {
     if !given.restore.is_some_and(Restored::is_recovery) {
         return None;

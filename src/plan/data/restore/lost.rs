@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// Returns the voters recorded in the journal. If the journal was deleted, uses etcd's member list. If no member
-/// responds either, estimates their number with `estimate_cluster_size`.
+/// responds either, estimates the number of voters with `estimate_cluster_size`.
 pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec<&'a Known<'a>> {
     let recorded: Vec<&Known<'_>> = roster.members().filter(|member| member.record.is_some()).collect();
     // A journal rebuilt from the volume record has a cluster ID, but no members and no UID for the bootstrap PVC.
@@ -29,7 +29,7 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
         .members()
         .any(|member| member.claim.is_some_and(|claim| claim.cluster_id.is_some()))
         || live.object(&desired.names.stateful_set()).is_some_and(|set| set.annotation(CLUSTER_ID).is_some());
-    // Members of an adopted cluster are only recorded once they have volumes.
+    // During an adoption, the journal only records a member once that member has a volume.
     let is_half_adopted = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_claim));
     if !recorded.is_empty() || has_recorded_bootstrap || !has_cluster_annotation || is_half_adopted {
         return recorded;
@@ -44,8 +44,8 @@ pub fn voters<'a>(desired: &Desired, live: &Live, roster: &'a Roster<'a>) -> Vec
 /// Estimates the cluster's size from the StatefulSet's replicas, for when neither the journal nor etcd lists the
 /// members.
 ///
-/// With no replicas, counts up to the highest ordinal that has a PVC, because the stack file may ask for members that
-/// never joined. Underestimating is safe: the members just fail to reach quorum.
+/// If there are no replicas, counts up to the highest ordinal that has a PVC. The stack file's size could be too high,
+/// because it can include members that never joined. Underestimating is safe: the members just fail to reach quorum.
 fn estimate_cluster_size(desired: &Desired, live: &Live, roster: &Roster<'_>) -> usize {
     let started = live.object(&desired.names.stateful_set()).map_or(0, replicas);
     if started > 0 {
@@ -67,7 +67,8 @@ pub fn is_beyond_repair(desired: &Desired, live: &Live, roster: &Roster<'_>) -> 
     is_mostly_lost(desired, live, roster) || has_lost_restored_volume(live, roster)
 }
 
-/// Returns true if the volume that a snapshot was restored to was lost before a second member joined.
+/// Returns true if a snapshot was restored onto the first member's volume, and that volume was lost before a second
+/// member joined.
 pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
     let (Some(journal), Some(claims)) = (live.journal.found(), live.claims.found()) else { return false };
     let Some(uid) = journal.founding.as_ref().and_then(|bootstrap| bootstrap.claim_uid.as_ref()) else {
@@ -94,8 +95,8 @@ pub fn may_revive(desired: &Desired, live: &Live, roster: &Roster<'_>) -> bool {
     !has_too_few_voters(desired, live, roster, |member| member.cannot_start_again())
 }
 
-/// Returns true if the voters that are neither lost (according to `is_lost`) nor removed cannot form a quorum.
-/// Returns false if no voters are known.
+/// Returns true if too few voters are left for a quorum. Removed voters do not count, nor do voters for which `is_lost`
+/// is true. Returns false if no voters are known.
 fn has_too_few_voters(
     desired: &Desired,
     live: &Live,

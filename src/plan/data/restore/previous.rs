@@ -1,7 +1,7 @@
 //! Decides whether `--restore previous` can return to the data from before the last restore, and with which members.
 //!
-//! A quorum of intact volumes is enough, because one member of any quorum has every acknowledged write. The other
-//! members are replaced afterwards.
+//! A quorum of intact volumes is enough, because every quorum includes a member that has every acknowledged write. The
+//! other members are replaced afterwards.
 //!
 //! For example, a restore points three members at `data-7` and is killed, and then the first PVC is deleted. The
 //! second and third volumes still have `data`, so those two members can start on it again.
@@ -84,8 +84,8 @@ impl Voters {
         let annotated_id = |ordinal: usize| live.claim(&names.claim(ordinal).name)?.cluster_id;
         let mut all: BTreeSet<usize> =
             cluster.members.keys().filter_map(|name| names.ordinal_named(name)).collect();
-        // Member 0 is always a voter, but a run may have been interrupted between recording the cluster and the
-        // member.
+        // Member 0 is always a voter. Its record can be missing if a run was interrupted right after recording the
+        // cluster.
         all.insert(0);
         // If the journal was deleted, only the PVCs' annotations show who the members were.
         if cluster.members.is_empty() && cluster.cluster_id.is_some() {
@@ -102,7 +102,7 @@ impl Voters {
             _ if is_annotated(ordinal) => true,
             (Some(member), _) => Claim::has_volume(claims, &member.claim_uid),
             (None, Some(uid)) if ordinal == 0 => Claim::has_volume(claims, uid),
-            // The only member's PVC was not recorded, so assume that the current PVC is the original.
+            // The cluster has a single member, whose PVC was not recorded. Assume that the current PVC is the original.
             (None, _) if cluster.cluster_id.is_some() && all.len() == 1 => {
                 live.claim(&names.claim(0).name).is_some()
             }
@@ -114,8 +114,8 @@ impl Voters {
     }
 }
 
-/// Why the members cannot start a dormant cluster again: too few of its volumes are left, one is being deleted,
-/// another minor version of etcd wrote its data, or a member's peer URL has changed. `None` if they can.
+/// Explains why the members cannot start a dormant cluster again, or returns `None` if they can. For example, too few
+/// volumes are left, a PVC is being deleted, another minor version of etcd wrote the data, or a peer URL has changed.
 pub fn obstacle(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
     if previous.cluster_id.is_none() && previous.founding.is_none() {
         return Some(

@@ -52,8 +52,8 @@ pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
     find_recoverable_data(given, RecoverWhen::PermanentlyLost)
 }
 
-/// Returns the recoverable data when the user passes `--recover`. Unlike `remains`, this also accepts a cluster that
-/// might still regain quorum, once it has been down for two minutes.
+/// Returns the recoverable data when the user passes `--recover`. The loss of quorum need not be permanent: it is
+/// enough that the cluster has been down for two minutes.
 pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
     let has_waited = stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now);
     let when = if has_waited { RecoverWhen::Down } else { RecoverWhen::PermanentlyLost };
@@ -280,8 +280,8 @@ fn unreachable_volume_help(members: &[&Known<'_>]) -> Option<String> {
     })
 }
 
-/// If an interrupted restore saved a snapshot of the members' data, says who saved it, where it is, and how to
-/// restore it.
+/// Explains how to use the snapshot that an interrupted restore saved of the members' data. The text includes the
+/// snapshot's path and who saved it. Returns `None` if there is no such snapshot.
 fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: Given<'_>) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
     let restored = pending(desired, live, &run.intended)?;
@@ -299,8 +299,9 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
     ))
 }
 
-/// Lists the revisions of the members, volumes and backup that a recovery compares, and the data that it leaves
-/// out. Each part begins with its own punctuation, so that the text can be appended to a sentence.
+/// Describes the data that a recovery chooses from: the revisions of the members, the volumes and the backup. Also
+/// names the data that the recovery leaves out. Each part begins with punctuation, so that the text can be appended to
+/// a sentence.
 pub(super) fn describe_remains(given: Given<'_>) -> String {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let revision = |member: &Known<'_>| {
@@ -326,8 +327,8 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         .collect()
 }
 
-/// Reports how many Raft entries a recovery loses because they are only in the write-ahead logs, which it does not
-/// replay. Returns `None` if a member responds, or if no member has logged that its database is behind.
+/// Reports how many Raft entries exist only in the write-ahead logs. A recovery loses these entries, because it does
+/// not replay the logs. Returns `None` if a member responds, or if no member has logged that its database is behind.
 pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
     let behind = |member: &Known<'_>| member.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();

@@ -20,8 +20,9 @@ use crate::{
 /// The size of the WAL file that etcd preallocates. A member frees this space when it stops.
 const PREALLOCATED_WAL_BYTES: u64 = NEW_LOG / 2;
 
-/// Blocks the restore if a snapshot of `bytes` plus the first member's database exceeds the capacity of that member's
-/// volume. This works even if free space was not measured. Returns `None` if the capacity is unknown.
+/// Blocks the restore if the first member's volume is too small for both its current database and the snapshot. `bytes`
+/// is the snapshot's size. The check works even if free space was not measured. Returns `None` if the volume's capacity
+/// is unknown.
 pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<Blocked> {
     let first = roster.at(0)?;
     let capacity = first.claim?.capacity?;

@@ -3,9 +3,9 @@
 //! With a quorum, one ordinary snapshot has every write. Without a quorum, the data is *rescued*: it is saved from
 //! each member separately.
 //!
-//! For example, a restore saves a snapshot at revision 500, and is interrupted. If the members still run, clients
-//! may have written since, so the next plan saves another. If the StatefulSet was already scaled to zero, the first
-//! snapshot counts.
+//! For example, a restore saves a snapshot at revision 500, and is interrupted. If the members still run, clients may
+//! have written since, so the next plan saves another. If the StatefulSet was already scaled to zero, the plan reuses
+//! the first snapshot.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ use crate::{
 };
 
 /// Returns the members and volumes to save individually before a restore stops the members. Without a quorum, any
-/// member may have the newest data, and none would respond again after a restart.
+/// member could have the newest data, and no member would respond again after a restart.
 ///
 /// `is_owed` is true if the plan has to save a snapshot. A recovery always saves the members' data, because that is
 /// what it restores. The error explains why a recovery is not possible.
@@ -51,7 +51,8 @@ pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Rem
     }
 }
 
-/// Whether the volume of any member with these ordinals can only be read once that member's pod is gone.
+/// Returns true if any of these members has a `ReadWriteOncePod` PVC. Such a volume can only be read once the member's
+/// pod is gone.
 pub fn are_exclusive(roster: &Roster<'_>, volumes: &BTreeSet<usize>) -> bool {
     volumes.iter().filter_map(|ordinal| roster.at(*ordinal)?.claim).any(|claim| claim.is_exclusive)
 }
@@ -63,11 +64,11 @@ pub fn saves_again(desired: &Desired, live: &Live) -> bool {
         && !is_scaled_to_zero(desired, live)
 }
 
-/// Returns the interrupted run's snapshot, if this plan reuses it and so keeps it in the journal.
+/// Returns the interrupted run's snapshot if this plan reuses it. A reused snapshot stays in the journal.
 ///
-/// A recovery restores that snapshot, so it only reuses one saved by a recovery. Other restores reuse it if the
-/// members are already stopped. Separately, a run resumed with the same approval keeps its snapshot until it saves
-/// another.
+/// A recovery restores the saved snapshot, so the interrupted run must have been a recovery too. Other restores reuse
+/// the snapshot if the members are already stopped. Independently of this function, a run that resumes with the same
+/// approval keeps its snapshot until it saves a new snapshot.
 pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     let desired = given.desired;
     let live = &given.observed.live;
@@ -77,8 +78,8 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
     counts.then_some(saved)
 }
 
-/// Returns the data that a recovery still has to save. If an interrupted recovery saved a snapshot, the members are
-/// only saved again if one now has a higher revision, for example because quorum returned briefly. Volumes are never
+/// Returns the data that a recovery still has to save. If an interrupted recovery saved a snapshot, new snapshots are
+/// only needed if a member now has a higher revision. That can happen if quorum returned briefly. Volumes are never
 /// read twice.
 ///
 /// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
@@ -100,15 +101,16 @@ fn unsaved_recovery_data(given: Given<'_>) -> Result<Remains, Blocked> {
     {
         answering.clear();
     }
-    // Stopped members do not prove that the volumes were read, as someone else may have stopped them. Use the
-    // journal.
+    // Only the journal shows whether the volumes were read. Stopped members prove nothing, because someone else could
+    // have stopped them.
     if intended.read.values().any(|revision| *revision != FOREIGN_DATA_REVISION) {
         volumes.clear();
     }
     Ok(Remains { answering, volumes, stops_first })
 }
 
-/// The restore of an interrupted run and the snapshot that it saved, if this machine has the file.
+/// Returns an interrupted run's restore, together with the snapshot that the run saved. Returns `None` if this machine
+/// lacks the snapshot file.
 fn interrupted_restore_with_snapshot<'a>(
     desired: &Desired,
     live: &'a Live,

@@ -81,8 +81,9 @@ impl Delivery {
         })
     }
 
-    /// Blocks the plan if the API server rejected a dry run of one of the restore's pods or PVCs. For the pod that
-    /// runs after the members stop, an exceeded ResourceQuota is ignored if stopping them frees that resource.
+    /// Blocks the plan if the API server rejected a dry run of one of the restore's pods or PVCs. One pod only runs
+    /// after the members stop. That pod is allowed to exceed a ResourceQuota if stopping the members frees the
+    /// resource.
     pub fn refused(&self, given: Given<'_>) -> Option<Blocked> {
         let rejection = |key: &ObjectKey| match given.observed.proposals.get(key)? {
             Proposal::Rejected { message, .. } => Some((key.clone(), message.as_str())),
@@ -134,7 +135,7 @@ const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk 
  keeps the cluster down while the snapshot is sent";
 
 /// Returns the objects to dry-run: the pods that restore snapshots or run on a schedule, and the staging pod's PVC.
-/// Each requests as much disk space as it would in a real run.
+/// Each object requests as much disk space as it would in a real run.
 pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
     let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
@@ -179,8 +180,8 @@ pub(super) fn snapshot_bytes(intent: &Intent) -> u64 {
     if let Some(Restore::Snapshot { bytes, .. }) = intent.restore { bytes } else { 0 }
 }
 
-/// Builds the pod that receives the snapshot while the members are running. Returns `None` if they should stop first:
-/// no pod is Ready, the user passed `--stop-first` or `--recover`, or the pod could be scheduled on a node that
+/// Builds the pod that receives the snapshot while the members are running. Returns `None` if the members should stop
+/// first: no pod is Ready, the user passed `--stop-first` or `--recover`, or the pod could be scheduled on a node that
 /// cannot reach the first member's volume.
 fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
     let stack = &desired.stack;
@@ -194,8 +195,8 @@ fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&s
     let claim = live.claim(&names.claim(0).name);
     let is_shared =
         claim.is_some_and(|claim| claim.phase == "Bound" && !claim.terminating && !claim.is_exclusive);
-    // Unless the first member's pod is scheduled, the staging volume could end up in a different zone from its
-    // volume.
+    // If the first member's pod has no node, the staging volume and the member's volume could end up in different
+    // zones.
     if !has_node && !is_shared && claim.is_some_and(|claim| claim.phase == "Bound") {
         return None;
     }

@@ -32,7 +32,7 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
 }
 
 /// Explains why it is too early for `--recover`: a member may be serving clients, or the members have only just gone
-/// down. Returns `None` if no member may be serving and we cannot tell when they went down.
+/// down. Returns `None` if all members are down but we cannot tell since when.
 ///
 /// This does not check the clock. Only call it before the time that `recoverable_from` returns.
 pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {

@@ -1,8 +1,8 @@
 //! Works out which etcd version wrote the members' current data, and whether a restore may change the version.
 //!
-//! The restored cluster keeps that minor version, so that members can still start with the old data if the restore
-//! is abandoned or undone. The exceptions are 3.4 and older, which cannot restore a snapshot, and data that is lost
-//! anyway.
+//! The restored cluster keeps that minor version, so that members can still start with the old data if the restore is
+//! abandoned or undone. The version can change in two cases: the members run 3.4 or older, which cannot restore a
+//! snapshot, or their data is lost anyway.
 //!
 //! For example, the members run 3.5, and the stack file asks for 3.6 together with `--restore a.db`. The plan is
 //! blocked, and says to restore with 3.5 first. If most members have lost their data and none answers, the same
@@ -53,8 +53,8 @@ fn replaces_lost_data(desired: &Desired, live: &Live, roster: &Roster<'_>, sourc
         && !roster.has_answers()
 }
 
-/// Returns the version from before an unfinished upgrade or downgrade, if the stack file reverts to it and no member
-/// responds. We cannot tell whether that version can still read the data until the members start.
+/// Returns the earlier version if the stack file reverts an unfinished upgrade or downgrade while no member responds.
+/// Until the members start, we cannot tell whether the earlier version can still read the data.
 fn untested_rollback_version(given: Given<'_>) -> Option<Version> {
     given
         .observed
@@ -96,7 +96,7 @@ pub fn changes_version(given: Given<'_>) -> bool {
     let desired = given.desired;
     let live = &given.observed.live;
     let wanted = given.desired.stack.version;
-    // A restore that began with this version was already allowed. That cannot be checked again,
+    // If the restore began with this version, its first plan already allowed the change. We cannot repeat that check,
     // because stopped members have no logs to show that their data is lost.
     let was_allowed = matches!(source, Source::Snapshot { .. })
         && version_at_start(desired, live).is_some_and(|began| began.minor == wanted.minor);
@@ -106,8 +106,8 @@ pub fn changes_version(given: Given<'_>) -> bool {
     is_allowed && wanted.supported() && old_version(given).is_some_and(|old| old.minor != wanted.minor)
 }
 
-/// Whether a snapshot is restored with etcd 3.5 because the members' own version cannot do that.
-/// The restored cluster does not use their data, so no upgrade steps are needed.
+/// Returns true if the restore switches to etcd 3.5 because the members' older version cannot restore a snapshot. No
+/// upgrade steps are needed, since the restored cluster does not use the old data.
 fn upgrades_to_3_5_for_restore(given: Given<'_>) -> bool {
     let is_old = old_version(given).is_some_and(Version::is_before_3_5);
     needs_etcdutl(given) && given.desired.stack.version.minor == 5 && is_old
@@ -161,7 +161,7 @@ pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
 fn can_roll_back_version(given: Given<'_>) -> bool {
     // A cluster that needs a recovery has too few members left to start on either version.
     let recovers = given.restore.is_some_and(Restored::is_recovery);
-    // Stopped members keep their version, unless a restore stopped them.
+    // A plan cannot change the version of stopped members, unless a restore stopped them.
     let is_stopped = given.observed.members == Members::NotRunning
         && version_of_replaced_data(given.desired, &given.observed.live).is_none();
     untested_rollback_version(given).is_some() && !recovers && !is_stopped

@@ -11,7 +11,7 @@ use crate::{
     value::{field, object::Object},
 };
 
-/// The metadata that an object's creator sets, not the server.
+/// The metadata fields that are set by an object's creator rather than by the API server.
 const METADATA: [&str; 4] = ["name", "namespace", "labels", "annotations"];
 
 /// Returns true if there is a StatefulSet whose listen address can be changed to shut clients out.
@@ -28,8 +28,8 @@ pub fn is_disconnected(desired: &Desired, live: &Live) -> bool {
     blocks_clients(set) && pods.iter().all(|pod| pod.revision.as_deref() == Some(current))
 }
 
-/// Whether members would restart from a pod template that no responding member runs, because a
-/// rollout failed or has not begun.
+/// Returns true if no responding member runs the current pod template, because a rollout failed or has not begun. A
+/// restart would switch the members to that untested template.
 pub fn has_untested_template(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let (Members::Read(reading), Some(set)) = (&observed.members, stateful_set(desired, live)) else {
@@ -61,7 +61,8 @@ pub fn disconnect(desired: &Desired, observed: &Observed, deletions: &Deletions)
         .copied()
         .filter(|ordinal| survives_restart(desired, observed, *ordinal))
         .collect();
-    // Include members without a pod, which may get one from the old template before the step runs.
+    // Include members that have no pod. The StatefulSet could create their pods from the old template before the step
+    // runs.
     let all = (0..set.replicas().unwrap_or_default()).chain(deletions.pods.iter().copied());
     let all: BTreeSet<usize> = all.collect();
     let uid = set.uid().unwrap_or_default().to_owned();
@@ -81,15 +82,15 @@ fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
     live.object(&desired.names.stateful_set())
 }
 
-/// Returns a manifest that would change nothing when applied: the live object without other managers' fields,
-/// its status and server-generated metadata.
+/// Returns a manifest that changes nothing when applied. It is the live object, minus the status, the server-generated
+/// metadata and other managers' fields.
 fn as_unchanged_apply(live: &Object) -> Object {
     let mut object = live.clone();
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());
     let ours: Vec<&field::Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
-    // Remove a foreign list item as a whole. Once its name is removed, its other fields can no longer be
-    // located.
+    // Remove a foreign list item as a whole. Removing only the item's name would make its other fields impossible to
+    // locate.
     let theirs = others.iter().flat_map(|owner| &owner.fields);
     theirs
         .filter(|path| !ours.iter().any(|our| our.is_within(path)))

@@ -93,7 +93,7 @@ fn terminating_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Cla
     })
 }
 
-/// Returns true if the run stops members, and so may delete the owner of a PVC.
+/// Returns true if the run stops members, which can delete the owner of a PVC.
 fn stops_members(desired: &Desired, deletions: &Deletions) -> bool {
     !deletions.pods.is_empty() || deletions.has(&desired.names.stateful_set())
 }

@@ -126,8 +126,8 @@ let node = known.silent_node()?;
     })
 }
 
-/// Warns or blocks the plan when no snapshot can be saved. `saved` is the path of an earlier run's snapshot,
-/// or the advice to give if there is none.
+/// Warns or blocks the plan when no snapshot can be saved. `saved` holds the path of an earlier run's snapshot. If
+/// there is no such snapshot, its error holds advice for the user.
 fn report_no_snapshot(
     plan: &mut Plan,
     saved: Result<String, String>,
@@ -177,8 +177,8 @@ fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
     Some((run, run.snapshot.as_ref()?))
 }
 
-/// Returns the path of an earlier run's snapshot if it is complete and still available, or else advice for
-/// the user.
+/// Returns the path of an earlier run's snapshot. If that snapshot is incomplete or unavailable, the error has advice
+/// for the user.
 fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, String> {
     let restart_advice = match live.journal.found().and_then(Journal::unfinished) {
         _ if desired.stack.hibernate => {

@@ -6,10 +6,10 @@
 //! lost-node     the volume is tied to a node that was deleted
 //! ```
 //!
-//! For example, etcd in the pod of `orders-1` exits on an empty volume. A failed mount looks the same, so at first
-//! the need is only to recreate the pod. If etcd exits in the second pod too, the need is to replace the member;
-//! `waits` describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, there is no
-//! need, and `unproven` reports the member.
+//! For example, etcd in the pod of `orders-1` exits on an empty volume. A failed mount looks the same, so at first the
+//! need is only to recreate the pod. If etcd exits in the second pod too, the need is to replace the member; `waits`
+//! describes the last check before its PVC is deleted. If `orders-1` is only unresponsive, there is no need, and the
+//! guard only reports the member.
 
 use super::{GuardContext, Need, Waits, health_obstacle, quorum_obstacle};
 use crate::{
@@ -32,7 +32,7 @@ pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
 /// Returns a member's need, or `None` if nothing proves that its data is lost.
 ///
 /// `lost-pod` deletes no data, so it only requires a quorum, and is exempt from the limits. The other two repairs
-/// delete a PVC, so they require the other voters to be healthy. A lost volume must also show in more than one pod,
+/// delete a PVC, so they require the other voters to be healthy. A volume must also appear lost in more than one pod,
 /// because a failed mount looks empty too.
 fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
     let (repair, proof) = proof(context, known)?;
@@ -72,9 +72,9 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     Some(Need { stale_proof: Some((known.ordinal, id)), ..need })
 }
 
-/// Returns the members that are unhealthy without a proof that their data is lost, each with a message for the
-/// user. If a member's volume is out of reach and nodes or volumes could not be read, the message says so, because
-/// the proof of `lost-node` depends on them.
+/// Returns the unhealthy members whose data is not proven to be lost, each with a message for the user. Proving
+/// `lost-node` requires reading the nodes and PersistentVolumes. If that read failed and the member's volume is
+/// unreachable, the message mentions the failure.
 pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
     context.roster.members().filter(move |known| proof(context, known).is_none()).filter_map(move |known| {
         let live = &context.observed.live;
@@ -134,7 +134,8 @@ fn proof(
     let can_be_replaced = if in_pods {
         lost_in_pods::lost(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)
     } else {
-        // The pod of a member that never started may have read an old bootstrap list.
+        // If a member has never started, its exit proves nothing: the pod could have read an outdated bootstrap
+        // ConfigMap.
         known.ordinal < wanted && known.has_started()
     };
     Some(match known.proof_of_loss()? {

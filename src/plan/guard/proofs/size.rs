@@ -27,8 +27,8 @@ pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
     let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
     let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
-    // The generation is the need's identity, so each scale has its own wait and is counted by itself, even if it
-    // has interrupted the repair of an earlier scale.
+    // The StatefulSet's generation identifies the need. Each scaling therefore gets its own wait and is counted
+    // separately, even if it interrupts the repair of an earlier scaling.
     let set_back = |proof: String, take: Option<Owned>| {
         let need = Need {
             identity: generation(set).to_string(),
@@ -88,11 +88,11 @@ fn who_has_scaled(set: &Object) -> Option<String> {
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }
 
-/// Describes who scaled the StatefulSet after a repair was planned, if anyone did. A run stopped by such a scale
-/// does not count as a failure.
+/// Describes who scaled the StatefulSet after a repair was planned, if anyone did. If that scaling stops the run, the
+/// run does not count as a failure.
 ///
-/// `before` and `now` are the StatefulSet at the start and end of the run. If it was scaled between planning and
-/// the start of the run, `before` does not match the replica count that the first step expects.
+/// `before` and `now` are the StatefulSet at the start and end of the run. If the StatefulSet was scaled between
+/// planning and the start of the run, `before` does not match the replica count that the first step expects.
 pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<String> {
     let is_unexpected = |precondition: &Precondition| matches!(precondition, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =

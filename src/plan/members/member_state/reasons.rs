@@ -52,7 +52,8 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
             format!("there is no PVC to start from: restore a snapshot with {}", Command::restore_any())
         }
         [] => format!("keep the PVCs, and restore `{journal}` from a backup to recover the member list"),
-        // The journal may never have existed, or be lost for good.
+        // Offer an alternative to restoring the journal, because the journal might never have existed or might have no
+        // backup.
         others => format!(
             "keep the PVCs, and restore `{journal}` from a backup to recover the member list. If you have \
              no backup, annotate the PVCs that hold this cluster's data. Remove all other PVCs from \
@@ -90,7 +91,7 @@ pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
     )
 }
 
-/// Blocks the plan for each member whose peer URL does not belong to this stack, unless it is being removed.
+/// Blocks the plan for each member whose peer URL does not belong to this stack, unless that member is being removed.
 pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
     let Given { desired, roster, intended, .. } = given;
     roster
@@ -145,7 +146,8 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
         None => false,
         Some(_) if known.pod.is_some() => known.cannot_start_again(),
         Some((super::UNKNOWN_ID, _)) => known.claim.is_none(),
-        // When resuming `--restore previous`, the original plan already named the members with replaced volumes.
+        // A resumed `--restore previous` accepts replaced volumes, because its original plan already named those
+        // members.
         Some(_) if is_returning && known.lost_claim() == Some(Doubt::Another) => true,
         // Only a missing PVC proves the loss. A recreated PVC may hold older data of this member.
         Some(_) => known.lost_claim() == Some(Doubt::Absent),
@@ -185,7 +187,7 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
             || (state.quorum && *ordinal >= state.wanted)
     };
     let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
-    // A loss that a member has logged is reported by `lost_volumes`.
+    // Skip members whose logs show the data loss, because the check of the crash logs reports them.
     let has_logged_loss =
         |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
@@ -298,8 +300,8 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
     ))
 }
 
-/// Blocks the plan for each member whose crash log shows that its data is gone. Learners that have never started
-/// are skipped, since they may just have read the bootstrap ConfigMap before it allowed them to join.
+/// Blocks the plan for each member whose crash log shows that its data is gone. Learners that have never started are
+/// skipped. They might simply have read the bootstrap ConfigMap too early, before it allowed them to join.
 pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
     let should_run = |ordinal: &&usize| {
@@ -400,8 +402,8 @@ fn replacing_departing_members(desired: &Desired, state: &State) -> Vec<Blocked>
     state.replace.iter().filter(leaves).map(blocked).collect()
 }
 
-/// Blocks bootstrap if data may already exist. The only PVCs allowed are the one that the bootstrap in progress
-/// created, and those that only hold data from before a restore.
+/// Blocks bootstrap if data may already exist. A PVC is only allowed if the bootstrap in progress created it, or if it
+/// holds nothing but data from before a restore.
 pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool) -> Vec<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let names = &desired.names;
