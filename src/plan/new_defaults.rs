@@ -1,7 +1,7 @@
 //! Gives a running stack the defaults of a newer release, but only when all members restart anyway.
 //!
-//! Only the plan shows whether they do, so we first plan with the members' current defaults. If [`renewed`] then
-//! returns a desired state, we plan again with the new defaults, and [`choose`] picks one of the two plans.
+//! Only the plan shows whether all members restart, so we first plan with the members' current defaults. If [`renewed`]
+//! then returns a desired state, we plan again with the new defaults, and [`choose`] picks one of the two plans.
 
 use std::collections::BTreeSet;
 
@@ -15,8 +15,8 @@ use crate::{
     world::observed::Live,
 };
 
-/// Returns the desired state with the new defaults, if `plan` already restarts every member. `wanted` comes from
-/// the stack file, and `kept` is the state with the old defaults that `plan` was made from.
+/// Returns the desired state with the new defaults, if `plan` already restarts every member. `wanted` comes from the
+/// stack file, and `kept` is the desired state with the old defaults. `plan` was made from `kept`.
 pub fn renewed(
     wanted: &Desired,
     kept: &Desired,
@@ -64,8 +64,8 @@ pub fn waiting(desired: &Desired) -> Option<String> {
 
 /// Returns warnings about the members' current settings that could lose all data, each with its fix.
 ///
-/// Members with PVCs keep their data when they run out of disk or memory. Members that store data in their pods do
-/// not: raising a limit requires new pods, and those need a quorum to copy the data from.
+/// Members with PVCs keep their data when they run out of disk or memory. Members that store their data in their pods
+/// lose it. Raising a limit requires new pods, and new pods can only copy the data while there is a quorum.
 pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
     let stack = &desired.stack;
     let size = stack.storage.size;
@@ -119,7 +119,7 @@ pub fn needed_for_restore(desired: &Desired) -> Option<Blocked> {
     })
 }
 
-/// Returns true if the plan leaves no pod with the current template.
+/// Returns true if the plan deletes every pod that runs the current template.
 fn deletes_every_pod(desired: &Desired, plan: &Plan, live: &Live) -> bool {
     let mut deleted = BTreeSet::new();
     for step in &plan.steps {

@@ -11,9 +11,9 @@
 //! 8. Change the members, one at a time.
 //! 9. Delete the objects that are no longer in the stack file.
 //!
-//! Access to etcd is granted just before the client Service is created or, if it exists, before the membership
-//! steps. Access is revoked after those steps, or before auth is enabled. `members::budget` decides when the
-//! PodDisruptionBudget changes.
+//! Access to etcd is granted just before the client Service is created. If the Service already exists, access is
+//! granted before the membership steps. Access is revoked after those steps, or before auth is enabled.
+//! `members::budget` decides when the PodDisruptionBudget changes.
 
 use std::collections::BTreeMap;
 
@@ -66,7 +66,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(namespace_step(inputs));
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
-    // When migrating from another cluster, Secrets that applications already use must wait until it has stopped.
+    // During a `--move-in`, Secrets that applications already use must not change until the source cluster has stopped.
     let deferred_secrets = match applications::after_the_stop(moves.iter().map(|moved| &moved.step)) {
         Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
         None => Vec::new(),
@@ -249,8 +249,8 @@ fn objects_step(
 
 /// Adds the step that applies the streamer's Deployment.
 ///
-/// The step normally follows the membership steps, so that the streamer starts and stops after the members do.
-/// In a new cluster it precedes the client Service, whose creation waits for the streamer to start.
+/// The step normally follows the membership steps, so that the streamer starts and stops after the members do. In a new
+/// cluster the step comes before the client Service, because creating the Service waits for the streamer to start.
 fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     let Some(object) = &inputs.desired.streamer else { return };
     let service = inputs.desired.names.client_service();
@@ -290,7 +290,8 @@ fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, mov
     let waits = adopting::waits(inputs, &client);
     let mut client_missing = absent || waits || inputs.recreated.contains_key(&client);
     let verb = if absent || !waits { "create" } else { "apply" };
-    // Clients of another tool's cluster are connected already.
+    // When adopting another tool's cluster, clients are already connected, so the title does not announce that they can
+    // connect.
     let tail = if inputs.adopting.contains_key(&inputs.desired.names.stateful_set()) {
         ""
     } else {

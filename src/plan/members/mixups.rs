@@ -8,8 +8,8 @@ use crate::{
     },
 };
 
-/// Blocks the plan unless it replaces each affected member, restores the cluster or ends the stack. Otherwise a
-/// restart could let such a member serve the wrong data again.
+/// Blocks the plan unless it replaces each affected member, restores the cluster or destroys or releases the stack.
+/// Otherwise a restart could let such a member serve the wrong data again.
 pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
     let intended = &plan.intended;
     let mut reasons = Vec::new();

@@ -6,8 +6,8 @@ use crate::{
     world::observed::Claim,
 };
 
-/// Names those of `claims` that have another class than the stack file, and one command that replaces them all.
-/// Each claim comes with its member's ordinal. `None` if there are none.
+/// Lists the PVCs whose StorageClass differs from the stack file's, with one command that replaces them all. `claims`
+/// pairs each PVC with its member's ordinal. Returns `None` if no PVC differs.
 pub fn note<'a>(desired: &Desired, claims: impl IntoIterator<Item = (usize, &'a Claim)>) -> Option<String> {
     let wanted = desired.stack.storage.class.as_ref()?;
     let mut described = Vec::new();

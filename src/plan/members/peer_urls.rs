@@ -46,7 +46,8 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
     let is_sick = moves.first().is_some_and(|moved| !moved.before.sick.is_empty());
     if !is_mode_changing(given) {
         let step = if bootstrapped && is_confirmed { single_url_step() } else { None };
-        // The update requires healthy voters, so it runs after any restart that might fix an unhealthy one.
+        // Updating the peer URLs requires healthy voters. If a voter is unhealthy, the update runs after the restarts,
+        // which might fix that voter.
         return if is_sick && !changes_members(moves) {
             PeerUrls { first: None, last: step }
         } else {
@@ -76,17 +77,18 @@ pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison)
     PeerUrls { first, last: last.map(|last| last.requires([Precondition::PeersSpeak { tls }])) }
 }
 
-/// Returns true if members use a different peer TLS mode than the stack file asks for. Looks at the pods or, if
-/// there are none, at the peer URLs in the journal.
+/// Returns true if members use a different peer TLS mode than the stack file asks for. The pods show the current mode.
+/// If there are no pods, the peer URLs in the journal show it.
 pub fn is_mode_changing(given: Given<'_>) -> bool {
     let roster = given.roster;
     let tls = given.desired.names.peer_tls;
-    // Ignore a removed member's pod, because it is recreated before the replacement joins.
+    // Ignore a removed member's pod, because the pod is recreated before the replacement joins.
     let counts = |known: &&Known<'_>| known.listed.is_some() || !roster.has_quorum();
     let mut pods = roster.members().filter(counts).filter_map(|known| known.pod).peekable();
     match pods.peek() {
         Some(_) => pods.any(|pod| pod.plain.contains(&Side::Peer) == tls),
-        // Go by the majority, because a member that was removed during a switch keeps its old URL in the journal.
+        // Use the scheme that most members have. A member that was removed during a switch keeps its old URL in the
+        // journal.
         None => {
             let records = || roster.members().filter_map(|known| known.record);
             2 * records().filter(|record| record.peer_url.starts_with("http:") == tls).count()
@@ -95,16 +97,16 @@ pub fn is_mode_changing(given: Given<'_>) -> bool {
     }
 }
 
-/// Returns true if a peer TLS switch has begun and some members still have to restart. No member can join during
-/// that time, because a new member is only given one of each peer's two URLs.
+/// Returns true if a peer TLS switch has begun and some members still have to restart. No member can join during that
+/// time: each peer has two URLs, and a new member would only be given one of them.
 pub fn is_under_way(given: Given<'_>) -> bool {
     let mut listed = given.roster.members().filter_map(|known| known.listed);
     let has_begun = is_adopting_self_signed(given) || listed.all(|member| member.peer_urls.len() > 1);
     given.roster.has_quorum() && is_mode_changing(given) && has_begun
 }
 
-/// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode,
-/// so the switch cannot be reverted, and a lost member can only be replaced afterwards.
+/// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode, so
+/// the peer TLS switch cannot be reverted. A lost member can only be replaced after the switch.
 fn is_adopting_self_signed(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
@@ -144,7 +146,7 @@ fn changes_members(moves: &[Moved]) -> bool {
 
 /// Whether the cluster is ready for a peer TLS switch.
 struct Readiness {
-    /// Whether both peer URLs are already registered, or there is a quorum to register them.
+    /// True if both peer URLs are already registered, or if there is a quorum to register them.
     can_register_urls: bool,
     /// Whether a member is unhealthy while the peer URLs still have to be registered.
     begins_unhealthy: bool,

@@ -108,22 +108,23 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     disarm::next,
     // Another tool's StatefulSet cannot start a new member, so it is recreated before any join.
     recreate::before_rejoining,
-    // A replacement's PVC must come from the new template. Once the dead member is removed, the replicas no
-    // longer match the member list, and the StatefulSet could not be recreated in time.
+    // A replacement's PVC must come from the new template, so the StatefulSet is recreated before the dead member is
+    // removed. Recreating requires the replicas to match the member list, and after the removal they would not.
     recreate::before_replacing,
     // Joins and rolling restarts require every voter to be healthy.
     replace::remove_dead,
     // Only one learner may exist at a time, so a join in progress finishes before another change begins.
     grow::continue_join,
-    // No member is joining at this point, so none of the pods recreated below may start without data.
+    // No member is joining at this point. Sealing ensures that no pod recreated below can start without data.
     seal_if_open,
     // The journal must identify each member and its PVC before the moves below stop any pod.
     grow::record,
     // The replacement that joins next may need the node of a departing member.
     shrink::before_replacement_joins,
-    // A removed member rejoins before another is restarted or replaced, which restores fault tolerance.
+    // A removed member rejoins before another member is restarted or replaced, which restores fault tolerance.
     rejoin_if_allowed,
-    // `resize::next` waits for the file system to grow, which for these members takes a restart.
+    // Some file systems only grow when their pod restarts. Those restarts come first, because `resize::next` waits for
+    // the file system to grow.
     restart::resizing,
     // Existing PVCs are expanded before the volume claim template changes.
     resize::next,
@@ -137,7 +138,7 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     shrink::next,
     // New members may depend on a change to the running pods, such as relaxed anti-affinity.
     restart_if_fault_tolerant,
-    // A cluster that tolerates no failures grows first, so that its restarts may avoid downtime.
+    // A cluster that tolerates no failures grows first, so that its restarts can avoid downtime.
     grow_if_allowed,
     // Any restarts that are still pending cause downtime, so they come as late as possible.
     restart::next,

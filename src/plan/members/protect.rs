@@ -1,6 +1,7 @@
-//! Adds the annotations that prevent Argo CD from pruning to stacks created by earlier releases.
+//! Adds prune protection to stacks that earlier releases created. The protection consists of annotations that keep Argo
+//! CD from pruning an object.
 //!
-//! Most objects get them through a normal update. PVCs are not generated from the stack file, so they need a
+//! Most objects get the annotations through a normal update. PVCs are not generated from the stack file, so they need a
 //! separate step.
 
 use crate::{

@@ -48,8 +48,8 @@ pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String
     ))
 }
 
-/// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix it, because
-/// learners are not restarted until they are promoted.
+/// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix the learner,
+/// because learners are not restarted until they are promoted.
 pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
     let is_stuck_learner = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());

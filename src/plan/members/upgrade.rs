@@ -47,12 +47,12 @@ pub struct Upgrade {
     pub last: Option<Step>,
 }
 
-/// A check or cleanup for data left by older etcd versions that would break the next version.
+/// Older etcd versions can leave data that breaks the next version. A preparation checks for that data or removes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Preparation {
-    /// When it replays a log from 3.4, etcd 3.5 can mark current members as removed. 3.6 rejects them.
+    /// etcd 3.5 can mark current members as removed when it replays a log from 3.4. etcd 3.6 rejects those members.
     CheckRemovalMarks,
-    /// etcd 3.5 leaves entries in the logs that 3.6 reads, and 3.7 crashes on.
+    /// etcd 3.5 leaves log entries that crash 3.7, although 3.6 can read them.
     FlushLogs,
 }
 
@@ -67,8 +67,8 @@ pub fn is_under_way(given: Given<'_>) -> bool {
         .is_some_and(|running| !running.is_at(given.desired.stack.version) || running.downgrade.is_some())
 }
 
-/// Returns true if a downgrade is in progress or about to begin. New members refuse to start until it finishes (see
-/// `allowedVersionRange` in etcd's `server/etcdserver/cluster_util.go`).
+/// Returns true if a downgrade is in progress or about to begin. New members refuse to start until the downgrade
+/// finishes (see `allowedVersionRange` in etcd's `server/etcdserver/cluster_util.go`).
 pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
     RunningVersions::of(given).is_some_and(|running| {
@@ -122,7 +122,7 @@ pub fn upgrade(
         comparison.warnings.push(v2_data_warning(given));
     }
     // Cancel an abandoned downgrade only after the template is applied. Otherwise a resumed run would see the old
-    // template and no downgrade, and would mistake this for a new upgrade.
+    // template and no downgrade, and would mistake the rollback for a new upgrade.
     let second = running.abandons_downgrade(wanted).then(cancel_downgrade);
     let mut first: Vec<Step> = snapshot.into_iter().collect();
     if second.is_none() {
@@ -183,8 +183,9 @@ impl Upgrade {
         Upgrade { preparation, last: Some(wait_for_data_format(wanted, Direction::Up)), ..Upgrade::default() }
     }
 
-    /// Adds the preparation to the first step that applies the StatefulSet while members are running. They share a
-    /// step because the changed template is a resumed run's only evidence that the preparation was done.
+    /// Adds the preparation to the first step that applies the StatefulSet while members are running. The preparation
+    /// has no step of its own, because a resumed run can only tell from the changed template that the preparation was
+    /// done.
     pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {
         let applies = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == *set);
         let stops = |action: &Action| matches!(action, Action::StopMembers { .. });
@@ -274,7 +275,8 @@ impl RunningVersions {
         self.is_change_unstarted(wanted) && !self.abandons_downgrade(wanted)
     }
 
-    /// Returns true if all members run one minor version, and neither they nor the template are at `wanted` yet.
+    /// Returns true if the change to `wanted` has not begun: all members run one other minor version, and the template
+    /// is not at `wanted` either.
     fn is_change_unstarted(&self, wanted: Version) -> bool {
         let is_other = |minor: u16| minor != wanted.minor;
         self.minors.len() == 1
@@ -293,7 +295,8 @@ impl RunningVersions {
         wanted < self.oldest && self.downgrade.is_none() && self.has_format_of(wanted)
     }
 
-    /// Members before 3.6 do not report their data format, and count as a match.
+    /// Returns true if the members have the data format of `version`. Members before 3.6 do not report their format,
+    /// and count as a match.
     fn has_format_of(&self, version: Version) -> bool {
         self.formats.iter().all(|format| format.is_empty() || *format == major_minor(version))
     }
@@ -303,7 +306,7 @@ fn major_minor(version: Version) -> String {
     format!("{}.{}", version.major, version.minor)
 }
 
-/// Before 3.5, only a write to a key records how much of the log is already in the database.
+/// Before 3.5, etcd only records how much of its log is in the database when a client writes a key.
 const WRITE_A_KEY_WARNING: &str = "if no key has been written since the last member joined, write any key \
     first. Otherwise, etcd 3.5 can mark that member as removed, and you would have to replace the member \
     before an upgrade to 3.6";
@@ -332,7 +335,7 @@ fn unreachable_version(given: Given<'_>, running: &RunningVersions) -> Option<Bl
     if running.minors.len() > 1 && !running.minors.contains(&wanted.minor) {
         return Some(blocked_by_mixed_versions(running, wanted));
     }
-    // If an upgrade stopped at its last voter, the data is still that of the older version.
+    // If an upgrade got stuck at its last voter, the data still has the older format, so rolling back is allowed.
     let before = given.observed.live.version_before();
     let is_stuck = running.silent_roles.contains(&Role::Voter)
         && (!running.begins_change(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
@@ -340,7 +343,8 @@ fn unreachable_version(given: Given<'_>, running: &RunningVersions) -> Option<Bl
         .then(|| unsupported_downgrade(running.oldest, wanted))
 }
 
-/// Warns that a rollback may fail. We cannot check, because members before 3.6 do not report their data format.
+/// Warns that a rollback may fail. We cannot know in advance, because members before 3.6 do not report their data
+/// format.
 fn rollback_warning(runs: Version, wanted: Version) -> String {
     format!(
         "rolling back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` \
@@ -367,8 +371,8 @@ fn unsupported_downgrade(runs: Version, wanted: Version) -> Blocked {
     )
 }
 
-/// Blocks the rollback of a partial upgrade if it removes the last member that has the old version. etcd would then
-/// finish the upgrade within seconds, and the old version could no longer join.
+/// Blocks the rollback of a partial upgrade if the plan removes the last member that has the old version. etcd would
+/// then finish the upgrade within seconds, and the old version could no longer join.
 fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Option<Blocked> {
     if is_downgrade(given) {
         return None;
@@ -482,7 +486,8 @@ fn cancel_downgrade() -> Step {
     Step::new("cancel the unfinished downgrade", vec![Action::Downgrade { to: None }])
 }
 
-/// Converts the data to the older version's format, without which that version cannot start.
+/// Builds the step that converts the data to the older version's format. The older version cannot start before that
+/// conversion.
 fn lower_data_format(wanted: Version) -> Step {
     let minor = major_minor(wanted);
     let title = format!("convert the data to the {minor} format, which both versions can read");

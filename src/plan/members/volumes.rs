@@ -48,8 +48,8 @@ pub fn small(given: Given<'_>, state: &State) -> BTreeSet<usize> {
         .collect()
 }
 
-/// Returns the members in `small` whose file system resize is waiting for a pod restart. Some drivers only resize
-/// the file system when the pod starts. Others finish online, which makes the restart unnecessary.
+/// Returns the members in `small` whose file system resize is waiting for a pod restart. Some drivers only resize the
+/// file system when the pod starts. Other drivers resize it online, which makes the restart unnecessary.
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
 pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let waits = |ordinal: &usize| {
@@ -122,8 +122,8 @@ fn describe_sizes(claims: &[&(usize, &Claim)], size: impl Fn(&Claim) -> Option<Q
     claims.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
-/// Appends the option of replacing the members, which gives them volumes of the desired size. That requires a
-/// quorum and another member to copy the data from.
+/// Appends the option of replacing the members, which gives them volumes of the desired size. Replacing a member
+/// requires a quorum and another member to copy the data from.
 fn with_replace_advice(
     Given { desired, roster, .. }: Given<'_>,
     help: &str,

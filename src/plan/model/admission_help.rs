@@ -58,7 +58,7 @@ fn violates_pod_limit_range(message: &str) -> bool {
         || mentions("limit to request ratio")
 }
 
-/// Returns true if the error message mentions a ServiceAccount, which we take to mean that it is missing.
+/// Returns true if the error message mentions a ServiceAccount. We then assume that the ServiceAccount is missing.
 pub fn is_missing_service_account(message: &str) -> bool {
     message.contains("serviceaccount") || message.contains("service account")
 }

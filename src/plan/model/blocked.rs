@@ -87,7 +87,8 @@ impl Blocked {
         format!("{help}{LAST_RESORT}{condition}: {step}")
     }
 
-    /// Returns the three arguments of `with_last_resort`; `None` if the text has no last resort.
+    /// Splits a text from `with_last_resort` into its help, condition and step. Returns `None` if the text has no last
+    /// resort.
     pub(crate) fn split_last_resort(text: &str) -> Option<[&str; 3]> {
         let (help, rest) = text.rsplit_once(LAST_RESORT)?;
         let (condition, step) = rest.split_once(": ")?;
@@ -144,7 +145,8 @@ pub struct Check {
 impl Check {
     /// The name of the checks that depend on the cluster's PersistentVolumes.
     pub(crate) const VOLUMES: &str = "volumes";
-    /// The name of the check that is added when too few members are reachable to tell whether there is a quorum.
+    /// The name of the quorum check. A plan gets this check if too few members are reachable to tell whether there is a
+    /// quorum.
     pub(crate) const QUORUM: &str = "quorum";
     /// The name of the check that the members' pods can be scheduled.
     pub(crate) const NODES: &str = "nodes";
@@ -172,7 +174,8 @@ impl Check {
 pub enum Outcome {
     /// Nothing is wrong.
     Pass,
-    /// The check found a problem. A [`Blocked`] describes it, or a warning for the node and volume checks.
+    /// The check found a problem. The node and volume checks describe the problem in a warning, and the other checks in
+    /// a [`Blocked`].
     Fail,
     /// The check could not run. `Check::detail` says why.
     Unchecked,

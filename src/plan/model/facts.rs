@@ -16,9 +16,9 @@ use crate::{
     world::observed::{Live, Members, Observed},
 };
 
-/// Returns the members' active data directory, which a restore may have changed. The journal records it. If the
-/// journal was deleted, we use the bootstrap ConfigMap. `destroy` deletes that too, so we fall back to the PVC
-/// annotations, and finally to the stack file.
+/// Returns the members' active data directory, which a restore may have changed. The sources are, in order: the
+/// journal, the bootstrap ConfigMap, the PVC annotations and the stack file. The fallbacks are needed because the
+/// journal can be deleted, and `destroy` deletes the bootstrap ConfigMap.
 pub fn data_folder(desired: &Desired, live: &Live) -> String {
     let from_config_map = || live.object(&desired.names.bootstrap()).and_then(desired::data_folder);
     let from_pvcs = || live.claims.found()?.iter().find_map(|claim| claim.folder.as_deref());
@@ -99,7 +99,7 @@ pub fn replicas(stateful_set: &Object) -> usize {
     stateful_set.replicas().unwrap_or(1)
 }
 
-/// Returns an entry for each other field manager that owns `spec.replicas`, and so has scaled the StatefulSet.
+/// Lists the other field managers that own `spec.replicas`. Each of them has scaled the StatefulSet.
 pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
     owned_by_others(stateful_set, &Path::of(&["spec", "replicas"]))
 }
@@ -128,8 +128,8 @@ fn owned_by_others(object: &Object, path: &Path) -> Vec<Owned> {
     others.map(owned).collect()
 }
 
-/// Returns true if the StatefulSet was scaled to zero through the `scale` subresource. A Scale object omits a zero,
-/// which leaves `spec.replicas` without a field manager.
+/// Returns true if the StatefulSet was scaled to zero through the `scale` subresource. A Scale object omits the replica
+/// count if it is zero. That leaves `spec.replicas` without a field manager.
 pub fn was_scaled_to_zero(stateful_set: &Object) -> bool {
     let path = Path::of(&["spec", "replicas"]);
     replicas(stateful_set) == 0

@@ -83,7 +83,7 @@ impl<'a> Given<'a> {
     }
 
     /// Returns the members' current peer port if it differs from the stack file's. Changing the port would make the
-    /// members unreachable. The journal has the port even if the StatefulSet is missing.
+    /// members unreachable. If the StatefulSet is missing, the port is still known from the journal.
     pub fn other_peer_port(self) -> Option<u64> {
         let recorded = self.recorded_urls().find_map(port_of).map(u64::from);
         let port = recorded.or_else(|| facts::live_port(self.desired, &self.observed.live, "peer"));

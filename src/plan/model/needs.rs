@@ -149,7 +149,8 @@ impl Plan {
         }
     }
 
-    /// Returns the PVCs on autoscaled nodes that the plan leaves empty, whether or not they need an allowance.
+    /// Returns the PVCs whose nodes an autoscaler could remove once the plan has stopped the members. Includes PVCs
+    /// that need no allowance.
     pub(crate) fn on_emptied_nodes(&self) -> Vec<String> {
         let claim = |cost: &Cost| match cost {
             Cost::EmptiedNode { claim, .. } => Some(claim.clone()),
@@ -158,8 +159,8 @@ impl Plan {
         self.steps.iter().flat_map(|step| &step.costs).filter_map(claim).collect()
     }
 
-    /// Returns true if the plan empties autoscaled nodes, and would need an allowance without its snapshot in a
-    /// bucket.
+    /// Returns true if the plan empties autoscaled nodes, but needs no allowance for that because a snapshot is saved
+    /// to a bucket.
     pub(crate) fn relies_on_bucket(&self) -> bool {
         !self.on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
     }
@@ -221,13 +222,13 @@ impl Plan {
         })
     }
 
-    /// Returns the 1-based number and the voter counts of the step that leaves the lowest fault tolerance. Returns
-    /// `None` if no step affects the voters.
+    /// Finds the step that leaves the lowest fault tolerance, and returns its 1-based number and its voter counts.
+    /// Returns `None` if no step affects the voters.
     pub fn lowest(&self) -> Option<(usize, Tally)> {
         let numbered = self.steps.iter().enumerate();
         let tallies = numbered.filter_map(|(index, step)| Some((index + 1, step.tally?)));
-        // Neither one voter nor two can tolerate a failure, but a single voter also holds the only copy of the
-        // data.
+        // Clusters of one and two voters both tolerate no failures. A single voter ranks lower, because it holds the
+        // only copy of the data.
         tallies.min_by_key(|(number, tally)| (tally.can_lose, tally.voters > 1, *number))
     }
 

@@ -28,8 +28,8 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
     }
 }
 
-/// Explains why we cannot be sure that this stack created the object. Returns `None` if we can. If no UID is
-/// recorded, matching labels are only enough for an object that is `named` in the stack file.
+/// Explains why we cannot be sure that this stack created the object. Returns `None` if the object is certainly ours.
+/// If no UID is recorded, matching labels are only enough if the stack file describes the object (`named`).
 pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
     match known.uid(&object.key) {
         Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
@@ -40,8 +40,8 @@ pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str
     }
 }
 
-/// Explains why an object must not be deleted, or returns `None` if it may be. Namespaces and PVCs lack the stack's
-/// labels and are selected by name, so only their owner references are checked.
+/// Explains why an object must not be deleted, or returns `None` if deleting it is allowed. Namespaces and PVCs lack
+/// the stack's labels and are selected by name, so only their owner references are checked.
 pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
     let labelled = !matches!(object.key.kind, Kind::PersistentVolumeClaim | Kind::Namespace);
     let label_mismatch = if labelled { others(object, stack) } else { None };

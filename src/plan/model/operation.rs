@@ -22,7 +22,7 @@ pub struct Operation {
     pub waits_for_restore: bool,
     /// Returns each occurrence of the flag in an intent.
     pub typed: fn(&Intent) -> Vec<Typed>,
-    /// Returns the occurrences that a run has recorded, in the format of [`Typed::identity`].
+    /// Returns each occurrence of the flag that a run has recorded, in the format of [`Typed::identity`].
     recorded: fn(&Intended) -> Vec<String>,
     /// Describes the operation for the user, if the run has recorded it.
     pub describe: fn(&Intended) -> Vec<String>,
@@ -237,7 +237,7 @@ impl Intent {
     }
 
     /// Returns true if `run` already includes every operation in this intent. With `--abandon`, the operations must
-    /// match exactly, because any that are not repeated would be dropped.
+    /// match exactly, because the plan drops every operation that the intent does not repeat.
     pub fn repeats(&self, run: &Intended) -> bool {
         let deletes_all = run.delete.keys().all(|key| self.delete.contains(&key.into()));
         let has_same_ending = !self.abandon || (self.end == run.end && deletes_all);

@@ -100,7 +100,8 @@ impl Sides<'_> {
     }
 
     fn source(&self, difference: &Difference, (before, after): &(FieldOwnership, FieldOwnership)) -> Source {
-        // A dry-run result always lists us as a field manager, so here `after` is only the apply body.
+        // A dry-run result always lists us as a field manager. If we own no fields, there was no dry run, and `after`
+        // is the apply body.
         if after.ours.is_empty() {
             let theirs = |part: &Part| before.ours.is_empty() && overlaps_owned_field(&before.others, part);
             let removes_foreign_field =

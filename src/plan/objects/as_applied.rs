@@ -1,8 +1,8 @@
 //! Skips the dry runs when every object is exactly as the last apply left it.
 //!
-//! The API server records in `managedFields` which fields an apply set. If we would send the same fields with
-//! the same values, it would store the same object. Only a policy or webhook added since the last apply could
-//! change the result. That matters only when there is something to apply, and then every object is dry-run.
+//! The API server records in `managedFields` which fields an apply set. If we would send the same fields with the same
+//! values, the API server would store the same object. Only a policy or webhook added since the last apply could change
+//! the result. Such a policy matters only when there is something to apply, and then every object is dry-run.
 //! `--verify` always performs the dry runs.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,8 +30,8 @@ pub fn as_applied(desired: &Desired, live: &Live) -> Option<BTreeMap<ObjectKey, 
     to_dry_run.map(predict).collect()
 }
 
-/// Returns true if the peer Secret was last written before any member pod was created. The members must then
-/// have loaded its current CAs, so there is no need to probe them.
+/// Returns true if the peer Secret was last written before any member pod was created. The members have then loaded the
+/// Secret's current CAs, so we need not probe the members.
 pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
     let (Some(secret), Some(pods)) = (live.object(&desired.names.peer_secret()), live.pods.found()) else {
         return false;
@@ -41,8 +41,8 @@ pub fn peers_are_as_mounted(desired: &Desired, live: &Live) -> bool {
 
 /// Returns true if every write to the Secret happened before the pod was created.
 ///
-/// Timestamps have a resolution of one second. In a tie, only the write that created the Secret counts as
-/// earlier, because the pod cannot start without it.
+/// Timestamps have a resolution of one second. In a tie, only the write that created the Secret counts as earlier,
+/// because the pod cannot start without the Secret.
 fn secret_predates_pod(secret: &Value, pod_created: Timestamp) -> bool {
     let time = |text: Option<&str>| text?.parse::<Timestamp>().ok();
     let created = time(secret["metadata"]["creationTimestamp"].as_str());

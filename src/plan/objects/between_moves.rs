@@ -38,8 +38,8 @@ pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
     object.clone()
 }
 
-/// Returns the StatefulSet's cluster ID if it belongs to a cluster whose data has been set aside. The
-/// StatefulSet keeps that ID until the members start with different data.
+/// Returns the cluster ID on the StatefulSet if that cluster is dormant, meaning that its data directory is no longer
+/// in use. The StatefulSet keeps the old ID until the members start with different data.
 fn dormant_cluster_id(live: &Live, stateful_set: &Object) -> Option<Id> {
     let id = stateful_set.annotation(CLUSTER_ID)?.parse().ok()?;
     live.journal.found()?.is_dormant(id).then_some(id)

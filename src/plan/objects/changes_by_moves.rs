@@ -1,7 +1,7 @@
 //! Adds the effects of membership steps ("moves") to the plan's list of object changes.
 //!
-//! Objects are dry-run with the live membership, so the results lack what those steps apply later. This module
-//! merges the two:
+//! Objects are dry-run with the live membership, so the results lack the changes that membership steps make later. This
+//! module adds those changes to the results:
 //!
 //! ```text
 //! live 3 replicas   dry run 3 replicas   last applied 5   ~ spec.replicas: 3 -> 5
@@ -82,7 +82,7 @@ fn empty_update(found: &Object) -> Change {
     Change { confidence: Confidence::Verified, before, after, ..Change::new(&found.key, Verb::Update) }
 }
 
-/// How the bodies that the steps apply to an object differ from the body that was dry-run.
+/// The differences between an object's dry-run body and the bodies that the steps apply.
 struct StepChanges<'a> {
     /// The paths of the fields that differ in at least one step.
     paths: BTreeSet<String>,
@@ -103,7 +103,7 @@ impl<'a> StepChanges<'a> {
         let kind = dry_run_object.key.kind;
         let differing = |body: &Value| {
             let all = change::differences(&dry_run_object.body, body).into_iter();
-            // Immutable fields are reported where the object is recreated.
+            // Skip immutable fields. The change that recreates the object reports them.
             all.filter(|difference| !never_changes(kind, &difference.path)).collect::<Vec<_>>()
         };
         let paths: BTreeSet<String> =

@@ -74,7 +74,7 @@ pub fn admitted<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Objec
     }
 }
 
-/// Returns the next PVC that the StatefulSet would create, if it needs more.
+/// Returns the next PVC that the StatefulSet would create, if more PVCs are needed.
 pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {

@@ -1,8 +1,8 @@
 //! Detects changes to immutable fields, and decides how to handle them.
 //!
 //! We compare these fields ourselves before the dry run, because the API server's response is not enough. For a
-//! StatefulSet, its error names all of `spec`. A Service that was made headless stays headless without any
-//! error.
+//! StatefulSet, the error names all of `spec` instead of the field. A Service that was made headless stays headless
+//! without any error.
 //!
 //! ```text
 //! StatefulSet  spec.volumeClaimTemplates, spec.podManagementPolicy   recreated, keeping its pods
@@ -107,8 +107,8 @@ fn stateful_set_field_changes(
     };
     let mut before = part(live);
     let mut after = part(wanted);
-    // Compare the PVC template's labels and annotations separately. Removing one from the stack file is a
-    // change, whereas the comparison below assumes that extra live fields come from admission.
+    // Compare the PVC template's labels and annotations separately, to detect those that were removed from the stack
+    // file. The comparison below would miss them, because it assumes that extra live fields come from admission.
     let [live_metadata, wanted_metadata] = [&mut before, &mut after].map(|claims| {
         let claim = claims.get_mut(0)?;
         let metadata = ClaimMetadata::of(claim);
@@ -139,8 +139,8 @@ fn stateful_set_field_changes(
         .filter(|difference| {
             difference.after.is_some() || !keeps_pvcs || difference.path.ends_with(STORAGE_CLASS_PATH)
         })
-        // Earlier releases did not annotate the PVC template. We annotate each PVC rather than recreate the
-        // StatefulSet for that.
+        // Earlier releases did not annotate the PVC template. The missing annotations do not justify recreating the
+        // StatefulSet, so we annotate each PVC instead.
         .filter(|difference| !keeps_pvcs || !difference.path.contains("].metadata.annotations"))
         .map(|Difference { path, before, after }| {
             let value = |part: Option<Part>| part.map(|part| part.value);
@@ -150,8 +150,8 @@ fn stateful_set_field_changes(
         .collect()
 }
 
-/// The only field in a PVC template's spec that the stack file may omit. Any other field that only the live
-/// template has was added by admission, which would add it again.
+/// The only field in a PVC template's spec that the stack file may omit. If the live template has any other extra
+/// field, admission added that field and would add it again.
 const STORAGE_CLASS_PATH: &str = ".spec.storageClassName";
 
 /// A PVC template cannot be renamed, because its name determines the names of the PVCs.
@@ -249,8 +249,8 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
     adjusted
 }
 
-/// Undoes `with_kept` on the dry-run result `stored`. The immutable fields get their desired values, and the PVC
-/// templates keep whatever admission added.
+/// Puts the desired values of the immutable fields back into the dry-run result `stored`, which has their live values.
+/// The PVC templates keep whatever admission added.
 pub fn without_kept(stored: &Value, wanted: &Object) -> Value {
     let mut after = stored.clone();
     for (field, _) in IMMUTABLE_STATEFUL_SET_FIELDS {
@@ -288,7 +288,7 @@ fn overlay(stored: &mut Value, wanted: &Value) {
     }
 }
 
-/// Returns a reason to block the plan for the first field whose change is refused, if any.
+/// Blocks the plan if an immutable field cannot be changed even by recreating the object. Reports the first such field.
 pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked> {
     let (field, why) = unchangeable.iter().find_map(|field| match field.way {
         WayOut::Refuse(why) => Some((field, why)),

@@ -1,7 +1,8 @@
-//! Fits the pod templates of CronJobs, and of a new guard or streamer, to the namespace's LimitRanges.
+//! Adjusts pod templates to satisfy the namespace's LimitRanges. This applies to CronJobs, and to a new guard or
+//! streamer.
 //!
-//! An adjusted object records those rules in an annotation. A plan that does not know the LimitRanges, such as a
-//! guard's or one against a recording, uses the annotation, and so does not undo the adjustment.
+//! An annotation on each adjusted object records the LimitRanges' rules. A guard's plan or an offline plan does not
+//! know the LimitRanges. Such a plan uses the annotation instead, so that it does not undo the adjustment.
 
 use serde_json::{Value, json};
 
@@ -11,16 +12,17 @@ use crate::{
     world::observed::Live,
 };
 
-/// Has the entries of the LimitRanges' `spec.limits`, as JSON.
+/// The annotation that stores the LimitRanges' `spec.limits` entries, as JSON.
 const FITTED_TO: &str = "etcdctl-stack/limit-ranges";
 
-/// Adjusts `object` if it has such a template.
+/// Adjusts the pod template of a CronJob, or of a Deployment that is new or was adjusted before.
 pub fn fit(object: &mut Object, live: &Live) {
     let existing = live.object(&object.key);
     let recorded = existing.and_then(|existing| existing.annotation(FITTED_TO));
     let pointer = match object.key.kind {
         Kind::CronJob => "/spec/jobTemplate/spec/template/spec",
-        // Any other guard or streamer keeps its template, because a new release must not restart it.
+        // An existing guard or streamer that was never adjusted keeps its template, because upgrading this tool must
+        // not restart its pod.
         Kind::Deployment if existing.is_none() || recorded.is_some() => "/spec/template/spec",
         _ => return,
     };

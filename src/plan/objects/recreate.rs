@@ -1,8 +1,7 @@
-//! An object that must be recreated, shown as a change.
+//! Builds the plan's `Change` for an object that must be recreated.
 //!
-//! The API server is asked about it with the immutable fields at their live values, so
-//! that it checks everything else. It is never asked about the object that is then
-//! created, and foreign fields on the old object are not on the new one.
+//! The dry run keeps the immutable fields at their live values, so that the API server can check all other fields. The
+//! replacement object is never dry-run, and does not inherit the old object's foreign fields.
 
 use serde_json::Value;
 
@@ -32,14 +31,14 @@ use crate::{
 /// Why and how an object is recreated.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recreated {
-    /// What differs, briefly.
+    /// A summary of the immutable fields that differ.
     pub what: String,
-    /// Whether it is changed in place first, because other fields differ too.
+    /// Whether the object is updated in place before it is recreated, because mutable fields differ too.
     pub in_place: bool,
 }
 
-/// The change, and how it is made. `stored` is what the API server would store with the
-/// immutable fields left as they are.
+/// Returns the change to show in the plan, and how to recreate the object. `stored` is the dry-run result, in which the
+/// immutable fields still have their live values.
 pub fn change(
     wanted: &Object,
     live: &Object,
@@ -52,10 +51,10 @@ pub fn change(
     let (after, fields) = if !around_pods {
         (wanted.body.clone(), unchangeable.iter().map(field).collect())
     } else if is_replaced {
-        // Field by field, nothing would be the same.
+        // Show no field diff for another tool's StatefulSet, because nearly every field would differ.
         (wanted.body.clone(), Vec::new())
     } else {
-        // The StatefulSet that adopts the pods, and how it differs from this one.
+        // Predict the new StatefulSet, and compare it with the live StatefulSet.
         let mut after = immutable::without_kept(stored, wanted);
         drop_foreign_fields(&mut after, live);
         let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
@@ -79,8 +78,8 @@ fn field(one: &Unchangeable) -> FieldChange {
     FieldChange { path, before, after, source: Source::Stack }
 }
 
-/// What to do about a certificate whose Secret must be recreated. An authority's key
-/// exists nowhere else.
+/// Decides how to handle a certificate whose Secret must be recreated. A leaf certificate is issued again. A CA blocks
+/// the plan, because its private key exists nowhere else.
 pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Verdict {
     let what = immutable::summary(unchangeable);
     if secret.authority.is_some() {
@@ -97,8 +96,8 @@ pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Ver
     ))
 }
 
-/// Why an object must not be recreated: that would lose what others keep in a Secret, or
-/// fields that the stack file leaves to others and therefore would not set.
+/// Blocks the plan if recreating the object would lose something that others have set: extra entries in a Secret, or
+/// fields that the stack file leaves to other managers.
 pub fn refused(
     desired: &Desired,
     live: &Live,
@@ -128,7 +127,7 @@ pub fn refused(
     held.into_iter().chain(left).collect()
 }
 
-/// What recreating it means for members and clients.
+/// Describes how recreating the object affects members and clients.
 fn meaning(wanted: &Object) -> String {
     let headless = wanted.body.pointer("/spec/clusterIP").is_some_and(|address| address == "None");
     match wanted.key.kind {
@@ -145,7 +144,7 @@ fn meaning(wanted: &Object) -> String {
     .to_owned()
 }
 
-/// Removes from the new object what only others set on the old one.
+/// Removes the fields that only other managers own in `live` from the new object `after`. Keeps `spec.replicas`.
 fn drop_foreign_fields(after: &mut Value, live: &Object) {
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());

@@ -20,7 +20,7 @@ use crate::{
 ///
 /// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
 /// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
-/// - Pods beside the members request at least what the namespace's LimitRanges demand.
+/// - Auxiliary pods, such as the guard's, request at least what the namespace's LimitRanges demand.
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
@@ -34,8 +34,8 @@ pub fn settle(desired: &Desired, live: &Live) -> Desired {
     with_live_fields(Desired { onward, ..kept }, live)
 }
 
-/// Predicts what [`settle`] will return for a later version in an upgrade, once the members run the pod template
-/// in `settled`.
+/// Predicts what [`settle`] will return when an upgrade reaches the later `version`. Assumes that the members run the
+/// pod template in `settled` by then.
 pub fn settled_later(settled: &Desired, version: Version, live: &Live) -> Desired {
     let template = &settled.stateful_set.body["spec"]["template"];
     with_live_fields(with_defaults_of(with_version(settled, version), template), live)
@@ -89,8 +89,8 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     settled
 }
 
-/// Leaves an Argo CD protection annotation alone if another manager has already set it to different options,
-/// unless the stack file overrides our default value.
+/// Omits an Argo CD protection annotation from `object` if another manager has set different options. If the stack file
+/// overrides our default value, the annotation is still applied.
 fn respect_foreign_protection(object: &mut Object, live: &Object) {
     if live.label(STACK_LABEL).is_none() {
         return;
@@ -117,8 +117,8 @@ fn remove_tolerated_fields(tolerate: &BTreeSet<Owned>, object: &mut Object, live
     }
 }
 
-/// Returns the fields that the stack would set if they were not left to other managers. Recreating the object
-/// would lose them.
+/// Returns the fields that the stack would normally set, but leaves to other managers. Recreating the object would lose
+/// these fields.
 pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
     let unadjusted = desired::desired(&desired.stack);
     let Some(wanted) = unadjusted.objects().into_iter().find(|object| object.key == live.key) else {

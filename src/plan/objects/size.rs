@@ -1,4 +1,4 @@
-//! Chooses the member count of a stack that sets `guard.sizes`. Like an unpinned version, it comes from the live
+//! Chooses the member count of a stack that sets `guard.sizes`. Like an unpinned version, the count comes from the live
 //! cluster.
 
 use crate::{
@@ -28,7 +28,8 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
         *requested >= members || (0..*requested).filter(is_ready).count() >= quorum(members)
     });
     let current_size = match chosen {
-        // If someone scales again during a scale-down, the members not yet removed may be running, so keep them.
+        // Someone has scaled again, perhaps during a scale-down. Keep the members that have not been removed yet,
+        // because they could still be running.
         Some(size) if set.is_some_and(|set| !scalers(set).is_empty()) => members.max(size.into()),
         Some(size) => size.into(),
         None if members == 0 => set.map_or(0, replicas),

@@ -10,7 +10,7 @@ use crate::{
 /// The oldest patch releases from which etcd can be upgraded to the next minor version.
 pub const FROM: [Version; 2] = [Version::new(3, 5, 32), Version::new(3, 6, 11)];
 
-/// Returns the release to upgrade to next, or `None` if that would already be in the target's minor version.
+/// Returns the next intermediate release, or `None` if the cluster can upgrade directly to `wanted`.
 fn next_intermediate_version(running: Version, wanted: Version) -> Option<Version> {
     let is_too_old = FROM.iter().any(|floor| floor.minor == running.minor && running < *floor);
     let minor = running.minor + u16::from(!is_too_old);
@@ -18,11 +18,12 @@ fn next_intermediate_version(running: Version, wanted: Version) -> Option<Versio
     if minor < wanted.minor { Some(newest) } else { None }
 }
 
-/// Returns the versions to run before the target version, starting with any that is already being rolled out.
+/// Returns the intermediate versions to run before the target version. A version that is already being rolled out comes
+/// first.
 ///
-/// Returns `None` if no intermediate version is needed, or if we cannot roll them out. The cluster must be
-/// running and able to upgrade by restarts alone, the image tags must follow from the versions, and every
-/// version must support the flags in `extra_args`.
+/// Returns `None` if no intermediate version is needed, or if we cannot roll the versions out. The cluster must be
+/// running and able to upgrade by restarts alone, the image tags must follow from the versions, and every version must
+/// support the flags in `extra_args`.
 pub fn between(desired: &Desired, live: &Live) -> Option<Vec<Version>> {
     let stack = &desired.stack;
     let pods = live.pods.found()?;

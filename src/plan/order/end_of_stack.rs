@@ -1,7 +1,7 @@
 //! Builds the steps that destroy or release a stack.
 //!
-//! Clients are disconnected before the final snapshot, and the members stop before anything they use is deleted.
-//! The journal is deleted after the PVCs, so that it records the data for as long as the data exists.
+//! Clients are disconnected before the final snapshot, and the members stop before anything they use is deleted. The
+//! journal is deleted after the PVCs, so that no data is ever left without a record.
 
 use super::pruning::permanent_cost;
 use crate::{

@@ -83,9 +83,9 @@ fn start_first_member_step(inputs: &Inputs<'_>, before: &State) -> Step {
 }
 
 fn record_cluster_step(inputs: &Inputs<'_>, before: &State) -> Step {
-    // A snapshot saved during a downgrade brings the downgrade with it, which keeps members from
-    // joining. The cancel comes last, because recording the cluster waits for the member to start.
-    // etcd 3.5 does not report a downgrade, so there it is cancelled when the first learner is added.
+    // A cluster restored from a snapshot inherits any downgrade that was in progress, and a downgrade keeps members
+    // from joining. We cancel the downgrade last, because `RecordCluster` waits for the member to start. etcd 3.5 does
+    // not report downgrades, so on 3.5 the downgrade is cancelled when the first learner is added.
     let cancel = before.has_data.then_some(Action::Downgrade { to: None });
     let single_replica = with_replicas(&stateful_set(inputs, before.recreate.is_due), 1);
     let actions = [Action::RecordCluster, apply(inputs, &single_replica, vec![Fill::ClusterId])];

@@ -1,7 +1,7 @@
 //! Clears the NOSPACE alarm once the database fits within the quota, so that etcd accepts writes again.
 //!
 //! A member that still has the old quota would raise the alarm again. We therefore wait until all members have
-//! restarted, and until those being replaced because they cannot restart (learners, or members without a PVC) have
+//! restarted. Learners and members without a PVC cannot restart. If they are being replaced, we wait until they have
 //! been removed.
 
 use super::{

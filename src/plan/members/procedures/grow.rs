@@ -1,7 +1,7 @@
 //! Adds a member to the cluster.
 //!
-//! The member is added as a learner, and the bootstrap ConfigMap allows it alone to start without data. Once it has
-//! started, the cluster is sealed again. The learner is promoted when it has caught up.
+//! The member is added as a learner, and the bootstrap ConfigMap allows only that learner to start without data. Once
+//! the learner has started, the cluster is sealed again. The learner is promoted when it has caught up.
 
 use super::{
     shrink,
@@ -34,7 +34,7 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     (!state.keeps_size()).then(|| invite(state, unlisted))
 }
 
-/// Adds `ordinal` as a learner or, if its PVC may hold old data, deletes the PVC first.
+/// Adds `ordinal` as a learner. If its PVC could hold old data, returns the move that deletes the PVC instead.
 pub fn invite(state: &State, ordinal: usize) -> Box<dyn Move> {
     match state.claims.get(&ordinal) {
         Some(Volume::Fresh | Volume::Elsewhere) | None => Box::new(Grow::Invite(ordinal)),
@@ -42,7 +42,7 @@ pub fn invite(state: &State, ordinal: usize) -> Box<dyn Move> {
     }
 }
 
-/// Continues with the current learner, or removes it if it is no longer wanted.
+/// Returns the next move for the learner that is joining. Removes the learner if it is no longer wanted.
 pub fn continue_join(state: &State) -> Option<Box<dyn Move>> {
     let (ordinal, listed) = state.members.iter().find(|(ordinal, _)| state.is_learner(**ordinal))?;
     let is_highest = state.members.keys().next_back() == Some(ordinal);
@@ -66,8 +66,8 @@ fn invite_or_start(state: &State, ordinal: usize) -> Grow {
     if is_open { Grow::Start(ordinal) } else { Grow::Invite(ordinal) }
 }
 
-/// Starts a voter that was added by hand but never ran, if the user passed `--replace` for it. Adding such a voter
-/// to a single-member cluster breaks quorum, and only starting it restores quorum.
+/// Starts a voter that was added by hand but never ran, if the user passed `--replace` for it. Adding such a voter to a
+/// single-member cluster breaks quorum, and quorum only returns once that voter starts.
 pub fn start_unstarted_voter(state: &State) -> Option<Box<dyn Move>> {
     // If another voter is unresponsive, the member list may be stale, and the new voter may have started since.
     let survivors_answer =
@@ -168,16 +168,16 @@ fn invite_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[us
         .requires(claim)
 }
 
-/// Returns the precondition that keeps a new member from starting on old data: its PVC must either not exist, or
-/// differ from the PVC that was deleted.
+/// Returns the precondition that keeps a new member from starting on old data. If the member has a PVC, it must not be
+/// the old PVC that was deleted.
 fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Precondition> {
     if before.in_pods {
-        // Only the recorded pod can hold old data.
+        // Only the pod that the journal recorded can hold old data.
         let record = inputs.roster.at(ordinal)?.record?;
         return Some(Precondition::ClaimIsNot { ordinal, uid: record.claim_uid.clone() });
     }
     match before.claims.get(&ordinal) {
-        // The StatefulSet controller may have created an empty PVC.
+        // Do not require the PVC to be absent, because the StatefulSet controller may have created an empty PVC.
         None if inputs.roster.at(ordinal)?.pod.is_some_and(|pod| pod.mounts_no_claim) => return None,
         None => return Some(Precondition::ClaimAbsent { ordinal }),
         // The old data is in a different directory, so the member will not see it.
@@ -212,8 +212,8 @@ fn start_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
         .waits_for([Wait::Joined { ordinal, peer_url }])
 }
 
-/// Creates the pod and PVC directly if the StatefulSet controller would not. The controller stops at the first
-/// lower ordinal whose pod lacks a volume.
+/// Creates the pod and PVC directly if the StatefulSet controller would not. The controller gets stuck if a pod with a
+/// lower ordinal lacks its volume.
 fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Option<Action> {
     let desired = inputs.desired;
     let lacks_volume = |lower: &usize| !before.claims.contains_key(lower);

@@ -1,8 +1,9 @@
-//! Repairs a StatefulSet that was deleted or scaled down, and recreates one whose immutable fields must change.
+//! Repairs a StatefulSet that was deleted or scaled down. Also recreates the StatefulSet if its immutable fields must
+//! change.
 //!
-//! Recreating the StatefulSet orphans its pods. They keep running, and the new StatefulSet adopts them because it
-//! has the same name and selector. If the run is interrupted in between, no controller would replace a lost pod, so
-//! the next plan creates the StatefulSet before changing any member.
+//! Recreating the StatefulSet orphans its pods. They keep running, and the new StatefulSet adopts them because it has
+//! the same name and selector. If the run is interrupted between deleting and creating the StatefulSet, no controller
+//! would replace a lost pod, so the next plan creates the StatefulSet before changing any member.
 
 use super::{
     grow, resize,
@@ -29,17 +30,17 @@ enum Recreate {
     CreateMissing(usize),
 }
 
-/// Recreates the StatefulSet if needed, once its replicas match etcd's member list. Until they do, other procedures
-/// keep using the old StatefulSet.
+/// Recreates the StatefulSet if needed, once its replicas match etcd's member list. Until then, other procedures keep
+/// using the old StatefulSet.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let listed = state.members.keys().copied();
     (state.recreate.is_due && listed.eq(0..state.replicas)).then(|| Box::new(Recreate::KeepingPods) as _)
 }
 
-/// Recreates the StatefulSet before a dead member is replaced, so that its new PVC uses the new template.
+/// Recreates the StatefulSet before a dead member is replaced, so that the member's new PVC uses the new template.
 ///
-/// The other volumes must be expanded first. Returns `None` if that needs a restart or involves an unhealthy
-/// member.
+/// The other members' volumes must be expanded first. Returns `None` if an expansion needs a restart or involves an
+/// unhealthy member.
 pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     let can_grow = state.rollout.resizing.is_empty() && state.rollout.small.is_disjoint(&state.sick);
     let needs_new_template =
@@ -56,7 +57,8 @@ pub fn before_replacing(state: &State) -> Option<Box<dyn Move>> {
     }
 }
 
-/// Recreates another tool's StatefulSet before a removed member rejoins, because it cannot start the new member.
+/// Recreates another tool's StatefulSet before a removed member rejoins. The other tool's StatefulSet cannot start the
+/// new member.
 pub fn before_rejoining(state: &State) -> Option<Box<dyn Move>> {
     let all_have_pods = state.members.keys().all(|ordinal| *ordinal < state.replicas);
     let is_due = state.recreate.is_theirs
@@ -80,8 +82,8 @@ pub fn raise_replicas(state: &State) -> Option<Box<dyn Move>> {
     (state.replicas <= *highest && !state.in_pods).then(|| Box::new(Recreate::BringBack(highest + 1)) as _)
 }
 
-/// Returns the next move when the StatefulSet is missing. Seals the cluster and records the members before creating
-/// it, because the identity of an unrecorded member could not be verified later.
+/// Returns the next move when the StatefulSet is missing. The cluster is sealed and the members are recorded before the
+/// StatefulSet is created. The identity of an unrecorded member could not be verified afterwards.
 pub fn create_missing(state: &State, gone: &Gone) -> Box<dyn Move> {
     if state.window != Some(Window::Sealed) {
         return grow::seal();
@@ -169,8 +171,8 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
         None => format!("recreate {key} without restarting its pods: {what}"),
     };
     let orphan = Action::Orphan { uid: uid(inputs, &key), key: key.clone(), replicas };
-    // `FirstListed` only holds if every replica is a member. It is safe to omit otherwise, because applying the
-    // StatefulSet also checks that no member loses its pod and no non-member gains one.
+    // `FirstListed` only holds if every replica is a member, so it is omitted otherwise. Omitting it is safe: applying
+    // the StatefulSet also checks that every member keeps its pod, and that no pod is created for a non-member.
     let all_have_pods = before.members.len() == replicas;
     Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
         .requires([Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }])

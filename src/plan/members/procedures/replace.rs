@@ -26,8 +26,8 @@ enum Replace {
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let is_first = state.replace.values().all(|progress| *progress == Replacing::Listed);
-    // While joins are postponed, remove at most one member, and only if it has lost its PVC. It cannot restart, so
-    // it would keep the downgrade or peer TLS switch from finishing.
+    // While joins are postponed, remove at most one member, and only if it has lost its PVC. Such a member cannot
+    // restart, so it would keep the downgrade or peer TLS switch from finishing.
     let may_leave =
         |ordinal: &usize| !state.joins_postponed || (is_first && state.without_claim.contains(ordinal));
     let listed =
@@ -38,13 +38,14 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     Some(after_snapshot(state, Box::new(removal)))
 }
 
-/// Replaces a member instead of restarting it, because its data is deleted with its pod.
+/// Replaces a member instead of restarting it. The member keeps its data in its pod, so a restart would delete the
+/// data.
 pub fn instead_of_restart(state: &State, ordinal: usize) -> Box<dyn Move> {
     after_snapshot(state, Box::new(Replace::Remove(ordinal)))
 }
 
-/// Removes the next unknown member, or the next dead voter or learner that is due to leave. No other member may
-/// join or leave while etcd still lists one of these.
+/// Removes the next member that is in the way: an unknown member, a departing learner, or a departing voter that is
+/// dead. No other member can join or leave while etcd still lists such a member.
 pub fn remove_dead(state: &State) -> Option<Box<dyn Move>> {
     let should_remove = |ordinal: &&usize| {
         let asked = state.replace.get(ordinal) == Some(&Replacing::Listed);

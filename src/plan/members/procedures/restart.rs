@@ -27,8 +27,8 @@ enum Restart {
     Together(BTreeSet<usize>),
 }
 
-/// Restarts the next outdated member: followers from the highest ordinal down, then the leader. A lagging member
-/// goes first, because the change may fix it and no other member can restart until it catches up.
+/// Restarts the next outdated member: followers from the highest ordinal down, then the leader. A lagging member goes
+/// first: the change might fix the lag, and no other member can restart while a member lags.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let follows = |ordinal: &&usize| Some(**ordinal) != state.leader;
     let voters = || state.rollout.outdated.iter().filter(|ordinal| state.members.contains_key(ordinal));
@@ -136,12 +136,12 @@ fn restart_down_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<us
             .requires(ordinals.iter().map(|ordinal| may_restart(before, *ordinal)))
             .waits_for(ordinals.iter().map(|ordinal| wait_for_restart(inputs, *ordinal)))
             .costing(members.into_iter().map(|member| Cost::Restart { member }));
-    // Use the earlier voter counts, because these members stay down until the step finishes.
+    // Report the voter counts from before the restart, because these members stay down until the step finishes.
     Step { tally: (before.voters() > 0).then(|| before.tally()), ..step }
 }
 
-/// Builds the step that restarts unreachable members, which may still be voting. Unless the healthy voters form a
-/// quorum without them, the step counts as downtime and has no health preconditions.
+/// Builds the step that restarts unreachable members, which may still be voting. If the quorum depends on these
+/// members, the step counts as downtime and has no health preconditions.
 fn restart_unreachable_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = member_names(inputs, ordinals);
     let since = match members.len() {
@@ -157,8 +157,8 @@ fn restart_unreachable_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTre
     Step { before: Vec::new(), costs, ..step }
 }
 
-/// Builds the step that restarts members with an invalid CA. It has no preconditions, because they cannot be
-/// queried. They restart together because a member that restarted alone would be rejected by the rest.
+/// Builds the step that restarts members with an invalid CA. The step has no preconditions, because these members
+/// cannot be queried. They restart together because a member that restarted alone would be rejected by the rest.
 fn restart_together_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = member_names(inputs, ordinals);
     let (how, they) = match members.len() {

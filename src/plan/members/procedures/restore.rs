@@ -47,7 +47,8 @@ enum Phase {
 pub fn next(state: &State, remaining: &Restoring) -> Box<dyn Move> {
     let can_read = !(state.runs() && remaining.reads_after_stop);
     let phase = match &remaining.earlier {
-        // Staging can be slow, so it goes first. That keeps the snapshot of the current data as recent as possible.
+        // Staging can be slow, so it runs before the current data is saved. The saved data is then as recent as
+        // possible.
         _ if remaining.to_stage => Phase::Stage,
         _ if !remaining.to_rescue.is_empty() => Phase::SaveSurvivors,
         _ if !remaining.to_read.is_empty() && can_read => Phase::ReadVolumes,
@@ -91,7 +92,8 @@ impl Move for Restore {
                 state.window = Some(Window::Sealed);
                 None
             }
-            // No member was ever recorded for that directory, so start it like a newly restored snapshot.
+            // No member was ever recorded for the earlier directory, so treat the directory like a newly restored
+            // snapshot.
             Phase::SwitchBack(members) if members.is_empty() => {
                 state.has_data = true;
                 state.window = Some(Window::Sealed);
@@ -240,7 +242,8 @@ fn switch_back_step(inputs: &Inputs<'_>, remaining: &Restoring, members: &BTreeS
     switch_directory_step(inputs, remaining, title, members.iter().map(annotate))
 }
 
-/// Builds the step that points the stopped members at a different data directory, after the `first` actions.
+/// Builds the step that points the stopped members at a different data directory. The actions in `first` run before the
+/// switch.
 fn switch_directory_step(
     inputs: &Inputs<'_>,
     remaining: &Restoring,

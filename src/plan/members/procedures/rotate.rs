@@ -26,8 +26,8 @@ enum Rotate {
 
 /// Returns the next move of a CA rotation.
 ///
-/// A peer CA rotation runs to completion. A client CA rotation pauses after issuing the client certificates,
-/// because all clients must load the new CA before the members switch, and only the user knows when they have.
+/// A peer CA rotation runs to completion. A client CA rotation pauses after issuing the client certificates. All
+/// clients must load the new CA before the members switch, and only the user knows when the clients are ready.
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let next_move = |(side, rotation): (&Side, &Rotation)| match (side, rotation) {
         (_, Rotation::Presented) => Some(Rotate::Retire(*side)),

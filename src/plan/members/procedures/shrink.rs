@@ -70,7 +70,7 @@ pub fn delete_old_volume(state: &State, ordinal: usize) -> Box<dyn Move> {
     )
 }
 
-/// Returns a move that saves a snapshot if one is still required, and otherwise the given move.
+/// Returns a move that saves a snapshot if the plan still needs a snapshot. Otherwise returns `next_move`.
 pub fn after_snapshot(state: &State, next_move: Box<dyn Move>) -> Box<dyn Move> {
     if state.snapshot.is_owed() { Box::new(Shrink::Save) } else { next_move }
 }
@@ -170,7 +170,7 @@ fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
 pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action {
     let names = &inputs.desired.names;
     // A member that could not restart to load new CAs rejects our connections, so it cannot be asked to transfer
-    // leadership. If it is the leader, the others hold an election instead.
+    // leadership. If that member is the leader, the others hold an election instead.
     let is_left_behind = before.silent.contains(&ordinal) && before.without_claim.contains(&ordinal);
     Action::RemoveMember {
         name: names.member(ordinal),

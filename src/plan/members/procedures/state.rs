@@ -34,14 +34,14 @@ pub trait Move: fmt::Debug {
 pub struct State {
     /// How many voters there should be.
     pub wanted: usize,
-    /// Whether members keep their data in their pods, and lose it with them.
+    /// Whether members keep their data in their pods, so that deleting a pod deletes its data.
     pub in_pods: bool,
     /// Whether a cluster ID is recorded. If so, the cluster must never be bootstrapped again.
     pub recorded: bool,
     /// Whether a quorum confirmed the member list. Without a quorum, pods can be brought back, but members cannot
     /// be added or removed.
     pub quorum: bool,
-    /// Which member, if any, the bootstrap ConfigMap allows to start without data. `None` if it is missing.
+    /// Which member, if any, the bootstrap ConfigMap allows to start without data. `None` if the ConfigMap is missing.
     pub window: Option<Window>,
     /// The StatefulSet's replicas; zero before it exists.
     pub replicas: usize,
@@ -51,8 +51,8 @@ pub struct State {
     pub unknown_members: BTreeMap<Id, Role>,
     /// Voters that do not answer, or report that something is wrong.
     pub sick: BTreeSet<usize>,
-    /// The unhealthy voters that show no sign of life. A voter that responds without a quorum is not included,
-    /// because it would stop responding if it were restarted.
+    /// The unhealthy voters that show no sign of life. Excludes voters that still respond while the cluster has no
+    /// quorum, because they would stop responding after a restart.
     pub silent: BTreeSet<usize>,
     /// Members that are Ready but have not responded since their pod template changed.
     pub unreachable: BTreeSet<usize>,
@@ -78,7 +78,7 @@ pub struct State {
     pub snapshot: Snapshot,
     /// Whether any member pod exists.
     pub has_pods: bool,
-    /// Whether a snapshot was restored for the first member to start with.
+    /// Whether the first member starts with data from a restored snapshot.
     pub has_data: bool,
     /// Whether etcd has room for writes.
     pub space: Space,
@@ -137,14 +137,13 @@ pub struct Recreation {
 /// Settings and state for scaling down.
 #[derive(Clone, Debug, Default)]
 pub struct Shrinking {
-    /// Ordinals in the journal that etcd does not list and that are not being
-    /// replaced.
+    /// The members that the journal records but etcd does not list. Excludes members that are being replaced.
     pub recorded_only: BTreeSet<usize>,
     /// Whether a member's PVC is deleted when the stack shrinks.
     pub delete_claims: bool,
     /// Whether a replacement pod cannot be scheduled until a departing member frees its node.
     pub is_crowded: bool,
-    /// Whether the member count follows the StatefulSet's replicas, so pods stop before their members are removed.
+    /// Whether the member count follows the StatefulSet's replicas. If so, pods stop before their members are removed.
     pub follows_replicas: bool,
 }
 
@@ -162,7 +161,7 @@ pub struct Maintenance {
 pub struct RepairBounds {
     /// Whether the number of members may change.
     pub changes_size: bool,
-    /// Members that may not join again yet, because their pods have yet to start.
+    /// Members that must not rejoin yet, because their pods have not started.
     pub unplaced: BTreeSet<usize>,
 }
 
@@ -185,11 +184,11 @@ pub struct Restoring {
     pub to_read: BTreeSet<usize>,
     /// Whether the volumes in `to_read` are only read after the members' pods are gone.
     pub reads_after_stop: bool,
-    /// Whether a recovery has saved the data of a member that answered.
+    /// Whether a recovery has saved a snapshot from a responding member.
     pub has_survivors: bool,
     /// Members that need new PVCs, because their volumes are gone or too small.
     pub to_delete: BTreeSet<usize>,
-    /// Whether clients may have used the data being replaced, which makes the restore a rollback.
+    /// Whether clients may have used the data being replaced. If so, the restore is a rollback.
     pub replaces_served: bool,
 }
 
@@ -209,7 +208,7 @@ pub enum Space {
 /// A StatefulSet that no longer exists.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gone {
-    /// How many replicas it needs so that no member loses its pod.
+    /// How many replicas the new StatefulSet needs so that no member loses its pod.
     pub replicas: usize,
     /// The ordinals of the orphaned pods that are not terminating.
     pub pods: BTreeSet<usize>,
@@ -265,7 +264,7 @@ impl State {
         State { bounds: Some(bounds), rollout: Rollout::default(), ..self }
     }
 
-    /// Returns true for a guard's repair that may let members rejoin but may not resize the cluster.
+    /// Returns true if this is a guard's repair that must not resize the cluster. Members can still rejoin.
     pub fn keeps_size(&self) -> bool {
         self.bounds.as_ref().is_some_and(|bounds| !bounds.changes_size)
     }
@@ -291,13 +290,13 @@ impl State {
         matches!(self.members.get(&ordinal), Some(Listed::Invited | Listed::Learner))
     }
 
-    /// Returns true if a member that this plan replaces must be replaced a second time. That takes another plan,
-    /// because a step must identify the member and pod that it deletes, and neither exists yet.
+    /// Returns true if a member that this plan replaces must be replaced a second time. The second replacement needs
+    /// another plan. Its steps must identify the new member and pod, which do not exist yet.
     pub fn needs_another_plan(&self) -> bool {
         self.in_pods && !self.rollout.outdated.is_disjoint(&self.left)
     }
 
-    /// Whether a member has yet to join, and cannot in this plan.
+    /// Returns true if a member still has to join, but must wait for the next plan.
     pub fn has_postponed_joins(&self) -> bool {
         self.joins_postponed && (!self.replace.is_empty() || self.members.len() < self.wanted)
     }
@@ -327,8 +326,8 @@ impl State {
         self.members.iter().filter(healthy).count()
     }
 
-    /// Voters, quorum and how many healthy voters can be lost. An unknown member counts
-    /// as a voter, but not as a healthy one.
+    /// Returns the number of voters, the quorum size, and how many healthy voters the cluster can lose. Unknown voters
+    /// count as unhealthy.
     pub fn tally(&self) -> Tally {
         let unknown_members = self.unknown_members.values().filter(|role| **role == Role::Voter).count();
         let voters = self.voters() + unknown_members;
@@ -384,7 +383,7 @@ impl State {
         {
             *claim = Volume::Old;
         }
-        // Its replacement is made from the current template.
+        // The member is no longer outdated, because its replacement is created from the current template.
         self.mark_restarted(ordinal);
     }
 
