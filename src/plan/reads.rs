@@ -33,7 +33,7 @@ pub(crate) enum Read {
     LimitRanges,
     /// Whether the guard may list nodes.
     GuardView,
-    /// The ControllerRevisions of a deleted StatefulSet. Only their templates show which defaults its pods have.
+    /// The ControllerRevisions of a deleted StatefulSet. They are the only record of which defaults its pods received.
     Revisions,
     /// The objects that another tool created for a cluster that can be adopted.
     Former,
@@ -132,7 +132,7 @@ pub(crate) const PLAN: &[Read] = &[
     Keys,
     RecoveringPod,
 ];
-/// The reads for observing a stack without planning, as for a recording. There are no dry runs.
+/// The reads for observing a stack without planning, for example to make a recording. There are no dry runs.
 pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surroundings, Peers, Auth];
 /// The reads for every round of the guard. They leave out dry runs, peer ports, nodes and volumes.
 pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Vitals];
@@ -208,7 +208,8 @@ pub(crate) fn lacking(
         if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
     let is_stranded = troubles.any(|trouble| trouble.is_volume_affinity_conflict());
-    // We may advise a restore, which stops all pods. An autoscaler could then remove nodes with local volumes.
+    // A restore might be advised, and it stops all pods. An autoscaler could then remove the emptied nodes, along with
+    // their local volumes.
     let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
     let mut reads = select_reads([
         (Vitals, is_unhealthy),

@@ -155,9 +155,10 @@ pub(crate) fn advice(
     order::first(given, plain_plan)
 }
 
-/// Advises `--adopt-restored` for a stack whose objects or PVCs a backup tool such as Velero has restored, if the
-/// cluster has a quorum. The PVCs are not the recorded ones, but the members have their data, so only the voters
-/// that cannot start again are replaced.
+/// Advises `--adopt-restored` if a backup tool such as Velero has restored the stack's objects or PVCs, and the cluster
+/// has a quorum.
+///
+/// Restored PVCs have new UIDs but still hold the members' data. So a voter is only replaced if it cannot start again.
 fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
     let desired = given.desired;
     let live = &given.observed.live;
@@ -174,9 +175,9 @@ fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
     })
 }
 
-/// Advises how to continue after a permanent loss of quorum: recover if a member or a volume may still have the
-/// data, or restore a backup if the data is gone or the backup is newer. If a PVC or a pod blocks that, the advice
-/// is to delete it first.
+/// Advises how to continue after a permanent loss of quorum. The advice is a recovery if a member or a volume might
+/// still have the data. It is a restore if the data is gone or a backup is newer. If a PVC or a pod blocks the
+/// operation, the advice is to delete that object first.
 ///
 /// Returns `None` if the cluster has a quorum, appears to be serving, was never bootstrapped, or keeps its data in
 /// pods (see `last_copy`). Also returns `None` if it is too early to give up on the cluster, or if a plain `apply`
@@ -242,12 +243,12 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 /// frees space in a full database, or has the flags that unblock the plain plan. If the `apply` is blocked, the
 /// advice is about what blocks it.
 ///
-/// Returns `None` if none of these is needed, or if the cluster has no quorum and no added flag brings its members
-/// back.
+/// Returns `None` if no repair is needed. Also returns `None` if the cluster has no quorum and no flag would bring the
+/// members back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let replace = causes::to_replace(given);
     let maintain = causes::maintenance_frees_space(given);
-    // A pending restore gives every member new data, and cannot be combined with either repair.
+    // A pending restore gives every member new data, and cannot be combined with `--replace` or `--maintain`.
     let is_restoring = restore::pending(given.desired, &given.observed.live, given.intended).is_some();
     if is_restoring && (maintain || !replace.is_empty()) {
         return None;
@@ -289,7 +290,7 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
             .or_else(|| if is_unhealthy { other_fault() } else { None })
             .or_else(|| Some(planned.into_advice(&purpose)));
     }
-    // Members may have to come back before any can be replaced.
+    // A replacement needs a quorum, so check whether a plan without the repair brings the members back first.
     let without_repair = PlannedAdvice::with(given, Intent::default());
     if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
         return Some(unexplained::or_recover(given, Remedy::ByHand { what: describe(reason) }));
@@ -303,8 +304,8 @@ fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
     format!("{reason}; {}", help.as_deref().unwrap_or_default())
 }
 
-/// Returns true if `PlannedAdvice::with` can resolve the reason by adding a flag that works with any operation:
-/// `--allow-new-certificates`, or a `--take` of the replicas.
+/// Returns true if `--allow-new-certificates` or a `--take` of the replica count resolves this blocking reason. Both
+/// flags work with any operation, so `PlannedAdvice` adds them automatically.
 fn is_resolved_by_flag(reason: &Blocked) -> bool {
     reason.is(Code::AuthorityLost) || causes::scaled_by(reason).is_some()
 }
@@ -321,9 +322,11 @@ struct PlannedAdvice {
 }
 
 impl PlannedAdvice {
-    /// Plans the intent, adds the flags that unblock the plan (see `is_resolved_by_flag`), and plans again until no flag is
-    /// added. A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet, and takes back
-    /// an edited `data-folder`, which it has to change.
+    /// Plans the intent, adds any flags that unblock the plan (see `is_resolved_by_flag`), and repeats until no new
+    /// flag is needed.
+    ///
+    /// A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet. If someone has edited
+    /// `data-folder`, the restore gets a `--take` too, because it must change that field.
     fn with(given: Given<'_>, mut intent: Intent) -> Self {
         intent.adopt_restored |=
             intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
@@ -334,7 +337,8 @@ impl PlannedAdvice {
         loop {
             let before = intent.clone();
             let plan = plan(given.desired, given.observed, &intent, given.now);
-            // Only a lost CA is given up. If a CA merely differs from a certificate, the CA may be the right one.
+            // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
+            // fault.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
             intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
             if intent == before {
@@ -365,8 +369,8 @@ impl PlannedAdvice {
     /// Turns the plan into advice: an `apply` with all flags and allowances, and with `purpose` followed by the
     /// caveats.
     ///
-    /// If the plan is blocked, the remedy says why instead. If the plan discards the data on a volume that is only
-    /// full, the remedy is to free space first, because that data is intact.
+    /// If the plan is blocked, the remedy says why instead. If the plan would discard a volume whose only fault is that
+    /// it is full, the remedy is to free space first. The data on that volume is intact.
     fn into_advice(self, purpose: &str) -> Advice {
         let PlannedAdvice { intent, plan, full_members, rollback } = self;
         if !plan.is_applicable() {

@@ -300,7 +300,7 @@ fn may_be_fixed_by(obstacle: &Obstacle, earlier_stops: &[Stop]) -> bool {
     earlier_stops.iter().any(|stop| stop.deletes_pod && cut.ends.contains(&stop.name))
 }
 
-/// Returns a reason to block the plan for each voter that it restarts but Kubernetes has lost contact with.
+/// Returns a blocking reason for each voter that the plan restarts, if Kubernetes has lost contact with that voter.
 ///
 /// The other voters still hear from such a member, so its etcd is running. Deleting its pod would neither
 /// stop that process nor start a new one.

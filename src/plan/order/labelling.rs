@@ -13,8 +13,8 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
     let label = |member: &Known<'_>| {
         let claim = member.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
         let mut patch = wanted.patch(&claim.metadata);
-        // Take the values from the template, so that removing extra Argo CD options from the stack file does not
-        // remove our protection annotation too.
+        // Take the values from the template. Otherwise, removing the user's own Argo CD options from the stack file
+        // would also remove the annotation that protects the PVC.
         for (name, value) in patch["annotations"].as_object_mut().into_iter().flatten() {
             value.clone_from(&template["metadata"]["annotations"][name]);
         }

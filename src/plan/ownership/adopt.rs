@@ -1,4 +1,4 @@
-//! Decides whether existing objects that have this stack's names, but were created by others, can be adopted.
+//! Decides whether an object can be adopted if it has a name that this stack needs, but someone else created it.
 //!
 //! The user requests an object by name, but the run records its UID. A resumed run therefore needs no flag,
 //! and does not adopt a different object with the same name.
@@ -26,8 +26,7 @@ use crate::{
     world::observed::{Live, Lookup, journal::Adopted},
 };
 
-/// Returns the objects to adopt as they would be applied, for a dry run. Objects that must be recreated are
-/// left out.
+/// Returns the desired state of each object to adopt, for a dry run. Objects that must be recreated are left out.
 pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let intended = requested(desired, live, intent);
     let pending = |object: &&Object| {
@@ -39,15 +38,15 @@ pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object>
     desired.objects().into_iter().filter(pending).map(|object| settled(desired, live, object)).collect()
 }
 
-/// The objects to adopt: those that were requested, and those of an unfinished run.
+/// Returns the objects that `intent` asks to adopt, plus the objects that an unfinished run was adopting.
 pub fn requested(desired: &Desired, live: &Live, intent: &Intent) -> BTreeSet<Adopted> {
     let mut adopt = intent.unfinished_run(live).map(|run| run.intended.adopt.clone()).unwrap_or_default();
     resolve(desired, live, intent, &mut adopt);
     adopt
 }
 
-/// Adds the objects that `intent` requests to `adopt`, which holds those of an unfinished run. Returns the
-/// reasons why any requests are invalid.
+/// Adds the objects that `intent` requests to `adopt`, and returns a blocking reason for each invalid request. On
+/// entry, `adopt` holds the objects that an unfinished run was adopting.
 pub fn resolve(
     desired: &Desired,
     live: &Live,
@@ -140,8 +139,8 @@ fn is_foreign(desired: &Desired, found: &Object) -> bool {
     object_owner::others(found, &desired.stack.name).is_some()
 }
 
-/// Returns true if this tool has applied the object. An object restored by a backup tool has our labels, but
-/// all its fields belong to that tool.
+/// Returns true if this tool has applied the object. Labels do not prove that: an object restored from a backup has our
+/// labels, but the backup tool owns all its fields.
 fn is_applied(found: &Object) -> bool {
     field::managers(&found.body).iter().any(Owner::is_us)
 }
@@ -299,8 +298,8 @@ fn service_refusal(wanted: &Object, found: &Object) -> Option<String> {
     }
 }
 
-/// Refuses a bootstrap ConfigMap that is not sealed or not this stack's, since it could let a member start
-/// without data.
+/// Refuses a bootstrap ConfigMap that is not sealed or does not belong to this stack. Such a ConfigMap could let a
+/// member start without data.
 fn bootstrap_list_refusal(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
     if !matches!(recorded_cluster(desired, live), Ok(Some(_))) && !live.is_restored() {
         return Some(
@@ -328,7 +327,7 @@ fn stateful_set_refusal(desired: &Desired, live: &Live, wanted: &Object, found: 
     Some(format!("its `{path}` differs, and that StatefulSet field is immutable"))
 }
 
-/// Explains why the StatefulSet may not belong to the cluster whose data is on the volumes.
+/// Checks that the StatefulSet belongs to the cluster on the volumes. Returns the reason if that is in doubt.
 fn cluster_id_mismatch(live: &Live, found: &Object) -> Option<String> {
     let journal = live.journal.found();
     let annotated_id = found.annotation(CLUSTER_ID).map(str::parse);

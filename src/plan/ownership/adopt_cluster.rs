@@ -66,8 +66,8 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
         && !pods.any(|pod| pod.plain.contains(&Side::Peer))
 }
 
-/// Blocks an unfinished adoption if the members would not find their data after a restart. An older version
-/// of this tool may have started the adoption without reading their options.
+/// Blocks an unfinished adoption if the members would not find their data after a restart. An older version of this
+/// tool might have started the adoption without reading the members' etcd options.
 pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
     let set = &*live.as_started(set);
     let misplaced = || running_options::misplaced_data(desired, live, set).into_iter().next();
@@ -117,8 +117,8 @@ pub fn is_recorded_first(given: Given<'_>) -> bool {
     theirs(desired, live, &intended.adopt).is_some() && is_new(desired, live)
 }
 
-/// Returns true if an adopted member has no PVC, as in some older charts. A restart would lose its data, so
-/// it must rejoin with a volume.
+/// Returns true if an adopted member has no PVC, which is the case with some older charts. A restart would lose the
+/// member's data, so the member must rejoin with a volume.
 pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) -> bool {
     let inherited = !desired.names.inherited.is_nothing();
     let were_pvcs_read = observed.live.claims.found().is_some();
@@ -126,7 +126,8 @@ pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) 
     inherited && were_pvcs_read && is_running && known.claim.is_none() && known.record.is_none()
 }
 
-/// Blocks stopping the members while one of them has yet to get its volume from the adoption.
+/// Returns a reason not to stop the members if an adopted member has no volume yet. Deleting that member's pod would
+/// delete its data.
 pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
     let is_adopted = !desired.names.inherited.is_nothing() && !desired.names.data_in_pods;
     let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_claim)?;
@@ -189,8 +190,8 @@ pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
     )
 }
 
-/// Warns about the containers and access restrictions that the pods lose. The plan's diff does not show them,
-/// because the StatefulSet is recreated.
+/// Warns about the containers and access restrictions that an adoption removes from the pods. The plan's diff does not
+/// show these losses, because the StatefulSet is recreated.
 pub fn dropped(given: Given<'_>) -> Option<String> {
     let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = given.observed.live.as_started(found);

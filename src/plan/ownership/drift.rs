@@ -42,7 +42,7 @@ pub struct Drift {
     pub added: Vec<Member>,
     /// The names of recorded members that etcd no longer lists.
     pub removed: Vec<String>,
-    /// The etcd roles and users that differ from what was applied, as the changes that an apply would make.
+    /// The etcd roles and users that differ from what was applied. Each entry is the change that an apply would make.
     pub access: Vec<AccessChange>,
     /// Descriptions of anything that could not be checked.
     pub unread: Vec<String>,
@@ -59,7 +59,7 @@ pub struct Drifted {
     pub applied: Option<Value>,
     /// The value now; `None` if the field is gone.
     pub now: Option<Value>,
-    /// Who set the field, or `None` if that is unknown, as it is for a removed field.
+    /// Who set the field. `None` if unknown, which is always the case for a removed field.
     pub by: Option<SetBy>,
 }
 
@@ -139,7 +139,8 @@ impl Drift {
         };
         let mut wanted = stored.body.clone();
         if *key == applied.names.bootstrap() {
-            // The dry run sends the live values of these keys, so substitute the applied ones.
+            // The dry run sends the live values of these keys, which would hide drift. Use the last applied values
+            // instead.
             for field in ["initial-cluster", "initial-cluster-state"] {
                 wanted["data"][field] = object.body["data"][field].clone();
             }
@@ -182,8 +183,8 @@ impl Drift {
         }));
     }
 
-    /// Finds overwritten certificates through their field managers, because the dry run sends a Secret's live
-    /// values.
+    /// Uses field managers to find certificates that someone has overwritten. The dry run cannot reveal those changes,
+    /// because it sends the Secret's live values.
     fn check_certificates(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
         for live in applied.secrets.iter().filter_map(|secret| observed.live.object(&secret.object.key)) {
             let owners = field::owners(&live.body);
@@ -255,8 +256,8 @@ impl Drift {
     }
 }
 
-/// Returns true if a field differs only because the last apply used an older version of this tool that did
-/// not set it.
+/// Returns true if a field differs only because the last apply never set it. That happens if the apply used an older
+/// version of this tool.
 fn was_never_applied(applied: &Desired, observed: &Observed, difference: &Difference) -> bool {
     let objects = applied.objects().into_iter().filter(|object| object.key.kind != Kind::Namespace);
     let is_from_before_protection = objects
@@ -268,8 +269,8 @@ fn was_never_applied(applied: &Desired, observed: &Observed, difference: &Differ
         || difference.before.is_none() && difference.path.contains(".initContainers[serve].env")
 }
 
-/// Returns true if the alert rules differ only because another version of this tool wrote them. The rule list
-/// is owned as a single field, so we would no longer own it if someone had edited it.
+/// Returns true if the alert rules differ only because another version of this tool wrote them. The whole rule list is
+/// a single managed field. If we still own that field, nobody else has edited a rule.
 fn is_alert_from_other_version(live: &Object, difference: &Difference) -> bool {
     let Some(part) = difference.before.as_ref().or(difference.after.as_ref()) else { return false };
     let owns_list = |owner: &Owner| {

@@ -67,9 +67,10 @@ pub fn foreign_certificates(given: Given<'_>, object: &Object, live: &Object) ->
     contested(given, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
 }
 
-/// Reports a conflict for each of `fields` that another manager owns, unless the user asked to take it. If
-/// the object is being adopted, its previous managers give up their fields, so only subresource managers can
-/// conflict.
+/// Reports a conflict for each of `fields` that another manager owns, unless the user asked to take the field.
+///
+/// If the object is being adopted, its previous managers give up their fields. A conflict is then only possible with a
+/// manager that wrote through a subresource, such as `scale`.
 pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Path]) -> Vec<Blocked> {
     let Intended { take, adopt, .. } = given.intended;
     let is_adopted = adopt::is_pending(adopt, given.desired, &given.observed.live, wanted, live);

@@ -59,8 +59,8 @@ pub struct Foreign {
     pub value: Option<Value>,
     /// The SHA-256 of the value, even if the value is secret. Not for display.
     pub fingerprint: String,
-    /// Whether `--take` can remove the field. It cannot remove `immutable`, or a Secret's values, which are
-    /// not read.
+    /// Whether `--take` can remove the field. This is false for `immutable`. It is also false for a Secret's values,
+    /// because this tool does not read them.
     pub removable: bool,
     /// Whether the field is listed under `[[ownership.tolerate]]`.
     pub tolerated: bool,
@@ -71,7 +71,7 @@ pub struct Foreign {
 }
 
 impl Foreign {
-    /// Whether the field is not tolerated, and may have been added after the apply that finished at `since`.
+    /// Returns true if the field is not tolerated and could be newer than the last apply, which finished at `since`.
     pub(crate) fn is_drift(&self, since: Timestamp) -> bool {
         !self.tolerated && may_be_since(self.time.as_deref(), since)
     }
@@ -136,8 +136,8 @@ impl OwnFields {
         path.prefixes().any(|prefix| self.leaves.contains(&prefix))
     }
 
-    /// Returns the outermost list item or map around `path` that `owner` added as a whole, or `path` if there
-    /// is none.
+    /// Returns the outermost list item or map that contains `path` and that `owner` added as a whole. Returns `path`
+    /// itself if there is no such item or map.
     fn outermost_addition(&self, owner: &Owner, path: &Path) -> Path {
         let words = path.words();
         let whole = |(length, prefix): &(usize, Path)| {
@@ -165,7 +165,7 @@ fn is_foreign(path: &Path, sent: &Object, live: &Object) -> bool {
         ["metadata", "finalizers", "[service.kubernetes.io/load-balancer-cleanup]"] => true,
         ["metadata", "finalizers", "[orphan]" | "[foregroundDeletion]"] => true,
         [.., last] if COLLECTIONS.contains(last) => true,
-        // The certificate checks cover these keys, and they are taken when a new certificate is issued.
+        // The certificate checks cover these keys. We take ownership of the keys when we issue a new certificate.
         ["data", key] if live.key.kind == Kind::Secret => CERTIFICATE_KEYS.contains(key),
         _ => false,
     };
@@ -202,7 +202,8 @@ pub fn dangerous(all: &[Foreign]) -> Vec<Blocked> {
     all.iter().filter(|foreign_field| foreign_field.blocks()).filter_map(blocking_reason).collect()
 }
 
-/// Whether a field manager's time is unknown, or not before `since`. The server writes times in whole seconds.
+/// Returns true if a field manager's last write was at or after `since`, or if its time is unknown. The API server
+/// records these times in whole seconds.
 pub(super) fn may_be_since(time: Option<&str>, since: Timestamp) -> bool {
     time.and_then(|time| time.parse::<Timestamp>().ok())
         .is_none_or(|time| time.as_second() >= since.as_second())

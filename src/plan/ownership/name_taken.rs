@@ -62,7 +62,7 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
 
 fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
-    // A release is not blocked, because it leaves other tools' objects alone.
+    // The `release` command is not blocked, because it leaves other tools' objects alone.
     let is_ours = live.is_restored() || !matches!(recorded_cluster(desired, live), Ok(None));
     if intent.end == Some(Ending::Release) || is_ours {
         return None;

@@ -1,7 +1,7 @@
 //! Warns when a new stack is created in a namespace that holds another stack's data.
 //!
-//! The user may have tried to rename a stack. Object names are derived from the stack's name, so that creates
-//! a second, empty cluster.
+//! The user might have tried to rename a stack. Object names are derived from the stack's name, so a new name creates a
+//! second, empty cluster.
 
 use crate::{
     desired::Desired,
@@ -9,8 +9,7 @@ use crate::{
     world::observed::{Live, Lookup},
 };
 
-/// Warns that the stack may have been renamed. Returns `None` unless the stack is new and its namespace has
-/// another stack that no stack file describes.
+/// Warns about a possible rename if the stack is new, and its namespace holds a stack that has no stack file.
 pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bool) -> Option<String> {
     let names = &desired.names;
     if !is_new(desired, live) {
@@ -38,8 +37,8 @@ pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
         && live.claims.found().is_some_and(Vec::is_empty)
 }
 
-/// Warns that a new stack starts empty, although the namespace has an adopted cluster. After an adoption, the usual
-/// cause is a release of this tool's chart whose name differs from the stack's.
+/// Warns that a new stack starts empty, although the namespace has an adopted cluster. Usually, the user has installed
+/// this tool's Helm chart under a release name that differs from the adopted stack's name.
 pub(crate) fn beside_adopted(desired: &Desired, live: &Live) -> Option<String> {
     let adopted = Vec::from_iter(live.neighbours.adopted.iter().map(|stack| format!("`{stack}`")));
     (!adopted.is_empty()).then(|| {

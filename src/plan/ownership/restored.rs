@@ -53,9 +53,10 @@ pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
     (0..ORDINALS).filter_map(restored_pvc).collect()
 }
 
-/// Returns `observed` without the journal entries of members whose PVCs are being adopted, so that the plan
-/// records them again. An entry is only dropped if the member responds and the cluster has a quorum, which
-/// shows that the PVC has the data.
+/// Returns `observed` without the journal's entry for each member whose PVC is being adopted. The plan then records
+/// those members again.
+///
+/// An entry is only dropped if the member responds and the cluster has a quorum. That shows that the PVC has the data.
 pub fn accepted<'a>(
     desired: &Desired,
     observed: &'a Observed,

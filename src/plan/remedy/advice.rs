@@ -1,7 +1,8 @@
 //! Separates the step that is always safe from one that is only safe under a condition.
 //!
-//! A tired user pastes the command after `Next:` without reading on. So if a command is only safe when something is
-//! true that this tool cannot check, a rule must also name a harmless step, even if that is to wait:
+//! A tired user pastes the command after `Next:` without reading on. But some commands are only safe under a condition
+//! that this tool cannot check. A rule that advises such a command must name a harmless step first, even if that step
+//! is to wait:
 //!
 //! ```text
 //! Next: start node-2 again, or wait until it is back
@@ -20,8 +21,8 @@ use crate::{
 /// What a rule advises.
 #[derive(Clone, Debug)]
 pub(crate) struct Advice {
-    /// All of the advice as one remedy, with any condition in its text. Programs written against earlier releases read
-    /// only this.
+    /// The whole advice in a single remedy, whose text includes any condition. Programs written against earlier
+    /// releases read only this field.
     pub remedy: Remedy,
     /// The harmless step, the condition and the risky step as separate fields. `None` if the advice has no
     /// condition.
@@ -41,7 +42,7 @@ pub struct LastResort {
 }
 
 impl From<Remedy> for Advice {
-    /// Extracts the last resort if the remedy quotes a `Blocked` help text that contains one.
+    /// Wraps a remedy. If the remedy quotes a `Blocked` help text that has a last resort, the last resort is extracted.
     fn from(remedy: Remedy) -> Self {
         if let Remedy::ByHand { what } = &remedy
             && let Some([help, condition, step]) = Blocked::split_last_resort(what)
@@ -53,7 +54,7 @@ impl From<Remedy> for Advice {
 }
 
 impl Advice {
-    /// Creates advice with a last resort, whose `remedy` is the conditional `step`.
+    /// Creates advice with `step` as its last resort. The `remedy` field holds the conditional `step`.
     pub(super) fn conditional(try_first: String, condition: &str, step: Remedy) -> Self {
         let mut remedy = step.clone();
         if let Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } = &mut remedy {
@@ -62,7 +63,8 @@ impl Advice {
         Advice { remedy, ..Advice::by_hand_or(try_first, condition, step) }
     }
 
-    /// Creates advice with a last resort, whose `remedy` is a [`Remedy::ByHand`] that describes both steps.
+    /// Creates advice with `step` as its last resort. The `remedy` field is a [`Remedy::ByHand`] that describes both
+    /// steps.
     pub(super) fn by_hand_or(try_first: String, condition: &str, step: Remedy) -> Self {
         let what = format!("{try_first}. Only if {condition}, {}", as_sentence(&step));
         let last_resort = LastResort {
@@ -81,7 +83,8 @@ impl Advice {
         }
     }
 
-    /// Puts a condition on this advice. Advice that already has a last resort keeps that step, under both conditions.
+    /// Makes this advice conditional. If it already has a last resort, that step then requires both the old and the new
+    /// condition.
     pub(super) fn only_if(self, condition: &str, try_first: String) -> Self {
         match self.last_resort {
             None => Advice::conditional(try_first, condition, self.remedy),

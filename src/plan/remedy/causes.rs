@@ -42,8 +42,9 @@ pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
     Some(unless_reachable(&stranded, step.into()))
 }
 
-/// Turns advice that discards the stranded members' volumes into a last resort, because a node pool that is scaled
-/// to zero looks the same as a deleted pool. Returns the advice unchanged if `stranded` is empty.
+/// Turns `advice`, which discards the stranded members' volumes, into a last resort. The volumes might become reachable
+/// again, because a node pool that looks deleted could just be scaled to zero. Returns `advice` unchanged if `stranded`
+/// is empty.
 pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
     if stranded.is_empty() {
         return advice;
@@ -55,7 +56,7 @@ pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
     )
 }
 
-/// Advises deleting the PVCs whose unknown contents prevent the members from being started.
+/// Advises deleting the PVCs whose contents are unknown, because those PVCs block starting the members.
 ///
 /// Returns `None` if there are no such PVCs. Also returns `None` if no other PVC may hold the data, because an
 /// unidentified PVC could then be the last copy.
@@ -104,20 +105,21 @@ pub fn all_pvcs_terminating(given: Given<'_>) -> Option<Advice> {
     Some(Advice::by_hand_or(save.to_owned(), "that backup has succeeded", step))
 }
 
-/// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop them itself.
-/// That deletes their data, so this returns `None` while the restore still has a snapshot to save.
+/// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop those pods.
+/// Deleting the pods also deletes the PVCs' data, so this returns `None` while the restore still has a snapshot to
+/// save.
 pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_saved = given.observed.live.has_snapshot || !plain_plan.steps.iter().any(Step::saves_snapshot);
     let purpose = "lets the restore continue, and deletes the data on a PVC that is already terminating";
     if is_saved { delete(given, "pod", &members_with_terminating_pvcs(given), purpose) } else { None }
 }
 
-/// Advises aborting a snapshot that a member is sending while the NOSPACE alarm is raised. The open transaction of
-/// a snapshot keeps its sender from freeing space, so the database fills although the quota is large enough.
-/// Returns `None` without the alarm or without a sender.
+/// Advises aborting a snapshot transfer if the NOSPACE alarm is raised. A member that sends a snapshot keeps a
+/// transaction open, and so cannot free space. Its database then fills even though the quota is large enough. Returns
+/// `None` if there is no alarm or no transfer.
 ///
-/// A restart of the sender is only advised if its database has outgrown the others, the cluster is healthy and
-/// keeps its quorum meanwhile, and the sender comes back with its data.
+/// Restarting the sending member is only advised if its database has outgrown the others and a restart is safe. That
+/// requires at least three voters, no unhealthy member, and data that survives the restart.
 pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
     let name = known.name.as_str();
@@ -149,8 +151,9 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
 
 /// Advises on a CORRUPT alarm for a member that is not in etcd's member list.
 ///
-/// The cluster may have been restored from that member's data. But a migration raises the same kind of alarm to
-/// block writes to its source, and disarming that would let both clusters accept writes. So the user must decide.
+/// The alarm could be left over from restoring that member's data. But a migration raises the same kind of alarm to
+/// block writes to its source cluster. Disarming a migration's alarm would let both clusters accept writes, so the user
+/// must decide.
 pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
     let look = "find out whether this stack has been moved into another stack. The CORRUPT alarm is for a member \
@@ -169,12 +172,11 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     })
 }
 
-/// Advises raising the values in the stack file that members have run out of: the memory limit, the volume size, or
-/// the quota. A member that may not write to its volume gets advice for that instead. Returns `None` if none of
-/// these applies.
+/// Advises raising the limits that members have reached: the memory limit, the volume size or the quota. If a member
+/// lacks permission to write to its volume, advises fixing the permission instead. Returns `None` if neither applies.
 ///
-/// A value is not raised again if the stack file already gives more than the member has. So a pod only counts if it
-/// has the current template and the plan keeps that template, and a volume only if it has the wanted size.
+/// A limit is not raised again if the stack file already asks for more than the member has. So a pod is ignored if its
+/// template is outdated or about to change, and a volume is ignored until it has the desired size.
 pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, .. } = given;
     let stack = &desired.stack;

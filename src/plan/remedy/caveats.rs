@@ -15,14 +15,14 @@ use crate::{
     },
 };
 
-/// Warns about volumes that we have not read but that may still hold the data: a bound PVC that no member has
-/// started on, or else the Released volume of a deleted PVC. Empty if the cluster has a quorum or keeps its data in
-/// pods.
+/// Warns about volumes that we have not read and that might still hold the data. A bound PVC is reported if no member
+/// has started on it. Otherwise, the caveat is about the Released volume of a deleted PVC. Empty if the cluster has a
+/// quorum or keeps its data in pods.
 pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     if desired.names.data_in_pods || roster.has_quorum() {
         return String::new();
     }
-    // If a member has started on a PVC, its exit message tells us what the PVC contains.
+    // If a member has started on a PVC, etcd's exit message tells us what the PVC contains.
     let is_unread = |known: &&Known<'_>| {
         known.claim.is_some_and(|claim| claim.phase == "Bound")
             && !known.may_hold_data()
@@ -53,8 +53,8 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
     )
 }
 
-/// Names the PVCs and objects that the advised `apply` also deletes, because of other changes in the stack file.
-/// The advised command has the allowances for them, so they would otherwise be easy to overlook.
+/// Names the PVCs and objects that the advised `apply` deletes because of unrelated changes in the stack file. These
+/// deletions are easy to overlook, because the advised command already allows them.
 pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
     let needed = needed(plan);
     let is_repaired = |claim: &&String| {

@@ -29,10 +29,11 @@ pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
     Some(Remedy::Choose { what: why + &volumes, choices })
 }
 
-/// Offers the choice between the configured data directory and the directory that last served clients. A plain
-/// `apply` would start the former. Both commands take back the foreign fields that would block them.
+/// Offers the choice between the configured data directory and the directory that last served clients. A plain `apply`
+/// would start the members from the configured directory. Each choice includes a `--take` for any foreign field that
+/// would block it.
 ///
-/// Returns `None` if the members serve or would start with every write, or if neither command could be applied.
+/// Returns `None` if the members are serving, if starting them would lose no writes, or if both choices are blocked.
 pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let gap = served::gap(given.desired, given.observed)?;
     let back =
@@ -62,7 +63,7 @@ fn if_applicable(given: Given<'_>, plain_plan: &Plan, mut intent: Intent, purpos
     planned.plan.is_applicable().then(|| planned.advise(&format!("{purpose}{undoes}")))
 }
 
-/// Advises returning to the original data, if the members point at a directory in which no cluster can be started.
+/// Advises returning to the previous data if no cluster can start from the members' configured data directory.
 pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let reason = nothing_to_start::reason(given)
         .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
@@ -71,8 +72,10 @@ pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
         .or_else(|| Some(Remedy::ByHand { what: describe(&reason) }))
 }
 
-/// Advises `planned`, which continues with the members' data. If a backup may have writes that the members lack, or
-/// the backups could not be read, the advice is a choice that lists each such backup first and `planned` last.
+/// Advises `planned`, which continues with the members' data.
+///
+/// The advice becomes a choice if a backup might have writes that the members lack, or if the backups could not be
+/// read. The backups with possible extra writes are listed first, and `planned` last.
 pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
     let beyond = way_back::beyond_members(given);
     let unread = given.observed.live.snapshots.unread.as_ref();

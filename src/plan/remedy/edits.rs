@@ -1,7 +1,7 @@
 //! Advises undoing changes that were made outside this tool.
 //!
-//! A change by hand or by a controller can look like a different fault: an edited Service like broken DNS, and a
-//! changed peer URL like a removed member. These rules name the change instead of the symptom.
+//! A change by a user or a controller can look like a different fault. An edited Service resembles broken DNS, and a
+//! changed peer URL resembles a removed member. These rules name the change instead of the symptom.
 //!
 //! For example, `kubectl edit` has changed the selector of the client Service. All members are healthy, but no
 //! client reaches them. The advice is an `apply` with a `--take` for that field.
@@ -69,8 +69,7 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     take_all(given, plain_plan, affects_clients, BLOCKS_CLIENTS)
 }
 
-/// Advises taking back an edit of the members' resources, if it has lowered the memory limit and a member has run
-/// out of memory.
+/// Advises undoing an edit that lowered the members' memory limit, if a member has run out of memory.
 pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut pods = given.roster.members().filter_map(|known| known.pod);
     if !pods.any(|pod| {
@@ -78,7 +77,7 @@ pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
     }) {
         return None;
     }
-    // The edit may have raised the limit in response to the OOM kill, in which case it should stay.
+    // The edit might have raised the limit in response to the OOM kill. Such an edit must not be undone.
     let live_limit = memory_limit(given.observed.live.object(&given.desired.names.stateful_set())?)?;
     if memory_limit(&given.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
         return None;
@@ -90,7 +89,7 @@ fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
     stateful_set.etcd()?.pointer("/resources/limits/memory")?.as_str()?.parse().ok()
 }
 
-/// Advises taking back any edit of the pod template, for a pod that is refused.
+/// Advises undoing any edit of the pod template. Used when the API server refuses a member's pod.
 pub fn template_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     take_all(given, plain_plan, is_in_pod_template, "keep the pod from starting")
 }
@@ -139,8 +138,8 @@ fn take_all(
     );
     let planned =
         PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });
-    // The API server may reject our field in combination with an added field, such as a second handler on a probe.
-    // We still report that, because no other advice can work until the user undoes the edit.
+    // The API server can reject our field in combination with an added field, such as a second handler on a probe. We
+    // report the rejected plan anyway, because no other advice can work until the user undoes the edit.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
     (planned.plan.is_applicable() || is_refused).then(|| planned.advise(&purpose))
 }

@@ -14,7 +14,7 @@ use crate::{
     world::roster::Known,
 };
 
-/// Advises stopping the pods that run on the wrong data, first those with another cluster's data. If there is no
+/// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
 /// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup.
 pub fn mixups(given: Given<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&Known<'_>> =
@@ -41,11 +41,11 @@ fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
     mixed_up.iter().map(|known| known.name.as_str()).collect()
 }
 
-/// Advises stopping the first mixed-up pod that still runs, and every other pod with the same mixup. Returns `None`
-/// if all are stopped, or the first has no pod or image.
+/// Advises stopping the first mixed-up member that still runs, and every other member with the same mixup. Returns
+/// `None` if all are stopped, or if that first member has no pod or no known image.
 ///
-/// The pods get an image that does not exist. Unlike a removed label, that also closes existing client connections,
-/// and unlike a deleted pod, it keeps the StatefulSet from starting another.
+/// The pods are stopped by giving them an image that does not exist. Removing a label would leave existing client
+/// connections open, and deleting a pod would make the StatefulSet recreate it.
 fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
     let running = mixed_up.iter().copied().filter(|known| known.stopped_for().is_none());
     let first = running.clone().next()?;
@@ -109,7 +109,7 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
             "{keep}`kubectl -n {namespace} delete pvc/{claim} pod/{pod}` deletes the PVC of {pod}, which is no longer a member"
         );
     }
-    // The help for the mixup's own reason would only lead back to this advice.
+    // Skip the blocking reason about the mixup itself, because its help text would lead back to this advice.
     let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
     let backup = || way_back::help(given.desired, &given.observed.live);
     other_reason.map(describe).or_else(backup).unwrap_or_else(|| format!("use {}", Command::restore_any()))

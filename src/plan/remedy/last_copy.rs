@@ -30,8 +30,8 @@ pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
         .or_else(|| on_full_volumes(given).map(Advice::from))
 }
 
-/// Advises retaining the volumes of PVCs that may hold the data, are being deleted, and are kept only by a
-/// finalizer because their pods are gone or terminating. Returns `None` if there is no such PVC.
+/// Advises retaining the volumes of terminating PVCs that might hold the data. A PVC counts if its pod is gone or
+/// terminating, because only a finalizer then protects the PVC. Returns `None` if there is no such PVC.
 fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|known| known.may_hold_data() && known.claim_is_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
@@ -57,9 +57,9 @@ fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy>
 /// Advises on a stack without PVCs that has lost too many pods to regain a quorum. Returns `None` for any other
 /// stack.
 ///
-/// An unresponsive member may have the newest data, so bringing that member back comes first. After that, the
-/// advice is a backup if no voter responds or a backup is newer, and otherwise a recovery from the newest voter. If
-/// that recovery is blocked, the advice is to save the voter's data.
+/// An unresponsive member might have the newest data, so the first advice is to bring that member back. Next, the
+/// advice is to restore a backup if no voter responds or the backup is newer. Otherwise, it is to recover from the
+/// voter with the newest data. If that recovery is blocked, the advice is to save the voter's data.
 fn in_pods(given: Given<'_>) -> Option<Advice> {
     let reason = lost_in_pods::beyond_repair(given)?;
     let recover =

@@ -26,9 +26,9 @@ use crate::{
 
 /// Advises on unresponsive members whose nodes are NotReady or deleted.
 ///
-/// Deleting a Node object does not stop etcd. So `Advice::remedy` is only `kubectl delete node` if some member
-/// responds, and the unresponsive voters are neither a majority nor needed for the current quorum. Otherwise, etcd
-/// may still be serving on those nodes, and the advice is to bring the kubelet or the node back.
+/// Deleting a Node object does not stop etcd. If etcd might still be serving on those nodes, the advice is therefore to
+/// bring the kubelet or the node back. `Advice::remedy` is `kubectl delete node` only if some member responds, and the
+/// unresponsive voters are neither a majority nor needed for the current quorum.
 pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
     let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
@@ -63,8 +63,8 @@ pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     Some(Remedy::ByHand { what }.into())
 }
 
-/// Advises how to get a stranded member's pod back onto the node that has its volume, if that node is Ready or may
-/// only be cordoned, tainted or full.
+/// Advises how to get a stranded member's pod back onto the node that has its volume. This applies if the node is
+/// Ready, or if the obstacle could be temporary: a cordon, a taint or a lack of capacity.
 ///
 /// The scheduler reports that no other node can reach the local volume. That looks like a lost node, but the data
 /// still exists.

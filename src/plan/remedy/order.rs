@@ -29,11 +29,12 @@ enum Rule {
 const RULES: &[Rule] = &[
     // The migration's source is read-only or stopped, and all other plans are blocked until the migration finishes.
     Plain(unfinished_move),
-    // The members would appear to belong to another cluster, and would serve different data after a restart.
+    // Members that are pointed at the wrong data directory would appear to belong to another cluster, and would serve
+    // different data after a restart.
     Plain(misdirected_members),
     // A member that finds its data directory empty would appear to have lost its data.
     Plain(choices::without_restored_data),
-    // Any later `apply` would let clients into a cluster without its keys.
+    // The `apply` that a later rule advises would let clients into a cluster that is still missing keys.
     Plain(cluster_without_keys),
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
     Conditional(mixed_up_volume),
@@ -50,20 +51,20 @@ const RULES: &[Rule] = &[
     Plain(surroundings::misfit),
     // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
     Conditional(|given, _| nodes::not_ready(given)),
-    // PVCs that Velero has restored are not the recorded ones, and `repair` would replace members that have data.
+    // PVCs that Velero has restored have new UIDs, so `repair` would replace members that still have their data.
     Conditional(|given, _| adopt_restored_stack(given)),
-    // A finalizer, or an API server that refuses the pod, would stop a new member just as it stops the old one.
+    // A finalizer, or an API server that refuses the pod, would block a replacement member too.
     Conditional(|given, _| surroundings::hold(given)),
     Plain(surroundings::refused_pod),
     // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
     Conditional(|given, _| nodes::unschedulable(given)),
     // An alarm for an unlisted member prevents the member removal that `repair` would advise.
     Conditional(|given, _| causes::inherited_alarm(given)),
-    // A suspended backup fills the database, which would be blamed on the stack file's quota.
+    // A suspended backup fills the database, and a later rule would blame the stack file's quota.
     Plain(|given, _| causes::stalled_snapshot(given)),
     // `repair` would mistake a changed peer URL for a member that was removed.
     Plain(edits::moved_member),
-    // A limit that someone has lowered would be blamed on the stack file.
+    // If someone has lowered a limit by hand, the next rule would blame the stack file.
     Plain(edits::resources_taken_back),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Plain(causes::raise_limits),
@@ -74,7 +75,7 @@ const RULES: &[Rule] = &[
     Conditional(repair),
     // An edited NetworkPolicy or pod template looks like a network partition.
     Plain(edits::taken_back),
-    // `between_members` matches the same fault, but cannot name the fields of the template that have caused it.
+    // The next rule matches the same fault, but cannot name the pod template fields that caused it.
     Plain(template::revert_if_dialing_fails),
     // A confirmed peer connection failure is more specific than the advice for unexplained faults.
     Conditional(|given, _| Some(unexplained::or_recover(given, path::between_members(given)?))),

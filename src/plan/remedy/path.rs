@@ -62,7 +62,8 @@ fn remove_stray_endpoint(
         );
         return Some(Advice::conditional(ask, "that EndpointSlice was added by mistake", step));
     }
-    // A pod without this stack's labels is only selected after an edit of the Service, and may be another stack's member.
+    // Leave a pod alone if it lacks this stack's labels. It is only selected because someone edited the Service, and it
+    // could be another stack's member.
     let poses_as_member =
         |name: &&str| observed.live.pod(name).is_some_and(|pod| pod.missing_labels.is_empty());
     let pod = endpoint.pod.filter(|pod| names.ordinal_named(pod).is_none()).filter(poses_as_member)?;

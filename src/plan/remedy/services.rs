@@ -1,7 +1,7 @@
 //! Advises a `kubectl patch` for a Service whose pod selection has changed since the last apply.
 //!
-//! An `apply` cannot always fix this. It is blocked while no member responds, and it leaves alone a field that
-//! someone has only added.
+//! An `apply` cannot always fix the Service. It is blocked while no member responds, and it does not remove a field
+//! that someone has added.
 //!
 //! For example, the peer Service no longer publishes pods that are not Ready, so members that restart have no DNS
 //! records, and never become Ready. The advice is a `kubectl patch` that sets `publishNotReadyAddresses` again.
@@ -14,8 +14,8 @@ use crate::{
     plan::{model::given::Given, objects::settle::settle},
 };
 
-/// Advises patching the first of the stack's Services whose pod selection differs from the last run's. A change of
-/// the stack file is left to `apply`, which makes it together with the pods' labels.
+/// Advises patching the first Service whose pod selection differs from what the last run applied. Pending changes in
+/// the stack file are left to `apply`, which updates the Service together with the pods' labels.
 pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
     let run = observed.live.journal.found()?.run.as_ref()?;
     let applied = settle(&desired::desired(&applied_stack(&run.stack)?), &observed.live);

@@ -36,9 +36,11 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
     Some(Advice::conditional(check, "that controller will never remove the finalizer", step))
 }
 
-/// Advises fixing whatever makes the API server refuse a member's pod. Returns `None` if no pod is refused, or if
-/// the plain plan changes the StatefulSet, which may be the fix. Someone else's edit of the pod template is undone
-/// first.
+/// Advises fixing whatever makes the API server refuse a member's pod. If someone else has edited the pod template, the
+/// advice is to undo that edit first.
+///
+/// Returns `None` if no pod is refused. Also returns `None` if the plain plan changes the StatefulSet, because that
+/// change might be the fix.
 pub fn refused_pod(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
     let name = &roster.members().find(|known| known.is_refused())?.name;

@@ -4,8 +4,8 @@
 //! a new member. Without a quorum, it is a recovery.
 //!
 //! *Evidence* is what is reported about a member that does not serve, such as its log and its events. A member is
-//! *stuck* if its evidence shows a cause, or if it has evidence and has no pod or has been unready for 30 seconds.
-//! A *cure* is the text that says how to fix a cause.
+//! *stuck* if its evidence shows a cause. If the evidence shows no cause, the member is stuck once its pod is missing
+//! or has been unready for 30 seconds. A *cure* is the text that says how to fix a cause.
 //!
 //! For example, `orders-1` was Ready for a day and has now hung for a minute, with no known cause. The other two
 //! members serve. The advice is to delete its pod, which keeps the data. If the new pod never becomes Ready, the
@@ -30,9 +30,9 @@ const REPAIR_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(3);
 
 /// Advises on stuck members, or on a cluster without a quorum, if no more specific rule does.
 ///
-/// Returns `None` while members may only be starting, and before the bootstrap. Also `None` if a plain `apply` has
-/// something to try, unless that `apply` would only resume a run and wait in vain for a member that is down for a
-/// known cause.
+/// Returns `None` before the bootstrap, while members might still be starting, or if a plain `apply` has work to do.
+/// There is one exception: a member is down for a known cause, and the `apply` would only resume a run. That run would
+/// wait for the member in vain.
 pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
     let is_stuck =
@@ -78,9 +78,11 @@ fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
 /// Advises on the stuck members of a cluster that has a quorum. `explained` is the member whose evidence shows a
 /// cause, and `cure` says how to fix that cause. Returns `None` if no member is stuck.
 ///
-/// If no cause is known, running pods that were Ready before are restarted, provided that their data is on volumes
-/// and no member has to be replaced. Otherwise the advice is to fix the fault. A replacement deletes data, so it is
-/// only added as a last step, and not if the cause is known to lie outside the member's data.
+/// If no cause is known, the advice is to restart the running pods that were once Ready. This requires that their data
+/// is on volumes and that no member has to be replaced. Otherwise the advice is to fix the fault.
+///
+/// A replacement deletes data, so it is only offered as a last resort. It is not offered if the cause is known to lie
+/// outside the member's data.
 fn advice_with_quorum(
     given: Given<'_>,
     explained: Option<&Known<'_>>,
@@ -88,7 +90,7 @@ fn advice_with_quorum(
     cure: Option<String>,
 ) -> Option<Advice> {
     let lost = causes::to_replace(given);
-    // Prefer a member that is not due to be replaced, because its fault is what blocks the replacement.
+    // Prefer a member that is not due to be replaced. That member's fault is what blocks replacing the others.
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
     let is_down = |known: &Known<'_>| {
@@ -143,17 +145,18 @@ fn advice_with_quorum(
     Some(Advice::by_hand_or(what, "the volume or the data is at fault", planned.advise(&purpose)))
 }
 
-/// Returns true if an unready pod was Ready at some time. If it never was, a new pod would fail in the same way.
-/// The kubelet reports a new pod as unready within seconds, so a later date means that the pod was Ready in
-/// between.
+/// Returns true if an unready pod was once Ready. If the pod was never Ready, a new pod would fail in the same way.
+///
+/// The kubelet marks a new pod as unready within seconds of its creation. If `unready_since` is later than that, the
+/// pod was Ready in between.
 fn was_ready(pod: &Pod) -> bool {
     pod.created
         .zip(pod.unready_since)
         .is_some_and(|(created, since)| since.duration_since(created).as_secs() > 10)
 }
 
-/// Advises on a cluster that has no quorum, although its members are not known to have lost their data: fix the fault,
-/// or wait for a recent repair to work. A recovery is at most the last resort.
+/// Advises on a cluster that has no quorum, although its members are not known to have lost their data. The advice is
+/// to fix the fault, or to wait for a recent repair to work. A recovery is only offered as a last resort.
 ///
 /// Returns `None` if a member may be serving, or if the pods do not show when the outage began.
 fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advice> {
@@ -169,8 +172,8 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
     Some(with_recovery(given, from, fix + &new_pods_offer(given), combine))
 }
 
-/// Returns when the stack was last applied, or one of its Secrets written, if that was after a member went down and
-/// less than `REPAIR_GRACE_PERIOD` ago.
+/// Returns the time of the latest attempt at a repair: an apply, or a write to one of the stack's Secrets. The attempt
+/// only counts if it came after a member went down, and less than `REPAIR_GRACE_PERIOD` ago.
 fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
     let live = &observed.live;
     let down_since = roster.members().filter_map(|known| known.pod?.unready_since).min()?;
@@ -183,8 +186,8 @@ fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Times
     written.chain(applied).max().filter(|at| *at > down_since && now < *at + REPAIR_GRACE_PERIOD)
 }
 
-/// Adds a recovery as the last resort to a `fix` that may not work. `from` is the earliest time at which a recovery
-/// is allowed, and `combine` builds the advice if the recovery is due.
+/// Advises `fix`, with a recovery as the last resort in case the fix fails. `from` is the earliest time at which a
+/// recovery is allowed. If the recovery can be offered now, `combine` joins the two steps.
 ///
 /// Before `from`, or while a recent repair may still work, the advice only says when a recovery will be offered. If
 /// the recovery would still be blocked at that time, it is not mentioned.
@@ -224,8 +227,8 @@ fn with_recovery(
     }
 }
 
-/// Adds the offer of a recovery to a `Remedy::ByHand`, if the cluster has no quorum and no member may be serving.
-/// Any other remedy, and one that has a last resort already, is returned as it is.
+/// Adds the offer of a recovery to a `Remedy::ByHand`, unless the cluster has a quorum or a member might be serving.
+/// The remedy is left unchanged if it is of another kind or already has a last resort.
 pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Advice {
     match (Advice::from(remedy), stalled::recoverable_from(given.roster)) {
         (Advice { remedy: Remedy::ByHand { what }, last_resort: None }, Some(from))

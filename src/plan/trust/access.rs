@@ -166,8 +166,8 @@ const PLACEHOLDER_UID: &str = "generated";
 
 /// Returns the existing password Secrets, plus placeholders for those that the plan will create.
 ///
-/// If a user may already have a password, its missing Secret is recreated only when the password can be
-/// recovered from the Secret that the application mounts.
+/// A newly generated password could lock out a user that already has a password. So that user's missing Secret is only
+/// recreated if the password can be recovered from the Secret that the application mounts.
 fn passwords_with_placeholders(
     desired: &Desired,
     live: &Live,
@@ -428,8 +428,8 @@ fn compare_role(
 
 /// Plans the changes to one user.
 ///
-/// `recorded` is the journal's entry, which holds the version of the password Secret if the user has one. etcd
-/// cannot switch a user between having and not having a password, so that change recreates the user.
+/// `recorded` is the journal's entry for the user. If the user has a password, the entry holds the version of the
+/// password Secret. etcd cannot add or remove an existing user's password, so either change recreates the user.
 fn compare_user(
     name: &str,
     wanted: &User,
@@ -498,8 +498,8 @@ fn compare_user(
 impl Changes {
     /// Returns the version of the Secret that holds a user's password.
     ///
-    /// If the Secret has no usable password, returns `None`, and warns for an existing user or blocks the plan
-    /// for a new user.
+    /// Returns `None` if the Secret has no usable password. That adds a warning if the user already exists, and blocks
+    /// the plan if the user is new.
     fn password_version(
         &mut self,
         user: &str,

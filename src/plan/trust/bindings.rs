@@ -1,5 +1,6 @@
-//! Keeps bindings up to date. A binding is the Secret that an application mounts to get etcd's address and its
-//! credentials. In another namespace, it is a copy of the user's certificate Secret (the original).
+//! Keeps bindings up to date. A binding is the Secret that an application mounts to get etcd's address and the
+//! application's credentials. A binding in another namespace is a *copy* of the user's certificate Secret, which is
+//! called the *original*.
 //!
 //! If a new binding cannot be written, the plan is blocked. A problem with an existing binding is only a
 //! warning, so that it cannot hold up a repair.
@@ -36,8 +37,8 @@ fn was_written(binding: &Binding, live: &Live) -> bool {
     live.object(&binding.original).and_then(copy_of).as_ref() == Some(&binding.object.key)
 }
 
-/// Returns the state of the binding's Secret, or the reason why it cannot be written. Recordings do not include
-/// this state, so it is inferred from the annotation on the original Secret.
+/// Returns the state of the binding's Secret, or the reason why the Secret cannot be written. A recording does not
+/// include this state. In that case, the state is inferred from the annotation on the original Secret.
 fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
     let key = &binding.object.key;
     let is_written = was_written(binding, live);
@@ -255,8 +256,8 @@ fn lacks_password(binding: &Binding, bound: &Bound, live: &Live) -> bool {
     !bound.has_password && !binding.password.as_ref().is_none_or(has_usable_password)
 }
 
-/// Inserts `due` after the first action that issues the binding's certificate, and a binding update after each
-/// later reissue. Returns true if anything was inserted.
+/// Inserts `due` after the first action that issues the binding's certificate. If later steps reissue the certificate,
+/// inserts a binding update there too. Returns true if anything was inserted.
 fn insert_after_issuing(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
     let mut was_inserted = false;
     for step in &mut plan.steps {

@@ -113,7 +113,7 @@ impl Judge<'_> {
             _ if !facts.key_matches => refused("the private key does not match the certificate"),
             _ if facts.not_after <= self.now => refused("the certificate has expired"),
             None => Verdict::Issue(IssueReason::Missing),
-            // An identical certificate is copied again only if its root CA has since been added to the source.
+            // If we already have this certificate, copy it again only if the source Secret has gained its root CA.
             Some(ours)
                 if ours.sha256 == facts.sha256 && (ours.signed_by.is_some() || facts.signed_by.is_none()) =>
             {
@@ -186,7 +186,8 @@ impl Judge<'_> {
         let names = describe_name_changes(&secret.request, certificate);
         let is_signer = |ca: &&Authority| certificate.signed_by.as_ref() == Some(&ca.key_sha256);
         let signer_expiry = trusts.iter().filter(is_signer).map(|ca| ca.not_after).max();
-        // Only client Secrets include the root CA, which may have been imported after they were issued.
+        // Only client Secrets include the root CA. The root might have been imported after their certificates were
+        // issued.
         let root = current_ca
             .filter(|current_ca| current_ca.issuer != current_ca.subject)
             .and_then(|current_ca| current_ca.signed_by.as_ref());
@@ -202,7 +203,8 @@ impl Judge<'_> {
                 IssueReason::Broken("`ca.crt` is not this stack's CA".to_owned())
             }
             _ if certificate.not_before > now => IssueReason::NotYet(certificate.not_before),
-            // Expiry takes priority over the next two reasons, because it means that members cannot be queried.
+            // Expiry takes priority over the next two reasons, because an expired certificate prevents querying the
+            // members.
             (Some(text), _) if left >= 0 => IssueReason::Names(text),
             (_, Some(reason)) if left >= 0 => reason,
             // A leaf cannot outlive its CA, so renewing this leaf would not extend its validity.
@@ -237,8 +239,8 @@ impl Judge<'_> {
 
 /// Returns how many days before its expiry a CA is renewed.
 ///
-/// This is normally early enough for every leaf to get its full lifetime. If the CA's lifetime is barely longer
-/// than a leaf's, that would renew it constantly, so the result is capped at the midpoint between `ca_days` and
+/// The renewal is normally early enough for every leaf to get its full lifetime. But a CA whose lifetime is barely
+/// longer than a leaf's would then be renewed constantly. So the result is capped at the midpoint between `ca_days` and
 /// `renew_before_days`.
 fn ca_renewal_threshold_days(desired: &Desired) -> i64 {
     let tls = &desired.stack.tls;

@@ -11,8 +11,8 @@ use crate::{
     },
 };
 
-/// Returns the trust mismatch between this tool's certificate and the members' certificate, if any. A mismatch
-/// that is only suspected is reported when the members appear to serve clients but cannot be queried.
+/// Returns the trust mismatch between this tool's certificate and the members' certificate, if any. An unconfirmed
+/// mismatch is only returned if the members appear to serve clients but this tool cannot query them.
 pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
     let names = &desired.names;
     let server = names.server_secret();

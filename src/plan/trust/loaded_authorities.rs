@@ -135,7 +135,7 @@ impl<'a> MountedCas<'a> {
         loaded.len() != distinct.len() || self.authorities.iter().any(is_newer_than_pod)
     }
 
-    /// If a member has missed a renewal of the CA, returns the latest certificate of that CA that it did load.
+    /// If a member has missed a CA renewal, returns the newest certificate that the member has loaded for that CA.
     fn outdated_loaded_ca(&self, handshake: &Handshake) -> Option<&'a Authority> {
         let newest = self.authorities.first()?;
         let with_same_key = || self.authorities.iter().filter(|ca| ca.key_sha256 == newest.key_sha256);

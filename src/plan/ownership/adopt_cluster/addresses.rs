@@ -1,8 +1,8 @@
 //! Corrects peer URLs that do not use the pod's DNS name, such as `localhost`, a pod IP or a per-member
 //! Service.
 //!
-//! Such a member is matched to the pod that reports its member ID. The plan starts by updating the peer URLs,
-//! and the remaining steps are planned as if that had already happened.
+//! A member with such a URL is matched to the pod that reports its member ID. The plan updates the peer URLs first, and
+//! its remaining steps assume the corrected URLs.
 
 use std::borrow::Cow;
 
@@ -24,7 +24,7 @@ use crate::{
     },
 };
 
-/// Returns the members that etcd lists at another address, each paired with the roster entry of its pod.
+/// Returns the members whose peer URL needs correcting, each paired with the roster entry of its pod.
 fn misaddressed_members<'a>(desired: &Desired, roster: &'a Roster<'a>) -> Vec<(&'a Known<'a>, &'a Member)> {
     let cluster = roster.reading.map(|reading| reading.membership.cluster_id);
     let in_pod = |member: &'a Member| {
@@ -65,7 +65,7 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
     let service = names.peer_service();
     let namespace = &names.namespace;
     let spec = observed.live.object(&service).map(|found| &found.body["spec"]);
-    // Members may not be Ready without a quorum, and must still be able to resolve each other.
+    // Without a quorum, the pods might not be Ready. The members must still be able to resolve each other's names.
     let resolves = |spec: &&Value| {
         spec["publishNotReadyAddresses"] == true && selects(&spec["selector"], &names.selector())
     };

@@ -55,8 +55,8 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
     })
 }
 
-/// Describes where members without a claim template store their data. The result completes "keep their data
-/// ...".
+/// Describes where the members store their data if the StatefulSet has no claim template. In a message, the result
+/// follows the words "keep their data".
 pub fn describe_without_pvc(set: &Object) -> String {
     match set.etcd().and_then(|etcd| data_host_path(set, etcd)) {
         Some(folder) => format!("in the folder `{folder}` of their nodes"),

@@ -135,8 +135,8 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
     let git_ops_state = live.former.found().and_then(|former| former.git_ops.as_ref());
     let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
     let is_detached = is_switched_off || git_ops_state == Some(&GitOps::HasLetGo);
-    // The controller may run in another Kubernetes cluster, or may not have pruned yet. So we also require
-    // the annotation that the user adds in step 1.
+    // A cluster that looks detached can still be pruned: the controller might run in another Kubernetes cluster, or
+    // might not have pruned yet. So we also require the annotation from step 1 of the instructions.
     if is_detached && is_protected_from_pruning(set, mark.applier) {
         return None;
     }
@@ -237,8 +237,8 @@ fn detach_instructions(
     [vec![(first, vec![keep])], rest].concat()
 }
 
-/// Returns the instructions for a Flux HelmRelease. Unless it is suspended, deleting it uninstalls the
-/// release, regardless of the annotations on the live objects.
+/// Returns the instructions that detach the cluster from a Flux HelmRelease. The HelmRelease must be suspended before
+/// it is deleted. Otherwise Flux uninstalls the release, regardless of the annotations on the live objects.
 fn helm_release_instructions(
     desired: &Desired,
     observed: &Observed,

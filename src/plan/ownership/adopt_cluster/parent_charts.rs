@@ -20,7 +20,7 @@ use crate::{
 /// The values that point one chart's application at an external etcd.
 struct KnownChart {
     name: &'static str,
-    /// The major and minor versions that were rendered with these values.
+    /// The chart versions, as `(major, minor)`, on which these values were checked by rendering the chart.
     checked: RangeInclusive<(u32, u32)>,
     always: &'static [(&'static str, Setting)],
     with_password: &'static [(&'static str, Setting)],
@@ -51,7 +51,7 @@ static KNOWN_CHARTS: [KnownChart; 2] = [
             ("externalEtcd.existingSecret", Setting::PasswordSecret),
             ("externalEtcd.secretPasswordKey", Setting::PasswordKey),
         ],
-        // The default is `root`, and etcd rejects a login while authentication is disabled.
+        // The chart logs in as `root` by default, but etcd rejects a login while authentication is disabled.
         without_password: &[("externalEtcd.user", Setting::Text(""))],
     },
     KnownChart {
@@ -84,7 +84,8 @@ impl<'a> ParentValues<'a> {
         else {
             return None;
         };
-        // A wrapper chart may have the same name and version, but nests the values.
+        // A wrapper chart can have the same name and version as a known chart. Its values are nested under another key,
+        // so our values would have no effect.
         if let Some(release) = &former.release
             && release.part.as_ref()?.switch.as_deref() != Some("etcd.enabled")
         {

@@ -11,7 +11,7 @@ use crate::{
     world::observed::Live,
 };
 
-/// Returns the user that etcd runs as, or `None` if neither its process nor its pod template shows that.
+/// Returns the user that etcd runs as, taken from the process or the pod template. `None` if the user is unknown.
 fn current_user(live: &Live, set: &Object) -> Option<i64> {
     let set = live.as_started(set);
     let mut places = set.etcd().into_iter().chain([&set.body["spec"]["template"]["spec"]]);

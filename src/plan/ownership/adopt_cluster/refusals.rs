@@ -29,8 +29,8 @@ use crate::{
 const RETRY_HELP: &str = "plan again in a moment; if the problem persists, first repair the cluster with the tool that deployed \
      it";
 
-/// Returns the reasons that block the adoption, which may be empty. Returns `None` if no cluster is being
-/// adopted.
+/// Returns the reasons that block the adoption, or an empty list if it can proceed. Returns `None` if no cluster is
+/// being adopted.
 pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
     let adopt = adopt::requested(desired, &observed.live, intent);
     let found = theirs(desired, &observed.live, &adopt)?;
@@ -138,8 +138,8 @@ fn name_mismatches(desired: &Desired, found: &Object) -> Vec<(&'static str, Refu
     comparisons.into_iter().filter_map(differs).chain(hidden).collect()
 }
 
-/// Refuses a client Service that does not expose etcd's client port. Moving it to that port would cut off its
-/// clients.
+/// Refuses a client Service that does not expose etcd's client port. The adoption would change the Service's port,
+/// which would cut off its clients.
 fn client_port_refusal(desired: &Desired, live: &Live) -> Option<Refusal> {
     let service = live.object(&desired.names.client_service())?;
     let port = desired.names.ports.client;
@@ -297,8 +297,8 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
     Some(refusal(why, help))
 }
 
-/// Returns the data PVC if the pod template names it directly, as a single-member cluster might. A claim
-/// template with the same name as the volume takes precedence.
+/// Returns the data PVC if a volume of the pod template names that PVC directly. A single-member cluster might be set
+/// up this way. If a claim template has the volume's name, the claim template takes precedence.
 fn directly_mounted_pvc(set: &Object) -> Option<&str> {
     let spec = &set.body["spec"]["template"]["spec"];
     let etcd = etcd_container(spec, "/containers")?;

@@ -1,5 +1,5 @@
-//! Refuses an adoption if the members' running etcd options are unknown, or put data where the stack would
-//! not find it.
+//! Checks the etcd options that the members run with. The adoption is refused if those options are unknown, or if they
+//! put data where the stack would not find it.
 
 use serde_json::Value;
 
@@ -27,7 +27,8 @@ pub fn unread(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
     }
 }
 
-/// Handles older recordings, which contain the StatefulSet but not the members' running options.
+/// Refuses the adoption if the StatefulSet might not show all etcd options, and the running options were not read.
+/// Older recordings contain only the StatefulSet.
 fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
     let source = sources_elsewhere(set.etcd()?).into_iter().next()?;
     Some(Refusal {

@@ -17,7 +17,7 @@ pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<
     let field_id = |foreign: &Foreign| (foreign.key.clone(), foreign.field.clone());
     let should_remove =
         |foreign: &Foreign| foreign.removable && !foreign.tolerated && take.contains(&foreign.owned());
-    // A field that two managers set is removed only if both are named.
+    // If two managers set a field, the field is removed only if `--take` names both managers.
     let kept_ids: BTreeSet<_> =
         found.iter().filter(|foreign| !should_remove(foreign)).map(field_id).collect();
     let (kept, removed): (Vec<Foreign>, Vec<Foreign>) =
