@@ -62,7 +62,7 @@ pub enum Event {
         /// The progress of the transfer.
         transfer: Transfer,
     },
-    /// A step is doing something differently than expected.
+    /// A step is deviating from its usual procedure.
     StepNote {
         /// The step number.
         number: usize,
@@ -158,7 +158,7 @@ pub enum Outcome {
     LockLost(String),
 }
 
-/// Returns the name of the subcommand that carries out a plan with this ending.
+/// Returns the subcommand that carries out a plan: `apply`, or the `destroy` or `release` that `end` specifies.
 pub fn command(end: Option<Ending>) -> &'static str {
     match end {
         None => "apply",

@@ -91,7 +91,8 @@ pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
 fn validate_tree(tree: Value, mut finder: finding::Finder, text: &str) -> Result<Checked, Findings> {
     let stack = check::check(walk::to_stack_file(tree), &mut finder);
     let (found, mut places) = finder.finish();
-    // A merged text has the name of the user's file but different line numbers, so its positions would mislead.
+    // Text that was merged through `extends` keeps the name of the user's file, but not its line numbers. Drop the
+    // positions, because they would point to the wrong lines.
     if merged::is_merged(text) {
         places.keys.clear();
     }

@@ -1,5 +1,5 @@
-//! Collects recent changes in and around a stack. They are shown next to a failed stage of the network path as
-//! context, without claiming that they caused the failure.
+//! Collects recent changes in and around a stack. When a stage of the network path fails, these changes are shown for
+//! context. They are not necessarily the cause.
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
@@ -22,7 +22,7 @@ use crate::{
 
 const MAX_CHANGES: usize = 5;
 
-/// How long a one-off event, such as a run or a pod's creation, is reported.
+/// How long a one-off event, such as a run or a pod's creation, counts as a recent change.
 const RECENT_EVENT_WINDOW: SignedDuration = SignedDuration::from_hours(1);
 
 /// Returns the drift since the last apply and the number of changes attributable to others. Returns `None` unless
@@ -39,7 +39,7 @@ pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize
     Some((drift, count))
 }
 
-/// Whether a run applied the stack file as it is now.
+/// Returns true if `run` applied the current version of the stack file.
 fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
     let applied = parse_and_check("applied", &run.stack);
     // Compare as JSON, which omits the location of the stack file.
@@ -96,7 +96,7 @@ pub fn recent_changes(
         }));
     }
     for known in roster.members() {
-        // The pods that a finished run has created are part of that run.
+        // Skip pods that were created before the last run finished, because the entry for that run covers them.
         let created = known.pod.and_then(|pod| pod.created).filter(|created| Some(*created) > applied_at);
         changes.extend(created.and_then(|at| if_recent(at, format!("pod {} was created", known.name))));
         let not_ready =

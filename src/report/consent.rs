@@ -1,7 +1,6 @@
 //! Compares the user's `--allow` flags with the allowances that a plan needs.
 //!
-//! Allowances are not part of the digest of a plan: they say what may be done,
-//! not what is done.
+//! Allowances are not part of a plan's digest, because they only permit the plan's steps and do not change them.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +14,7 @@ use crate::{
 pub struct Allowances {
     /// The PVCs whose data may be deleted.
     pub data_loss: Which<String>,
-    /// Other objects that may be deleted and cannot be created again.
+    /// The other objects that the run is allowed to delete, even though they cannot be recreated.
     pub delete: Which<Named>,
     /// Whether the cluster may be unavailable for a while.
     pub downtime: bool,

@@ -39,7 +39,7 @@ struct LastObservation {
     desired: Desired,
     observed: Observed,
     needed: BTreeSet<Repair>,
-    /// The blocked repairs. `None` represents a fault for which no repair is proven to be needed.
+    /// The blocked repairs. A `None` entry stands for a fault whose evidence does not justify any particular repair.
     blocked: BTreeSet<Option<Repair>>,
     obstacles: BTreeSet<Obstacle>,
     /// When a poll of the members last confirmed this observation.
@@ -78,8 +78,8 @@ impl GuardStatus {
         self.seen.iter().flat_map(|seen| &seen.obstacles).cloned().collect()
     }
 
-    /// Marks the guard as inactive and discards its last observation. `Forbidden` keeps the observation, because
-    /// the guard has only just made it.
+    /// Marks the guard as inactive and discards its last observation. If the reason is `Forbidden`, the observation is
+    /// still fresh and is kept.
     pub fn stand_down(&mut self, why: Inactive) {
         self.inactive = Some(why);
         if why != Inactive::Forbidden {
@@ -99,7 +99,7 @@ impl GuardStatus {
         self.seen.as_ref().map(|seen| &seen.observed.members)
     }
 
-    /// Refreshes the members' figures after a poll found no significant change.
+    /// Stores the members' latest status after a poll that found no significant change.
     pub(crate) fn confirm(&mut self, members: Members, now: Timestamp) {
         if let Some(seen) = &mut self.seen {
             seen.observed.members = members;
@@ -107,8 +107,8 @@ impl GuardStatus {
         }
     }
 
-    /// Whether the guard has a usable mandate and can read the stack. If not, its pod is not Ready, which `plan`
-    /// reports.
+    /// Returns true if the guard has a usable mandate and can read the stack. Otherwise the guard's pod is not Ready,
+    /// and `plan` reports that.
     pub fn is_ready(&self) -> bool {
         !matches!(self.inactive, Some(Inactive::Mandate | Inactive::Unreadable | Inactive::Forbidden))
     }
@@ -124,7 +124,7 @@ impl GuardStatus {
             samples.push(active.with("reason", self.inactive.map_or("", Inactive::label)));
         }
         samples.extend(self.observed_at.map(|time| sample(metrics::GUARD_OBSERVED, metrics::seconds(time))));
-        // Counters exist from the start, or the first repair would not show as an increase.
+        // Export every counter from the start, even at zero. Otherwise the first repair would not show as an increase.
         for (repair, result) in
             Repair::ALL.iter().flat_map(|repair| REPAIR_RESULTS.map(|result| (*repair, result)))
         {

@@ -23,15 +23,17 @@ pub fn is_helm_release_file(file: &str) -> bool {
     file == IN_JOBS || file.starts_with(RENDERED)
 }
 
-/// Returns the Helm release whose stack file the last run applied, unless that run was a `destroy` or `release`.
+/// Returns the Helm release that supplied the last run's stack file. Returns `None` if that run was a `destroy` or
+/// `release`.
 pub fn last_release(live: &Live) -> Option<Release> {
     Release::of(&live.journal.found()?.run.as_ref().filter(|run| run.intended.end.is_none())?.stack)
 }
 
 /// Returns the data loss, deletion and downtime allowances that a plan needs, or `None` if it needs none of them.
 ///
-/// `once` holds the token that grants them. It is derived from the stack and from the UIDs of everything that the
-/// plan deletes or stops, so it cannot approve a different change or a repeat of this one.
+/// The `once` field holds the token that grants these allowances. The token is derived from the stack and from the UIDs
+/// of everything that the plan deletes or stops. It therefore cannot approve a different change, or the same change
+/// twice.
 pub fn required_helm_allowances(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let needs = needed(plan);
     let data_loss = needs.claims();
@@ -53,8 +55,8 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Plan, live: &Live) -> Opti
     (!kinds.is_empty()).then_some(Allow { data_loss, delete, downtime, once })
 }
 
-/// Returns the allowances that the token in `tool.allow.once` grants. The token must match this plan, or have
-/// approved an unfinished run of the same stack configuration.
+/// Returns the allowances that the token in `tool.allow.once` grants. A token is valid if it matches this plan. It is
+/// also valid if it approved an unfinished run with the same stack configuration.
 pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let resumed = || {
         let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
@@ -78,11 +80,11 @@ pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values:
     )
 }
 
-/// Introduces the result of `expect_flag`.
+/// The sentence that is printed before the flag from `expect_flag`.
 pub(crate) const HOW_TO_EXPECT: &str = "To carry out only this plan, install or upgrade with:";
 
-/// Returns the Helm flag that binds an upgrade to this plan, given the text of the release's stack file. Returns `None`
-/// if there is nothing to approve.
+/// Returns the Helm flag that restricts an upgrade to this plan. `text` is the release's stack file. Returns `None` if
+/// there is nothing to approve.
 pub(crate) fn expect_flag(text: &str, plan: &Plan) -> Option<String> {
     if plan.is_empty() || !plan.is_applicable() {
         return None;
@@ -91,8 +93,8 @@ pub(crate) fn expect_flag(text: &str, plan: &Plan) -> Option<String> {
     Some(format!("--set {}", quoted(&format!("{prefix}tool.expect={}", plan.digest.as_ref()?.0))))
 }
 
-/// Explains why the digest in `tool.expect` does not approve this plan. Returns `None` if it does, or if there is
-/// nothing to approve.
+/// Explains why the digest in `tool.expect` does not approve this plan. Returns `None` if the digest approves the plan,
+/// or if there is nothing to approve.
 pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Live) -> Option<String> {
     let flag = expect_flag(text, plan)?;
     let approval = Approval { digest: expected.to_owned(), saved: None };
@@ -127,8 +129,8 @@ pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String
     )
 }
 
-/// Returns Helm-related warnings for a plan. For a release's stack file, these are the release's own warnings. For
-/// any other file, warns if the next `helm upgrade` would undo its changes.
+/// Returns Helm-related warnings for a plan. If the stack file comes from a Helm release, returns that release's
+/// warnings. Otherwise, warns if the next `helm upgrade` would undo the plan's changes.
 pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<String> {
     if is_helm_release_file(file) {
         return Release::of(text).iter().flat_map(Release::warnings).collect();

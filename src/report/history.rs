@@ -96,8 +96,8 @@ fn past_run_entry(run: &PastRun) -> Entry {
     Entry { started_at, finished_at, who, digest, tool_version, steps, ended, summary, snapshot, repairs }
 }
 
-/// Describes the guard's latest repair and counts its earlier runs since a user last applied. Returns `None` if the
-/// latest run was not a repair.
+/// Describes the guard's latest repair, and counts the guard's other runs since the last apply by a user. Returns
+/// `None` if the latest run was not a repair.
 pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
     let runs = history("", "", journal, None).runs;
     let repair_runs = runs.iter().take_while(|run| !run.repairs.is_empty()).count();

@@ -93,8 +93,8 @@ pub(super) fn seconds(time: Timestamp) -> f64 {
     time.as_second() as f64
 }
 
-/// Returns the samples that `status` prints for a stack file: whether the cluster could be read, whether it exists,
-/// and any samples collected from it.
+/// Returns the samples that `status` prints for a stack file. They say whether the cluster could be read and whether it
+/// exists, and include any metrics collected from the cluster.
 pub(crate) fn of_file(
     file: &str,
     stack: Option<&Stack>,

@@ -43,8 +43,7 @@ impl Approved<'_> {
         }
     }
 
-    /// Everything that differs, with the approved and the current value. Empty if
-    /// only the digest is known.
+    /// Lists each difference with its approved and current values. Empty if only the approved plan's digest is known.
     pub fn differing(&self, now: &Plan) -> Vec<Differing> {
         let Approved::Plan(approved) = self else { return Vec::new() };
         let comparisons = [

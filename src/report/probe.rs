@@ -2,9 +2,9 @@
 //!
 //! An *attempt* is one container's request, to the Service or to one member.
 //!
-//! For example, suppose the attempts at the Service and `orders-0` fail with `dial tcp …: i/o timeout` and the
-//! others succeed. DNS then passes, the connection stage fails for those two, and later stages are reported as not
-//! checked.
+//! For example, the attempts to reach the Service and `orders-0` fail with `dial tcp …: i/o timeout`, and the other
+//! attempts succeed. The DNS stage then passes, and the connection stage fails for those two targets. Later stages are
+//! reported as not checked.
 
 mod advice;
 pub mod notes;
@@ -52,15 +52,15 @@ pub struct Probing<'a> {
     pub plan: &'a Plan,
     pub desired: &'a Desired,
     pub observed: &'a Observed,
-    /// The stack, as this tool saw it through port-forwards.
+    /// The cluster's status, which this tool read through port-forwards.
     pub status: &'a ClusterStatus,
     pub sender: &'a Sender<'a>,
-    /// The labels of the sender's namespace; `None` if they could not be read.
+    /// The labels of the namespace that the probe runs in, or `None` if they could not be read.
     pub namespace_labels: Option<&'a Value>,
 }
 
 impl<'a> Probing<'a> {
-    /// Returns a client that represents any pod in the sender's namespace, whatever its labels.
+    /// Returns a client that represents any pod in the probe's namespace, regardless of the pod's labels.
     fn any_pod(self) -> Client<'a> {
         Client { namespace: self.sender.namespace, namespace_labels: self.namespace_labels, labels: None }
     }
@@ -84,7 +84,7 @@ enum AttemptOutcome {
     Failed(Link, String),
     /// etcdctl sent nothing, because loading its certificates failed with this error.
     Unsent(String),
-    /// The request passed all stages before this one. The text explains why the rest are unknown.
+    /// The request passed every stage before the given stage. The text explains why the remaining results are unknown.
     Undecided(Link, &'static str),
     /// The request failed with an error that matches no stage.
     Unclassified(String),
@@ -100,7 +100,7 @@ impl Probed {
     }
 }
 
-/// Explains why the probe would prove nothing. Returns `None` if its pod is worth starting.
+/// Explains why the probe would prove nothing. Returns `None` if the probe is worth running.
 pub fn pointless(
     probing @ Probing { desired, status, sender, namespace_labels, .. }: Probing<'_>,
 ) -> Option<String> {
@@ -121,16 +121,16 @@ pub fn pointless(
     }
 }
 
-/// Suggests a probe that can run, as a sentence to append to an error. Empty if none is known.
+/// Returns a sentence to append to an error, which suggests another probe to run. Empty if no usable probe is known.
 pub fn alternative(desired: &Desired) -> String {
     probes::command(desired).map(|command| format!(". This probe can run: `{command}`")).unwrap_or_default()
 }
 
-/// Explains why the probe's pod must not mount its Secret. Returns `None` if it may.
+/// Explains why the probe's pod must not mount its Secret. Returns `None` if mounting the Secret is allowed.
 ///
-/// The stack file chooses both the image and the Secret, and its author may have no permissions in the
-/// application's namespace. A Secret there must therefore be annotated with this stack's name, which requires write
-/// access to it.
+/// The stack file chooses both the image and the Secret, but the file's author might have no permissions in the
+/// application's namespace. So a Secret in that namespace must be annotated with this stack's name. Only someone with
+/// write access to the Secret can add the annotation.
 pub fn foreign_secret(Probing { desired, observed, sender, .. }: Probing<'_>) -> Option<String> {
     let names = &desired.names;
     if sender.namespace == names.namespace {
@@ -169,8 +169,8 @@ pub fn judge(
         _ => true,
     };
     let path = STAGE_ORDER.into_iter().map(|link| Checked::of_clients(link, verdict(link, &outcomes, now)));
-    // A single request usually reaches a member even if the Service also has wrong endpoints, so include the
-    // Service and endpoint failures that `status` found.
+    // A single request usually reaches a member even if some of the Service's endpoints are wrong. The probe can
+    // therefore miss routing failures, so include those that `status` found.
     let is_routing_failure =
         |checked: &&Checked| matches!(checked.link, Link::Service | Link::Endpoints) && checked.has_failed();
     let path = status.path.iter().filter(is_routing_failure).cloned().chain(path);
@@ -304,8 +304,8 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
     )
 }
 
-/// Merges `(target, error)` pairs into one failure, listing each kind of error once. Returns `None` if there are
-/// none.
+/// Merges `(target, error)` pairs into one failure, listing each kind of error once. Returns `None` if `attempts` is
+/// empty.
 fn merge_failures<'a>(
     attempts: impl Iterator<Item = (&'a str, &'a str)>,
     now: Timestamp,

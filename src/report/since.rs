@@ -57,7 +57,7 @@ pub fn last_apply<V>(journal: &Lookup<(Journal, V)>) -> Result<LastApply, (Strin
         return Err((reason, "apply again with this version"));
     }
     let Run { digest, who, stack, .. } = run.clone();
-    // The guard's repairs do not revert other people's edits, so measure from the last run by a user.
+    // The guard's repairs do not revert other people's edits, so the baseline for drift is the last run by a user.
     let user_run = journal
         .before_repairs()
         .and_then(|run| Some((run.digest.clone(), run.who.clone(), run.finished_at?)));

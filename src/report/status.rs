@@ -96,21 +96,21 @@ pub struct ClusterStatus {
     /// The Secrets that applications mount, each `current`, `stale` or `unreadable`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub application_secrets: BTreeMap<ObjectKey, &'static str>,
-    /// When a scheduled backup last succeeded; `None` if none is scheduled, or none has yet.
+    /// When a scheduled backup last succeeded. `None` if backups are not scheduled or have never succeeded.
     pub last_backup: Option<Timestamp>,
-    /// Whether the bucket has every write that is older than 30 s; left out without `backup.continuous`.
+    /// Whether the bucket has every write that is older than 30 s. Omitted unless `backup.continuous` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub continuous_backup: Option<bool>,
-    /// The repairs that the applied stack file allows its guard; left out without a guard.
+    /// The repairs that the guard is allowed to make, according to the applied stack file. Omitted if there is no
+    /// guard.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guard_repairs: Option<Vec<Repair>>,
     /// Whether etcd auth is enabled. `None` if the stack does not manage auth or the setting could not be read.
     pub auth: Option<bool>,
     /// What `plan` would show.
     pub pending: Pending,
-    /// How many fields, objects and members were changed outside this tool since the
-    /// last apply; `None` while a run is unfinished, after a destroy, and if not
-    /// everything could be read.
+    /// How many fields, objects and members were changed outside this tool since the last apply. `None` if a run is
+    /// unfinished, the stack was destroyed, or a read failed.
     pub changed_by_others: Option<usize>,
     /// Conditions that will become problems unless the user acts.
     pub attention: Vec<String>,
@@ -124,7 +124,7 @@ pub struct ClusterStatus {
     /// the advice has no such parts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_resort: Option<LastResort>,
-    /// The snapshot from which a stack that no longer exists could be restored.
+    /// If the stack no longer exists, a snapshot from which it could be restored.
     pub snapshot: Option<KnownSnapshot>,
     /// The recording that this status was computed from. `None` for a live cluster.
     pub against: Option<Against>,
@@ -136,10 +136,10 @@ pub struct ClusterStatus {
 pub enum State {
     /// The cluster has not been created yet, or only its snapshots remain.
     Absent,
-    /// Every voter is healthy, all agree on a leader, and no alarm is raised.
-    /// A learner does not count: nothing depends on it.
+    /// Every voter is healthy, all agree on a leader, and no alarm is raised. Learners are ignored, because the cluster
+    /// does not depend on them.
     Healthy,
-    /// All members are stopped, as the stack file says.
+    /// All members are stopped, because the stack file asks for hibernation.
     Hibernating,
     /// The cluster exists but is not healthy.
     Unhealthy,

@@ -1,4 +1,4 @@
-//! A run that ended before its last step, as shown by the plan that resumes it.
+//! Describes an unfinished run, for display in the plan that resumes the run.
 
 use jiff::Timestamp;
 use schemars::JsonSchema;
@@ -33,8 +33,7 @@ pub struct Unfinished {
 /// Returns the unfinished run that this plan resumes, if any.
 pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished> {
     let run = live.journal.found()?.run.as_ref().filter(|run| run.finished_at.is_none())?;
-    // Abandoning a restore starts the members, as the restore itself would, so the steps alone cannot
-    // tell them apart.
+    // Abandoning a restore and resuming it both start the members, so the steps alone cannot tell the two apart.
     let abandons = run.intended.restore.is_some() && plan.intended.restore.is_none();
     if abandons || !resumes(&run.actions, &action_hashes(&plan.steps)) {
         return None;

@@ -33,7 +33,8 @@ pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> 
     groups.iter().map(|(cause, failures)| describe_group(cause, failures)).collect()
 }
 
-/// Lists the missing permissions for a group of forbidden reads. Any other group uses its first read's error.
+/// Describes a group of failed reads. For forbidden reads, lists the missing permissions. Otherwise, uses the first
+/// read's error.
 fn describe_group(cause: &Cause, failures: &[&Unread]) -> String {
     let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, failures.len()) else {
         let subjects: Vec<String> = failures.iter().map(|failure| failure.what.clone()).collect();

@@ -2,8 +2,8 @@
 
 use super::status::{ClusterStatus, MemberStatus, State};
 
-/// Returns why this stack blocks the next wave, as a phrase that follows the stack's name, or `None` if it does
-/// not.
+/// Returns the reason why this stack blocks the next wave, if it does. The reason is a phrase that follows the stack's
+/// name.
 ///
 /// `before` is the status at the previous poll. It reveals members that crashed and recovered in between.
 pub fn objection(now: &ClusterStatus, before: Option<&ClusterStatus>) -> Option<String> {

@@ -137,7 +137,7 @@ impl Forge {
         }
     }
 
-    /// Returns the number of the merged pull request that `commit` came from, if there is exactly one.
+    /// Returns the number of the merged pull request that `commit` came from. `None` unless exactly one matches.
     ///
     /// # Errors
     ///

@@ -24,8 +24,8 @@ pub struct Backup {
     /// The settings for scheduled backups, if enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schedule: Option<ScheduledBackup>,
-    /// The pod settings if there is no `schedule`, which has the same fields. [`Backup::pods`] handles both
-    /// cases.
+    /// The settings for pods that access the bucket, used if there is no `schedule`. Otherwise `schedule` holds these
+    /// settings. [`Backup::pods`] handles both cases.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unscheduled: Option<BucketPods>,
     /// The public keys that everything in the bucket is encrypted to.
@@ -34,8 +34,7 @@ pub struct Backup {
     /// Whether new snapshots are compressed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub compress: bool,
-    /// Whether these settings were read from the cluster, where someone other than the user may have written
-    /// them.
+    /// Whether these settings were read from the cluster. If so, someone other than the user might have written them.
     #[serde(skip)]
     pub is_stored: bool,
 }
@@ -60,10 +59,10 @@ pub struct ScheduledBackup {
     pub at: String,
     /// A container image that contains this tool.
     pub image: String,
-    /// How many proven snapshots are kept; all if `None`.
+    /// How many proven snapshots to keep. `None` keeps them all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep: Option<u32>,
-    /// The number of days for which the day's last proven snapshot is kept, in addition to `keep`.
+    /// How many daily snapshots to keep in addition to `keep`. A daily snapshot is the last proven snapshot of a day.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep_daily: Option<u32>,
     /// The Secret with the bucket's credentials.
@@ -81,7 +80,7 @@ pub struct ScheduledBackup {
 }
 
 impl Backup {
-    /// Returns true if both use the same server, account, bucket and prefix. Always false for a PVC.
+    /// Returns true if `self` and `other` use the same server, account, bucket and prefix. Always false for a PVC.
     pub fn is_same_place(&self, other: &Backup) -> bool {
         let prefix = |backup: &Backup| backup.bucket.path.trim_matches('/').to_owned();
         let server =

@@ -1,7 +1,7 @@
 //! Converts a parsed file into a `Stack`: fills in defaults, validates values and finds conflicting keys.
 //!
-//! Each section has its own function, which returns its part of the stack even if it found errors. In that case the
-//! caller discards the stack. Rules that compare several keys are skipped if one of those keys is invalid.
+//! Each section has its own function, which returns its part of the stack even if it found errors. If there are errors,
+//! the caller discards the stack. Rules that compare several keys are skipped if any of those keys is invalid.
 //!
 //! If we forget to handle a key, the compiler reports its field as dead code.
 
@@ -227,7 +227,7 @@ fn is_reserved_label(label: &str) -> bool {
         || label.strip_prefix("app.kubernetes.io/").is_some_and(|name| standard_names.contains(&name))
 }
 
-/// Parses a quantity. Returns `None` if it is missing, or after reporting that it is invalid.
+/// Parses a quantity, and reports an error if it is invalid. Returns `None` if it is invalid or missing.
 fn parse_quantity(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantity> {
     match value?.parse() {
         // The API server would silently cap such a quantity at its maximum.
@@ -270,7 +270,7 @@ fn parse_bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantit
     None
 }
 
-/// Parses a duration into milliseconds. Returns `None` if it is missing, or after reporting that it is invalid.
+/// Parses a duration into milliseconds, and reports an error if it is invalid. Returns `None` if invalid or missing.
 fn parse_duration(f: &mut Finder, key: &str, value: Option<&str>) -> Option<u64> {
     match syntax::milliseconds(value?) {
         Ok(milliseconds) => Some(milliseconds),

@@ -15,17 +15,17 @@ use crate::{
     world::rules::policies::keep_out,
 };
 
-/// A member that has exited within this time may have been down while the pod tried to connect.
+/// If a member exited this recently, it might have been down when the probe tried to connect.
 const RECENT_EXIT_WINDOW: SignedDuration = SignedDuration::from_secs(60);
 
 /// Runs the remedy rules of `status` with the failed probe as extra evidence. Returns their advice only if it
 /// reverts someone's edit.
 ///
-/// Any other advice relies on evidence that only `status` shows, so the user is sent there instead.
+/// Any other advice relies on evidence that only `status` shows, so the user is told to run `status` instead.
 pub(super) fn revert_edit(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
     let Probing { plan, desired, observed, .. } = probing;
-    // An edit to the members cannot explain a DNS failure or an excluded namespace, and reverting the edit would
-    // restart them.
+    // An edit to the members cannot explain a DNS failure, or a NetworkPolicy that excludes the namespace. Reverting
+    // the edit would restart the members for nothing.
     let failed = probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link);
     if failed == Some(Link::Name) || failed == Some(Link::Connection) && is_kept_out(probing) {
         return None;
@@ -117,14 +117,15 @@ pub(super) fn describe_next_step(
     format!("{what}. Then run this again{members}")
 }
 
-/// Whether `network.allow_clients` leaves the pod's namespace out, and no other NetworkPolicy is known to admit it.
+/// Returns true if `network.allow_clients` excludes the probe's namespace, and no other NetworkPolicy is known to admit
+/// that namespace.
 fn is_kept_out(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool {
     let others = foreign_policies(desired, &observed.live, "Ingress");
     probes::is_left_out(desired, probing.any_pod())
         && (others.is_empty() || keep_out(&others, desired.names.ports.client, probing.any_pod()))
 }
 
-/// Returns the members whose etcd process exited recently. They may respond now but be in a crash loop.
+/// Returns the members whose etcd process exited recently. They could be in a crash loop even if they respond now.
 fn restarted_members(Probing { observed, .. }: Probing<'_>, now: Timestamp) -> Vec<&str> {
     let pods = observed.live.pods.found().into_iter().flatten();
     pods.filter(|pod| pod.exited_at.is_some_and(|at| now.duration_since(at) < RECENT_EXIT_WINDOW))

@@ -27,7 +27,7 @@ pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
     let mut increases: BTreeMap<&(String, String), u64> = BTreeMap::new();
     for (earlier, later) in samples {
         for (kind, count) in &later.refused {
-            // A restart resets the counters, so this may be too low, but never too high.
+            // A restart resets the counters, so the increase can be underestimated, but never overestimated.
             *increases.entry(kind).or_default() +=
                 count.saturating_sub(earlier.refused.get(kind).copied().unwrap_or(0));
         }

@@ -15,19 +15,20 @@ use crate::{
 
 const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
-/// What comes of these logs: the Service's, and then one for each member. `CLUSTER` and `MEMBER` stand for the right IDs.
+/// Diagnoses a probe from etcdctl's logs. The first log is for the Service, and the rest are for the members. `CLUSTER`
+/// and `MEMBER` in a log are replaced with the correct IDs.
 fn probed(logs: &[&str]) -> Probed {
     probed_among(&Lookup::Found(Vec::new()), logs)
 }
 
-/// The same with these NetworkPolicies in the pod's namespace.
+/// Diagnoses a probe from etcdctl's logs, with these NetworkPolicies in the probe's namespace.
 fn probed_among(policies: &Lookup<Vec<Value>>, logs: &[&str]) -> Probed {
     from_shop(&planned(""), |probing| judge(probing, &attempts(probing.observed, logs), policies, NOW))
 }
 
 const APP: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret = \"etcd\"\n";
 
-/// The recorded quickstart stack, with these lines added to its file.
+/// Plans the quickstart stack against its recording, with `more` appended to the stack file.
 fn planned(more: &str) -> Planned {
     let text = format!("{}\n{more}", include_str!("../../../stacks/quickstart.toml"));
     let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();
@@ -40,7 +41,7 @@ fn planned(more: &str) -> Planned {
     )
 }
 
-/// Calls `check` for a probe in the namespace `shop`, as the stack's first user if it has one.
+/// Calls `check` for a probe in the namespace `shop`. The probe connects as the stack's first user, if there is one.
 fn from_shop<T>(Planned { plan, desired, observed }: &Planned, check: impl FnOnce(Probing<'_>) -> T) -> T {
     let sender = &Sender { namespace: "shop", user: desired.stack.tls.users.first(), labels: [].into() };
     let status = &status::of(plan, desired, observed, NOW);
@@ -143,7 +144,7 @@ fn probe_pod_mounts_only_the_tls_entries_of_the_secret() {
     assert_eq!(keys, ["ca.crt", "tls.crt", "tls.key"].into());
 }
 
-/// A `[network]` table that admits one namespace. `pods` are further fields of that entry.
+/// Returns a `[network]` table that admits one namespace. `pods` holds extra fields for the `allow_clients` entry.
 fn admitting(namespace: &str, pods: &str) -> String {
     let selector = format!("namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\"");
     format!("[network]\npolicy = true\nallow_clients = [{{ {selector}{pods} }}]\n")

@@ -26,7 +26,7 @@ pub struct Situation<'a> {
 /// Returns the first advice that applies:
 ///
 /// 1. The result of the rules in `plan::remedy`.
-/// 2. Check again, if only this tool's connections to the members are failing.
+/// 2. Check again, if the only known failure is that this tool cannot connect to the members.
 /// 3. Resume an unfinished run.
 /// 4. A fallback, so that the user always gets advice when the cluster is down.
 pub fn remedy(
@@ -83,7 +83,7 @@ fn resume_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })
 }
 
-/// Advises retrying, or probing from inside the cluster, if only this tool's own connections are known to fail.
+/// Advises retrying or probing from inside the cluster, if the only known failure is that this tool cannot connect.
 fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> {
     Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
         what: format!(

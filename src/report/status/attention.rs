@@ -9,11 +9,11 @@ use crate::{
     world::rules::memory,
 };
 
-/// The percentage of a quota or volume at which it counts as nearly full.
+/// The percentage of use at which a quota or volume counts as nearly full.
 pub(super) const NEARLY_FULL_PERCENT: i64 = 80;
 /// The number of free bytes above which defragmentation is worthwhile.
 const MIN_RECLAIMABLE_BYTES: i64 = 100 << 20;
-/// A certificate with fewer days left should have been renewed.
+/// A certificate that expires in fewer than this many days should already have been renewed.
 pub const SOON: i64 = 30;
 
 const RECLAIM_ADVICE: &str = "reclaims the space and deletes old revisions (current values are kept)";

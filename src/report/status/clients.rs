@@ -10,8 +10,8 @@ use crate::{
     },
 };
 
-/// Reports a pod whose CPU or memory limit is below its template's request, because of an in-place resize or an
-/// admission controller. Only the first such pod is reported for each resource.
+/// Reports a pod whose CPU or memory limit is lower than the request in its pod template. An in-place resize or an
+/// admission controller can cause that. Only the first such pod is reported for each resource.
 pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<String> {
     let warning = |known: &Known<'_>, resource: &str| {
         let set = live.object(&desired.names.stateful_set())?;

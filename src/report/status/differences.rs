@@ -1,4 +1,4 @@
-//! Reports members that differ from the others, which gives a lead even when the fault is not recognised.
+//! Reports members that differ from the others. A difference is a useful clue even if the fault is not recognised.
 
 use super::{ClusterStatus, State};
 use crate::{

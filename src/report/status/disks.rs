@@ -11,7 +11,7 @@ use crate::{
 /// The size of the next WAL segment, which etcd preallocates.
 const PREALLOCATED_WAL_BYTES: u64 = 64_000_000;
 
-/// Reports each eviction, and the fullest volume that is nearly full because of its WAL.
+/// Reports each eviction. If WALs have nearly filled any volumes, also reports the fullest of those volumes.
 pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
     let eviction = |known: &Known<'_>| {
         let eviction = known.pod?.evicted.as_ref()?;

@@ -9,9 +9,9 @@ use crate::{
 
 /// Adds the guard's obstacles to the status.
 ///
-/// Only missing access needs attention. Other obstacles are notes, because they follow from a fault that `status`
-/// already shows and may have cleared. Obstacles about members in `shown` are skipped, because they are already
-/// reported as connection failures.
+/// An obstacle goes into `attention` only if the guard lacks access. Other obstacles become notes: they follow from a
+/// fault that `status` already shows, and they might be out of date. Obstacles about members in `shown` are skipped,
+/// because `status` already reports those connection failures.
 pub fn add(status: &mut ClusterStatus, desired: &Desired, live: &Live, shown: &[&Unreached]) {
     let names = &desired.names;
     match &live.guard_obstacles {

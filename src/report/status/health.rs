@@ -49,8 +49,8 @@ fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     absent && has_no_members && plan.unread.is_empty() && !has_cluster(desired, live)
 }
 
-/// Returns the PVCs that may hold data although there is no StatefulSet or known cluster. The first member's PVC is
-/// ignored if it belongs to a move that never served clients.
+/// If there is neither a StatefulSet nor a known cluster, returns the PVCs that might still hold data. The first
+/// member's PVC is ignored if it belongs to a move that never served clients.
 pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
     let live = &observed.live;
     let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
@@ -114,8 +114,8 @@ pub fn problems(
     }
 }
 
-/// Reports a member that etcd lists at the wrong address, or members that are missing from the list because a user
-/// or an interrupted run removed them.
+/// Reports a member that etcd lists at the wrong address, or members that etcd no longer lists. A missing member was
+/// removed by a user or by an interrupted run.
 fn membership_problem(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> Option<String> {
     let set = observed.live.object(&desired.names.stateful_set())?;
     let started = roster.members().take(set.replicas().unwrap_or(1));
@@ -132,7 +132,7 @@ fn membership_problem(desired: &Desired, observed: &Observed, roster: &Roster<'_
         .then(|| format!("{} {is} not in etcd's member list", missing.join(", ")))
 }
 
-/// Reports that auth was disabled since the last apply. Clients keep working, so this would otherwise go unnoticed.
+/// Reports that auth was disabled after the last apply. Clients keep working, so nobody would notice otherwise.
 fn disabled_auth_problem(desired: &Desired, observed: &Observed, reading: &EtcdReading) -> Option<String> {
     let wanted = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
     let is_off = reading.auth.found().is_some_and(|auth| !auth.enabled);

@@ -123,7 +123,7 @@ fn describe_problem(
     })
 }
 
-/// Explains why a pod is down, based on its status. Returns `None` if there is no pod or it may be running.
+/// Uses a pod's status to explain why it is down. Returns `None` if the pod does not exist or might be running.
 fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<String> {
     let pod = known.pod?;
     if pod.terminating

@@ -1,4 +1,4 @@
-//! Whether any Prometheus loads the stack's alerts, and scrapes its members.
+//! Checks whether any Prometheus loads the stack's alerts and scrapes the members.
 
 use serde_json::{Value, json};
 
@@ -11,8 +11,8 @@ use crate::{
     },
 };
 
-/// On OpenShift, rules with this label value cannot read the platform's metrics, which the alerts on backups and
-/// volumes need.
+/// On OpenShift, rules with this label value cannot read the platform's metrics. The backup and volume alerts need
+/// those metrics.
 const LEAF_PROMETHEUS: &str = "leaf-prometheus";
 
 /// Returns a note for the PrometheusRule and the PodMonitor if no Prometheus selects them. Empty if the Prometheus
@@ -70,8 +70,8 @@ fn may_watch_namespace(
     may_select_namespace(namespaces, &names.namespace, labels)
 }
 
-/// Returns labels that satisfy a selector, as TOML. Returns `None` if they cannot be derived from the selector, or
-/// would include `LEAF_PROMETHEUS`.
+/// Returns TOML for labels that satisfy a selector. Returns `None` if the labels cannot be derived from the selector,
+/// or would include `LEAF_PROMETHEUS`.
 fn wanted_labels(selector: &Value) -> Option<String> {
     let mut labels = selector["matchLabels"].as_object().cloned().unwrap_or_default();
     for expression in items(&selector["matchExpressions"]).filter(|expression| expression["operator"] == "In")

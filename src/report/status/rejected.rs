@@ -10,7 +10,7 @@ use crate::{
 
 const MAX_CLIENT_NOTES: usize = 3;
 
-/// Returns a note for each of the most recent combinations of client and error.
+/// Groups failed handshakes by client and error, and returns a note for each of the most recent groups.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
     notes_about(desired, live, |_| true)
 }

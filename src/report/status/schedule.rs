@@ -25,7 +25,7 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     let is_running = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
     let pending_since =
         timestamp_at(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
-    // Only the time since the last success reveals jobs that cannot be created or that fail back to back.
+    // If jobs cannot be created, or fail back to back, the only sign is a long time since the last success.
     let since = succeeded.or_else(|| job.created());
     let gap = longest_gap(spec["schedule"].as_str().unwrap_or_default());
     let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + MAX_JOB_DURATION);
@@ -47,7 +47,7 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     Some(format!("{problem}, and {last}: see `kubectl -n {namespace} describe {look_at}`"))
 }
 
-/// An upper bound for the time between two jobs, from the coarsest field that a schedule restricts.
+/// Returns an upper bound for the time between two jobs. The bound depends on the coarsest cron field that is not `*`.
 fn longest_gap(schedule: &str) -> SignedDuration {
     let schedule = schedule.replace('?', "*");
     SignedDuration::from_hours(match schedule.split_whitespace().collect::<Vec<_>>()[..] {

@@ -1,8 +1,8 @@
 //! Reports slow disks, slow peer connections, frequent elections and memory pressure. Each kind of problem is
 //! reported once, for the worst-affected member.
 //!
-//! The latency thresholds are etcd's own. Exceeding the FAQ's value gives a note; exceeding an alert's needs
-//! attention.
+//! The latency thresholds come from etcd. A latency above the FAQ's recommendation goes into `notes`. A latency above
+//! the threshold of etcd's alert goes into `attention`.
 //! <https://etcd.io/docs/v3.6/faq/#performance>
 //! <https://github.com/etcd-io/etcd/blob/main/contrib/mixin/alerts/alerts.libsonnet>
 
@@ -21,8 +21,10 @@ use crate::{
 /// The p99 thresholds in microseconds, as `[FAQ recommendation, alert]`.
 const WAL_FSYNC: [u64; 2] = [10_000, 500_000];
 const BACKEND_COMMIT: [u64; 2] = [25_000, 250_000];
-/// The p99 threshold of etcd's alert, in microseconds; the FAQ has none. Exceeding it only gives a note, because
-/// peers probe each other so rarely that a slow startup would skew the percentile for a long time.
+/// The p99 threshold of etcd's alert on peer round trips, in microseconds. The FAQ recommends no value.
+///
+/// A slow round trip only produces a note. Peers probe each other rarely, so a slow startup skews the percentile for a
+/// long time.
 const ROUND_TRIP: u64 = 150_000;
 /// With fewer slow samples than this, a high percentile is treated as noise.
 const MIN_SLOW_SAMPLES: u64 = 10;
@@ -34,8 +36,9 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
     let memory_warning = memory_pressure(&measured, roster, stack);
-    // A member that is short of memory stalls on page faults, which looks like a slow disk or network in its own
-    // and its peers' metrics. All members have the same limit and data, so ignore the figures of them all.
+    // A member that is short of memory stalls on page faults. In the metrics of that member and its peers, the stalls
+    // look like a slow disk or network. All members have the same memory limit and data, so ignore every member's
+    // latencies if any member is short of memory.
     let killed = status.members.iter().filter_map(|member| member.killed_for_memory).max();
     let is_recent = |at: Timestamp| now.duration_since(at).as_secs() < i64::from(WINDOW_SECONDS);
     let unless_starved =
@@ -99,7 +102,7 @@ fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFi
 }
 
 fn slow_peer_connection(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
-    // While a member is down, etcd records the last round trip to it again and again.
+    // While a member is down, its peers keep recording the last round-trip time that they measured to that member.
     let name = |id| {
         all.iter()
             .find(|member| member.id == Some(id) && member.healthy == Some(true))
@@ -129,7 +132,7 @@ fn frequent_elections(measured: &Measured<'_>) -> Option<String> {
     })
 }
 
-/// Reports the leader changes since a member started, if its log cannot show how many were recent.
+/// Reports a member's total number of leader changes since startup, if its log cannot show how many were recent.
 fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
     let logs_elections = ["debug", "info"].contains(&stack.etcd.log_level.to_string().as_str());
     let counts =

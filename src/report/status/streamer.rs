@@ -54,7 +54,7 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
     StreamerState { is_ready: Some(is_ready), trouble }
 }
 
-/// Whether an old pod remains and the rollout has stopped making progress.
+/// Returns true if an old streamer pod remains and the rollout has stopped making progress.
 fn is_update_stuck(status: &Value, now: Timestamp) -> bool {
     let progress = items(&status["conditions"]).find(|condition| condition["type"] == "Progressing");
     let last = progress.and_then(|condition| condition["lastUpdateTime"].as_str()?.parse().ok());

@@ -89,7 +89,8 @@ fn refused_certificate(
     ))
 }
 
-/// Reports an unexpired, stack-managed server certificate that lacks the client Service's DNS name.
+/// Reports a server certificate that lacks the client Service's DNS name. The certificate is only checked if the stack
+/// manages it and it has not expired.
 fn missing_service_name(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
     let names = &desired.names;
     let secret = names.server_secret();

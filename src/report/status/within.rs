@@ -60,8 +60,8 @@ pub fn links(
     all
 }
 
-/// Reports a loss of quorum if so many recorded members' metrics show no leader that the rest cannot form a
-/// majority.
+/// Reports a loss of quorum based on the recorded members' metrics. The members that report no leader are set aside.
+/// Quorum is lost if the remaining members cannot form a majority.
 pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
     let recorded: Vec<_> = roster.members().filter(|known| known.record.is_some()).collect();
     let leaderless: Vec<&str> = recorded

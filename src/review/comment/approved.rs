@@ -1,8 +1,8 @@
 //! Finds the plan that a reviewer approved, using our comment and the pull request's reviews.
 //!
-//! The token's user must have posted the comment and made the last edit, if any, because anyone with push
-//! access can edit any comment. The editor is only known on GitHub. The comment must also describe the head
-//! commit, so a push invalidates the approval.
+//! The token's user must have posted the comment. If the comment was edited, that user must also have made the last
+//! edit, because anyone with push access can edit any comment. Only GitHub reports the editor. The comment must also
+//! describe the head commit, so a push invalidates the approval.
 //!
 //! The review must be for the head commit too. It must be newer than the comment's last edit, so that the
 //! reviewer saw the current text. Approvals from the pull request's author or the token's user do not count.

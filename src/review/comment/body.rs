@@ -53,7 +53,7 @@ pub(crate) fn body_with(parts: &[(Part<'_>, &[String])], run: &Run, name: &str, 
         .filter(|section| marker_entry(section).plan.is_some() && has_changes(section.saved))
         .count();
     let note = if unapprovable > 0 { unapprovable_plans_warning(unapprovable) } else { String::new() };
-    // The marker is measured with `truncated: false`. Setting the flag afterwards only makes it shorter.
+    // The marker is measured with `truncated: false`. Changing that to `true` later only shortens the marker.
     let rendered = markdown(&sections, &links, limit.after(&format!("{}\n {note}", marker.line())));
     marker.truncated = has_dropped_stacks || rendered.truncated;
     Body { text: format!("{}\n{}{note}", marker.line(), rendered.text), truncated: marker.truncated }
@@ -157,7 +157,8 @@ fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
             quoted_list(&local_paths)
         ),
     };
-    // A failed run uses `lines`, because in the summary table `detail` would hide the reason for the failure.
+    // For a failed run, add the sentence to `lines`. In `detail`, it would hide the reason for the failure in the
+    // summary table.
     match (&mut news.detail, news.stopped) {
         (_, true) => news.lines.push(sentence),
         (Some(detail), false) => *detail = format!("{detail}. {sentence}"),

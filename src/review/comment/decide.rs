@@ -84,15 +84,15 @@ fn our_comments<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a No
 
 /// Returns true if two markers identify the same comment.
 ///
-/// The names must match. Single-stack comments whose targets are both known must also have the same target or
-/// the same plan digest.
+/// The names must match. If both markers cover a single stack and record its target, then either the targets or the
+/// plan digests must match too.
 fn identify_same_comment(left: &Marker, right: &Marker) -> bool {
     let target = |marker: &Marker| match marker.stacks.as_slice() {
         [only] if only.file == marker.name => only.target.clone(),
         _ => None,
     };
     let targets_differ = matches!((target(left), target(right)), (Some(left), Some(right)) if left != right);
-    // Two kubeconfigs may name one cluster differently. The digest is tied to the cluster itself.
+    // Two kubeconfigs can use different names for one cluster. The digest does not depend on those names.
     let digest = |marker: &Marker| marker.stacks.first()?.plan.clone();
     left.name == right.name && (!targets_differ || digest(left).is_some() && digest(left) == digest(right))
 }
@@ -154,7 +154,7 @@ mod tests {
         format!("{}\nplan of {run}", marker(run).line())
     }
 
-    /// Builds one of our comments. The last two arguments are Unix times in seconds.
+    /// Builds one of our comments. `run` and `created` are Unix times in seconds.
     fn note(id: u64, run: i64, created: i64) -> Note {
         let created = Timestamp::from_second(created).unwrap();
         Note {

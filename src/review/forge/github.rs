@@ -236,9 +236,9 @@ impl GitHub {
         })
     }
 
-    /// Returns the reviews by users with write access. Read access is enough to submit a review, so we look
-    /// up each reviewer's permission. `author_association` would show private organization members as
-    /// outsiders.
+    /// Returns the reviews by users with write access. Read access is enough to submit a review, so we look up each
+    /// reviewer's permission. We cannot use `author_association`, because it shows a user with a private organization
+    /// membership as an outsider.
     /// <https://docs.github.com/en/rest/pulls/reviews#list-reviews-for-a-pull-request>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/pulls/{}/reviews", self.repository, self.number);

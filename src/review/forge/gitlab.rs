@@ -201,8 +201,8 @@ impl GitLab {
         })
     }
 
-    /// Returns the current approvals by users with push access. If an approver later requested changes, that
-    /// review follows their approval.
+    /// Returns the current approvals by users with push access. If an approver later requested changes, the result
+    /// lists that request after the approval.
     ///
     /// Only newer GitLab versions report `approved_at`. On older ones, we use the time of the approval's
     /// system note.

@@ -92,7 +92,7 @@ pub struct Patience {
 }
 
 impl Patience {
-    /// Creates a budget of `longest`. `now` must return the current Unix time in seconds.
+    /// Creates a budget that allows waiting for `longest` in total. `now` must return the current Unix time in seconds.
     pub fn new(longest: Duration, now: fn() -> i64) -> Self {
         let milliseconds = u64::try_from(longest.as_millis()).unwrap_or(u64::MAX);
         Patience { left: Arc::new(AtomicU64::new(milliseconds)), now }
@@ -139,7 +139,7 @@ pub(super) enum Retry {
     Unsafe,
 }
 
-/// An API operation's retry policy, and the description and required permission to show if it fails.
+/// Describes an API operation: whether it can be retried, and which action and permission to name if it fails.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Purpose {
     pub(super) what: &'static str,
@@ -282,7 +282,7 @@ impl Http {
         match status.as_u16() {
             429 => {}
             403 if is_used_up || mentions_rate_limit || retry_after.is_some() => {}
-            // A server that is temporarily down may say for how long.
+            // A server that is temporarily down can give the expected downtime in `Retry-After`.
             503 => return retry_after,
             _ => return None,
         }

@@ -1,4 +1,4 @@
-//! Finds the pull request that changed a file when one push contains several. GitHub's merge queue can merge
+//! Finds the pull request that changed a file, among all the pull requests in one push. GitHub's merge queue can merge
 //! several pull requests in one push, which starts a single CI run for the last commit.
 //! <https://docs.github.com/en/webhooks/webhook-events-and-payloads#push>
 
@@ -19,7 +19,7 @@ pub struct Push {
 }
 
 impl Push {
-    /// Parses a GitHub Actions event. Returns `None` unless it is a push of several commits ending in `last`.
+    /// Parses a GitHub Actions event. Returns `None` unless the event pushes several commits and `last` is the newest.
     pub fn of(event: &Value, last: &str) -> Option<Self> {
         let branch = event["ref"].as_str()?.strip_prefix("refs/heads/")?.to_owned();
         let ids = event["commits"].as_array()?.iter().filter_map(|commit| commit["id"].as_str());

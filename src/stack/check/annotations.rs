@@ -4,7 +4,7 @@ use crate::stack::{Stack, finding::Finder, places::join};
 
 use super::Texts;
 
-/// Kubernetes allows 256 KiB of annotation keys and values per object. We reserve 1 KiB for the tool's own.
+/// Kubernetes allows 256 KiB of annotation keys and values per object. We reserve 1 KiB for this tool's annotations.
 const MAX_BYTES: usize = 255 << 10;
 
 pub(super) fn check_sizes(f: &mut Finder, stack: &Stack) {
@@ -20,7 +20,8 @@ pub(super) fn check_sizes(f: &mut Finder, stack: &Stack) {
     }
 }
 
-/// Checks the annotations of `table` merged with the stack-wide ones. If a key is in both, only `own` counts.
+/// Checks the combined size of a table's `own` annotations and the `stack_wide` annotations. If a key is in both, only
+/// the value in `own` counts.
 fn check_total_size(f: &mut Finder, table: &str, own: &Texts, stack_wide: &Texts) {
     let bytes = |(name, value): &(&String, &String)| name.len() + value.len();
     let shared: usize = stack_wide

@@ -152,8 +152,8 @@ fn parse_users(
     users
 }
 
-/// Records and returns the name of the Secret for a generated password. Returns `None` unless the user's
-/// `[[tls.users]]` entry has a `namespace` and logs in with a password.
+/// Chooses the name of the Secret for a user's generated password, stores the name in `tls`, and returns it. Returns
+/// `None` unless the user logs in with a password and has a `namespace` in `[[tls.users]]`.
 fn assign_password_secret(stack: &str, tls: &mut Tls, name: &str) -> Option<String> {
     let user = tls
         .users
@@ -202,14 +202,14 @@ fn warn_about_missing_etcd_users(f: &mut Finder, tls: &Tls, users: &BTreeMap<Str
     }
 }
 
-/// Returns `, or use one of: a, b`.
+/// Returns a suffix for a help text that lists the roles, such as `, or use one of: a, b`.
 fn suggest_roles<'a>(roles: impl Iterator<Item = &'a String>) -> String {
     let roles: Vec<&str> = roles.map(String::as_str).collect();
     if roles.is_empty() { String::new() } else { format!(", or use one of: {}", roles.join(", ")) }
 }
 
-/// Reports token types other than `simple`. Those tokens record the auth state at login, so etcd rejects them
-/// after every role change.
+/// Reports token types other than `simple`. The other types embed the auth state at login in the token, so every role
+/// change invalidates the existing tokens.
 fn check_token_type(f: &mut Finder, etcd: &Etcd) {
     let settings = [
         ("etcd.extra_args.auth-token", etcd.extra_args.get("auth-token")),

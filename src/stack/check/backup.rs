@@ -12,7 +12,7 @@ use crate::{
 
 use super::{check_each, check_optional, check_syntax, parse_bytes, parse_duration};
 
-/// Two weeks of change log stay below one million objects, the most that earlier releases can list.
+/// Earlier releases can list at most one million objects. A change log of two weeks stays below that limit.
 const MAX_CONTINUOUS_HOURS: u64 = 336;
 
 pub(super) fn backup(

@@ -10,8 +10,8 @@ use crate::{
     value::quantity::count,
 };
 
-/// Suffixes of object names. A stack whose name ends in one could have the same
-/// object names as another stack.
+/// The suffixes that this tool appends to a stack's name to form object names. If a stack's name ended in such a
+/// suffix, its objects could collide with another stack's objects.
 const RESERVED_SUFFIXES: [&str; 11] = [
     "-peer",
     "-bootstrap",

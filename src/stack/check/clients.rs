@@ -1,4 +1,4 @@
-//! Warns about settings that would lock an application out, or expose credentials other than its own.
+//! Warns about settings that would lock an application out, or expose more than that application's credentials.
 
 use serde_json::Value;
 

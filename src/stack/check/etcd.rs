@@ -63,8 +63,8 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Orig
     if quota.bytes() > room && f.right(&["storage.size"]) {
         let needed = Quantity::from_bytes(volume_for(quota.bytes()));
         let max_quota = Quantity::from_bytes(max_quota);
-        // Only warn for an adopted cluster, which may already run with this quota and have a database that
-        // large.
+        // For an adopted cluster, this is only a warning. The cluster might already use this quota, and its database
+        // might already be that large.
         let report = if origin == Origin::Adopted { Finder::warning } else { Finder::error };
         report(
             f,

@@ -75,7 +75,7 @@ fn key_names(KeysSection { ca, cert, key }: KeysSection) -> [String; 3] {
         .map(|(key, default)| key.unwrap_or_else(|| default.to_owned()))
 }
 
-/// Reports keys that are set without the Secret that they describe.
+/// Reports each key in `others` that is set even though the key `secret`, which it depends on, is not.
 fn check_dependent_keys(f: &mut Finder, secret: &str, others: &[&str]) {
     for other in others.iter().map(|other| format!("tls.existing.{other}")) {
         if f.given(&other) && !f.given(&format!("tls.existing.{secret}")) {
@@ -116,7 +116,7 @@ fn parse_trust_source(f: &mut Finder, key: &str, reference: String) -> Option<Na
     named
 }
 
-/// Maps the name of each of the tool's certificate Secrets to its owner, as worded in error messages.
+/// Maps the name of each certificate Secret that this tool creates to a description of its owner, for error messages.
 pub(super) fn reserved_secrets(f: &Finder, stack: &str) -> BTreeMap<String, String> {
     let server = if f.given("inherited") { "server-tls" } else { "server" };
     ["client-ca", "peer-ca", server, "peer-tls", "operator"]

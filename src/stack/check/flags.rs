@@ -79,7 +79,8 @@ const RESERVED_VARIABLES: [&str; 7] = [
 
 /// Returns what to do instead if the flag is reserved, or `None` if users may set it.
 fn reserved_flag_help(f: &Finder, flag: &str) -> Option<&'static str> {
-    // The `*-cert-allowed-*` flags need external certificates, because the tool chooses the names in its own.
+    // The `*-cert-allowed-*` flags need external certificates, because users cannot choose the names in the
+    // certificates that this tool issues.
     if let Some((side, _)) = flag.split_once("-cert-allowed-") {
         let is_external = f.given(&format!("tls.existing.{side}_secret"));
         return (!is_external).then_some("remove it; it only works with certificates from `[tls.existing]`");
@@ -178,7 +179,7 @@ fn report_reserved(f: &mut Finder, key: &str, what: &str, instead: &str) {
     f.key_error("stack::reserved", key, format!("{what} cannot be set here")).label("reserved").help(instead);
 }
 
-/// Reports a flag that this etcd version lacks, under the flag or variable name that the user wrote.
+/// Reports a flag that this etcd version lacks. The error uses the flag or variable name that the user wrote.
 fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, version: Version) {
     let in_written_style = |flag: &str| match written_name.strip_prefix("ETCD_") {
         Some(_) => format!("ETCD_{}", flag.to_uppercase().replace('-', "_")),

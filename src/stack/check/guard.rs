@@ -8,7 +8,7 @@ use crate::{
     value::{canonical::sha256, repair::Repair},
 };
 
-/// Returns the smallest of `guard.sizes`, which a new cluster starts with, or `None` if no sizes are listed.
+/// Returns the size of a new cluster, which is the smallest of `guard.sizes`. Returns `None` if no sizes are listed.
 pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
     let key = "guard.sizes";
     let sizes = section?.sizes.as_ref()?;
@@ -28,7 +28,8 @@ pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Op
     sizes.iter().min().copied()
 }
 
-/// Validates the guard and adds it to the stack. The stack must otherwise be complete, because this hashes it.
+/// Validates the guard and adds it to the stack. This function hashes the stack, so call it after all other sections
+/// have been added.
 pub(super) fn add_to_stack(
     f: &mut Finder,
     stack: &mut Stack,
@@ -126,8 +127,8 @@ fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &
     if stack.backup_claim().is_some() || !guard.service_account_annotations.is_empty() {
         return;
     }
-    // If `backup.service_account` is set, the Secret may hold only a CA or an encryption key, and no
-    // credentials.
+    // If `backup.service_account` is set, a Secret does not prove that the guard has credentials. The Secret might hold
+    // only a CA or an encryption key.
     let (what, instead) = match (backup.pods().and_then(|pods| pods.service_account), &guard.bucket_secret) {
         (Some(_), _) => ("the guard does not run as `backup.service_account`", ""),
         (None, None) => ("the guard has no credentials for the bucket", "set `backup.secret`, or "),

@@ -54,7 +54,7 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
     Inherited { peer_service, client_service, claim, data_dir, wal_dir, labels, root_password }
 }
 
-/// Reports CronJobs that would need the root password. They can only authenticate with the admin certificate.
+/// Reports CronJobs that would need the root password. A CronJob can only authenticate with the admin certificate.
 pub(super) fn check_jobs_can_log_in(f: &mut Finder, inherited: &Inherited, clients: ClientTls) {
     let needs_password = inherited.root_password.is_some() && clients != ClientTls::Mutual;
     for key in ["backup.schedule", "maintenance.defragment"] {
