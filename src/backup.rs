@@ -66,7 +66,7 @@ pub(crate) use failure::Failure;
 pub(crate) use follow::{transfer_in, with_schedulable_disk_request};
 pub(crate) use on_request::{Taken, Work};
 pub use scheduled::Members;
-pub(crate) use scheduled::certificate_in;
+pub(crate) use scheduled::read_certificate;
 pub(crate) use store::Stored;
 pub(crate) use stream::{Finder, Streamer};
 
@@ -137,7 +137,7 @@ pub struct Backup {
 
 impl Backup {
     /// Saves a snapshot of this member. Without a quorum, the member is not asked for its hash.
-    async fn of(
+    async fn save_from_member(
         client: &Client,
         member: String,
         confirmed: Confirmed,
@@ -195,7 +195,7 @@ struct Sender<'a> {
 }
 
 impl Source<'_> {
-    async fn operator(&self) -> Result<Operator, Error> {
+    async fn load_operator(&self) -> Result<Operator, Error> {
         let names = &self.desired.names;
         let credentials = match self.reader.credentials(names).await {
             Lookup::Found(found) => Some(found),
@@ -207,7 +207,7 @@ impl Source<'_> {
     }
 
     /// Picks a healthy follower, or the leader if there is none.
-    fn sender<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
+    fn choose_sender<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
         let roster = Roster::of(&self.desired.names, observed);
         let candidate = |known: &Known<'_>| {
             let status = match roster.complaint(known) {
@@ -224,7 +224,7 @@ impl Source<'_> {
             Some(Sender { ordinal, pod: known.pod?, bytes })
         };
         // `Roster::complaint` has already checked the cluster ID and the alarms.
-        let senders = match snapshots::senders(&voters, None, &[]) {
+        let senders = match snapshots::rank_snapshot_sources(&voters, None, &[]) {
             Err(complaints) if !complaints.is_empty() => return Err(Error::Nobody(complaints.join("; "))),
             senders => senders.unwrap_or_default(),
         };
@@ -232,9 +232,10 @@ impl Source<'_> {
     }
 
     /// Returns the ordinal of a healthy follower and a client for it. Falls back to the leader.
-    pub(crate) async fn follower(&self, observed: &Observed) -> Result<(usize, Client), Error> {
-        let Sender { ordinal, pod, .. } = self.sender(observed)?;
-        let member = tunnel::client(&self.reader, &self.desired.names, ordinal, pod, &self.operator().await?);
+    pub(crate) async fn connect_to_follower(&self, observed: &Observed) -> Result<(usize, Client), Error> {
+        let Sender { ordinal, pod, .. } = self.choose_sender(observed)?;
+        let member =
+            tunnel::client(&self.reader, &self.desired.names, ordinal, pod, &self.load_operator().await?);
         Ok((ordinal, member.map_err(|error| Error::Nobody(error.to_string()))?))
     }
 
@@ -245,9 +246,10 @@ impl Source<'_> {
     /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
     pub async fn save(&self, observed: &Observed, folder: &Path, now: Timestamp) -> Result<Backup, Error> {
         let names = &self.desired.names;
-        let (ordinal, member) = self.follower(observed).await?;
+        let (ordinal, member) = self.connect_to_follower(observed).await?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
-        match Backup::of(&member, names.member(ordinal), Confirmed::ByQuorum, place, now).await {
+        match Backup::save_from_member(&member, names.member(ordinal), Confirmed::ByQuorum, place, now).await
+        {
             Err(error @ snapshot::Error::Member(_)) => {
                 Err(self.wait_for_oom_kill(ordinal, now).await.map_or(error.into(), Error::Killed))
             }

@@ -25,7 +25,7 @@ use crate::{
 };
 use arguments::{
     Arguments, Attached, Command,
-    advice::{advise, with_one_dash},
+    advice::{add_usage_tip, single_dash_flag_error},
 };
 use commands::{
     apply, approved, backup, backups, changes, check, comment, connect, guard, history, image, init, plan,
@@ -45,10 +45,10 @@ pub fn main() -> ExitCode {
     if std::env::args_os().nth(1).is_some_and(|word| word == SCHEDULED) {
         return scheduled::main();
     }
-    if let Some(error) = with_one_dash(std::env::args_os(), &Arguments::command()) {
+    if let Some(error) = single_dash_flag_error(std::env::args_os(), &Arguments::command()) {
         return print_clap_error(&error);
     }
-    let arguments = match arguments::grouped()
+    let arguments = match arguments::command_with_grouped_help()
         .try_get_matches()
         .and_then(|matches| Arguments::from_arg_matches(&matches))
     {
@@ -64,7 +64,7 @@ pub fn main() -> ExitCode {
 ///
 /// Usage errors exit with 1 instead of clap's usual 2, because our exit code 2 means that a plan has changes.
 fn report_usage_error(mut error: clap::Error) -> ExitCode {
-    advise(&mut error, Arguments::command());
+    add_usage_tip(&mut error, Arguments::command());
     print_clap_error(&error)
 }
 
@@ -78,7 +78,7 @@ fn print_clap_error(error: &clap::Error) -> ExitCode {
 }
 
 /// Returns true in CI or other automation, where nobody can answer prompts or follow suggestions.
-fn automated() -> bool {
+fn is_automated() -> bool {
     let set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
     set("CI") || set("ESTACK_IN_AUTOMATION")
 }
@@ -95,8 +95,11 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
     match command {
         Command::Check(arguments) => check::check(&arguments, output),
         Command::Schema(arguments) => check::schema(arguments.of, output),
-        Command::Init(arguments) => match init::running_cluster(&arguments, output)? {
-            Some(from) => runtime(init::adopt_cluster(&arguments, &from, &global, output), output),
+        Command::Init(arguments) => match init::stateful_set_to_adopt(&arguments, output)? {
+            Some(from) => run_on_new_runtime(
+                init::init_from_running_cluster(&arguments, &from, &global, output),
+                output,
+            ),
             None => init::init(&arguments, output),
         },
         Command::Man { folder } => {
@@ -109,32 +112,49 @@ fn run(arguments: Arguments, output: &Output) -> Result<Exit, Exit> {
         Command::Completions { shell } => {
             let mut text = Vec::new();
             clap_complete::generate(shell, &mut Arguments::command(), "etcdctl-stack", &mut text);
-            Ok(output.answer(&String::from_utf8_lossy(&text)))
+            Ok(output.print_result(&String::from_utf8_lossy(&text)))
         }
-        Command::Plan(arguments) => runtime(plan::plan(&arguments, &global, output), output),
+        Command::Plan(arguments) => run_on_new_runtime(plan::plan(&arguments, &global, output), output),
         Command::Show(arguments) => show::show(&arguments, &global, output),
-        Command::Apply(arguments) => runtime(apply::applies(arguments, &global, output), output),
-        Command::Destroy(arguments) => runtime(apply::destroy(arguments, &global, output), output),
-        Command::Release(arguments) => runtime(apply::apply(&arguments.into(), &global, output), output),
-        Command::Comment(arguments) => runtime(comment::comment(&arguments, output), output),
-        Command::Approved(arguments) => runtime(approved::approved(&arguments, output), output),
-        Command::Backup(arguments) => runtime(backup::backup(&arguments, &global, output), output),
-        Command::Drill(arguments) => runtime(backup::drill(&arguments, &global, output), output),
-        Command::Backups(arguments) => runtime(backups::backups(&arguments, &global, output), output),
-        Command::Changes(arguments) => runtime(changes::changes(&arguments, &global, output), output),
-        Command::Status(arguments) => runtime(status::status(&arguments, &global, output), output),
-        Command::Probe(arguments) => runtime(probe::probe(&arguments, &global, output), output),
+        Command::Apply(arguments) => {
+            run_on_new_runtime(apply::dispatch_apply(arguments, &global, output), output)
+        }
+        Command::Destroy(arguments) => run_on_new_runtime(apply::destroy(arguments, &global, output), output),
+        Command::Release(arguments) => {
+            run_on_new_runtime(apply::apply(&arguments.into(), &global, output), output)
+        }
+        Command::Comment(arguments) => run_on_new_runtime(comment::comment(&arguments, output), output),
+        Command::Approved(arguments) => run_on_new_runtime(approved::approved(&arguments, output), output),
+        Command::Backup(arguments) => run_on_new_runtime(backup::backup(&arguments, &global, output), output),
+        Command::Drill(arguments) => run_on_new_runtime(backup::drill(&arguments, &global, output), output),
+        Command::Backups(arguments) => {
+            run_on_new_runtime(backups::backups(&arguments, &global, output), output)
+        }
+        Command::Changes(arguments) => {
+            run_on_new_runtime(changes::changes(&arguments, &global, output), output)
+        }
+        Command::Status(arguments) => run_on_new_runtime(status::status(&arguments, &global, output), output),
+        Command::Probe(arguments) => run_on_new_runtime(probe::probe(&arguments, &global, output), output),
         Command::Image(arguments) => image::image(&arguments, output),
-        Command::Record(arguments) => runtime(recording::record(&arguments, &global, output), output),
-        Command::History(arguments) => runtime(history::history(&arguments, &global, output), output),
-        Command::Unlock(arguments) => runtime(unlock::unlock(&arguments, &global, output), output),
-        Command::Guard(arguments) => runtime(guard::guard(&arguments, &global, output), output),
-        Command::Connect(arguments) => runtime(connect::connect(&arguments, &global, output), output),
+        Command::Record(arguments) => {
+            run_on_new_runtime(recording::record(&arguments, &global, output), output)
+        }
+        Command::History(arguments) => {
+            run_on_new_runtime(history::history(&arguments, &global, output), output)
+        }
+        Command::Unlock(arguments) => run_on_new_runtime(unlock::unlock(&arguments, &global, output), output),
+        Command::Guard(arguments) => run_on_new_runtime(guard::guard(&arguments, &global, output), output),
+        Command::Connect(arguments) => {
+            run_on_new_runtime(connect::connect(&arguments, &global, output), output)
+        }
     }
 }
 
 /// Runs an async command on a new Tokio runtime.
-fn runtime(command: impl Future<Output = Result<Exit, Exit>>, output: &Output) -> Result<Exit, Exit> {
+fn run_on_new_runtime(
+    command: impl Future<Output = Result<Exit, Exit>>,
+    output: &Output,
+) -> Result<Exit, Exit> {
     check_credential_files(output)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
     let runtime = runtime.map_err(|error| output.error(&format!("cannot start: {error}"), None))?;

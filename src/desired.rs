@@ -39,29 +39,30 @@ mod streamer;
 mod tests;
 
 pub use crate::value::certificate::Shows;
-pub(crate) use bootstrap::{LOG_FOLDER, log_path, log_path_in, set_folder};
+pub(crate) use bootstrap::{LOG_FOLDER, set_data_dir, wal_path_for, wal_path_in_config_map};
 pub use bootstrap::{Window, data_folder, token, window};
 pub use disruption::must_stay_up;
 pub use editions::NewDefault;
-pub(crate) use editions::{with_defaults_of, without_go_memory_limit};
+pub(crate) use editions::{remove_go_memory_limit, with_defaults_of};
 pub use helm::{KEPT_FROM_HELM, stay_kept_from_helm};
 pub use jobs::SHARED;
 pub use jobs::backup::SNAPSHOT;
 pub(crate) use jobs::backup::{
-    Saving, recording_pod, relay_pod, saver, saving_pod, storing_pod, testing_pod,
+    Saving, backup_test_pod, choice_recording_pod, relay_pod, snapshot_pod_key, snapshot_save_pod,
+    snapshot_upload_pod,
 };
 pub use jobs::disk::with_disk;
-pub(crate) use jobs::disk::{DISK, disk_request_and_limit, reserve_nothing};
+pub(crate) use jobs::disk::{DISK, clear_disk_request, disk_request_and_limit};
 pub use jobs::drill::{COPY_PORT, drill_pod};
 pub(crate) use jobs::probe;
-pub(crate) use jobs::read::{reading_pod, volume_reader};
+pub(crate) use jobs::read::{volume_reader_key, volume_reader_pod};
 pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
-pub(crate) use jobs::receive::{mark_file, received_file};
-pub(crate) use jobs::restore::{moving_pod, restore_pod_past};
+pub(crate) use jobs::receive::{received_snapshot_path, signal_file_path};
+pub(crate) use jobs::restore::{move_in_restore_pod, restore_pod_past_seen_revisions};
 pub use jobs::restore::{restore_pod, restored_folder, restorer};
-pub(crate) use jobs::schedule::{is_job_of, scheduled_pod};
+pub(crate) use jobs::schedule::{is_job_of, pod_from_cron_job};
 pub use jobs::stage::holder;
-pub(crate) use jobs::stage::{Staging, from_holder, holder_claim, staged};
+pub(crate) use jobs::stage::{Staging, holder_pvc, with_snapshot_from_holder, with_staging};
 pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};
 pub(crate) use jobs::tool::{PROGRESS_PORT, fetching};
 pub use keys::keys;
@@ -69,7 +70,7 @@ pub(crate) use monitoring::expiry;
 pub use names::{Names, ORDINALS};
 pub use protection::{PROTECTION, is_protection, missing_protection, protected};
 pub use stateful_set::EDITION_ANNOTATION;
-pub(crate) use stateful_set::data_folder_limit;
+pub(crate) use stateful_set::data_volume_size_limit;
 pub(crate) use stateful_set::pod as pod_from;
 pub use stateful_set::{accepted_clients, is_without_clients, with_replicas, without_clients};
 
@@ -173,14 +174,14 @@ pub fn desired(stack: &Stack) -> Desired {
         guard: Vec::new(),
         namespace: namespace::namespace(stack, &names),
         secrets: certificates::secrets(stack, &names),
-        peer_service: service::peer(stack, &names),
+        peer_service: service::build_peer_service(stack, &names),
         client_service: service::client(stack, &names),
         budget: (stack.budget == Budget::Quorum).then(|| disruption::budget(stack, &names)),
         network_policy: stack.network.as_ref().map(|network| network::policy(stack, &names, network)),
         schedules: jobs::cron_jobs(stack, &names),
         streamer: streamer::deployment(stack, &names),
         monitoring: monitoring::objects(stack, &names),
-        bootstrap: bootstrap::sealed(stack, &names),
+        bootstrap: bootstrap::sealed_config_map(stack, &names),
         pod: stateful_set::pod(&stateful_set, &names, 0),
         claim: stateful_set::claim(&stateful_set, &names, 0),
         stateful_set,
@@ -223,18 +224,19 @@ impl Desired {
 
     /// Returns true if the desired pod template makes members check a peer's address against its certificate.
     pub(crate) fn checks_peer_addresses(&self) -> bool {
-        self.stack.tls.peers == PeerTls::Mutual && !self.arguments().any(stateful_set::skips_addresses)
+        self.stack.tls.peers == PeerTls::Mutual
+            && !self.etcd_arguments().any(stateful_set::is_skip_address_check_argument)
     }
 
     /// Returns true if the peer CA is external and members accept any certificate that this CA has signed.
-    pub(crate) fn accepts_other_peers(&self) -> bool {
+    pub(crate) fn accepts_any_peer_from_external_ca(&self) -> bool {
         let Stack { tls, etcd, .. } = &self.stack;
-        let is_limited =
-            etcd.has_extra(stateful_set::ALLOWED_PEERS) || self.arguments().any(stateful_set::limits_peers);
+        let is_limited = etcd.has_extra_option(stateful_set::ALLOWED_PEERS)
+            || self.etcd_arguments().any(stateful_set::is_allowed_peers_argument);
         tls.existing.peer.is_some() && tls.peers == PeerTls::Mutual && !is_limited
     }
 
-    fn arguments(&self) -> impl Iterator<Item = &Value> {
+    fn etcd_arguments(&self) -> impl Iterator<Item = &Value> {
         self.stateful_set.etcd().into_iter().flat_map(|etcd| items(&etcd["args"]))
     }
 

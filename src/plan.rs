@@ -70,20 +70,20 @@ pub use crate::world::step::{
     Action, Cost, Expects, Fill, IssueReason, MovePart, NewestSnapshot, Precondition, RestartReason,
     SnapshotFile, Step, Tally, Wait,
 };
-pub(crate) use approval::approved::carried_out;
+pub(crate) use approval::approved::find_completed_run;
 pub use approval::approved::{Approval, NotApproved, SavedApproval};
 pub use approval::basis::Basis;
 pub use approval::digest::{Digest, Part};
-pub(crate) use approval::same_action::destroys_other;
+pub(crate) use approval::same_action::destroys_different_data;
 pub use approval::same_action::{action_hashes, is_left_of, not_ours, owes_snapshot, removed, resumes};
 pub(crate) use check::applications;
 pub(crate) use check::guard::notices as guard_notices;
 pub use compare::predict::predict;
 pub use data::folders::in_its_folder;
-pub(crate) use data::keys::means_keys;
+pub(crate) use data::keys::is_key_restore;
 pub use data::keys::to_compare;
 pub use data::restore::restoring_pod;
-pub(crate) use data::restore::{recovering_pod, snapshot_pods};
+pub(crate) use data::restore::{recovering_pod, snapshot_objects_to_dry_run};
 pub(crate) use data::{
     backup_test, folders, missing_keys, move_in, reconcile, served,
     vanished::snapshot as snapshot_of_vanished, way_back,
@@ -112,9 +112,9 @@ pub use ownership::adopt::{adoptions, makers};
 pub use ownership::drift::{Drift, Drifted, SetBy, drift};
 pub use ownership::field_owner::forces;
 pub use ownership::foreign::Foreign;
-pub(crate) use ownership::renamed_stack::beside_adopted;
+pub(crate) use ownership::renamed_stack::adopted_neighbour_warning;
 pub use ownership::renamed_stack::renamed;
-pub(crate) use remedy::{Advice, advice, last_resort, rollback_caveat, unhealthy_template_difference};
+pub(crate) use remedy::{Advice, advice, fallback_remedy, rollback_caveat, unhealthy_template_difference};
 pub use remedy::{LastResort, Remedy, remedy};
 pub(crate) use trust::access::had_auth;
 pub use trust::access::{AccessChange, Subject, gives_root};
@@ -306,7 +306,7 @@ impl Plan {
     }
 
     /// Adds the basis and the digest that an approval is bound to.
-    fn sealed(mut self, desired: &Desired, observed: &Observed) -> Plan {
+    fn with_basis_and_digest(mut self, desired: &Desired, observed: &Observed) -> Plan {
         self.basis = approval::basis::basis(&self, desired, observed);
         self.digest = self.unread.is_empty().then(|| Digest::of(&self.basis));
         self

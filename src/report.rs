@@ -28,7 +28,7 @@ pub mod waves;
 pub use crate::plan::{Consent, needed};
 pub use action::describe;
 pub use consent::{Allowances, Which};
-pub(crate) use history::repairs_since_last_apply;
+pub(crate) use history::describe_recent_repairs;
 pub use history::{Ended, Entry, History, history};
 pub use mismatch::{Approved, Differing};
 pub use reasons::{reasons, unread};
@@ -176,7 +176,10 @@ pub fn run_summary(plan: &Plan, made_namespace: bool, had: Option<&str>) -> Stri
     let had = had.filter(|had| *had != plan.version);
     let version = had.map(|had| format!(", etcd {had} -> {}", plan.version)).unwrap_or_default();
     let numbers = format_counts(plan, plan.steps.len() + usize::from(made_namespace));
-    format!("{first}{numbers}{version}{}", requested(&unfinished::asked_for(&plan.intended)))
+    format!(
+        "{first}{numbers}{version}{}",
+        requested(&unfinished::describe_requested_operations(&plan.intended))
+    )
 }
 
 /// Summarises a plan as counts of changed objects, steps and voters.

@@ -37,7 +37,7 @@ pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};
-pub(crate) use import::from_cluster::from_cluster_with;
+pub(crate) use import::from_cluster::from_cluster_with_long_names;
 pub use import::from_cluster::{Theirs, from_cluster, selector};
 pub(crate) use import::from_values::not_values;
 pub use import::from_values::{
@@ -82,7 +82,7 @@ pub fn parse_and_check(name: &str, text: &str) -> Result<Checked, Findings> {
 /// An earlier release may have stored values that are now rejected because they can never work. Those values only
 /// cause warnings here, so that the file can still be read.
 pub fn parse_stored(name: &str, text: &str) -> Result<Checked, Findings> {
-    let (tree, mut finder) = walk::walk(name, text);
+    let (tree, mut finder) = walk::parse_against_schema(name, text);
     finder.unworkable = Severity::Warning;
     validate_tree(tree, finder, text)
 }

@@ -43,10 +43,10 @@ pub enum Snapshot {
 impl Asked {
     /// Returns a placeholder `Restore` without reading any snapshot. The placeholder is enough to print the flag and to
     /// work out the required allowances. Never apply a plan that was made from it.
-    pub fn assumed(&self) -> Restore {
+    pub fn placeholder_restore(&self) -> Restore {
         match self {
             Asked::Previous => Restore::Previous,
-            Asked::Data(data) => Restore::unread(data.to_string()),
+            Asked::Data(data) => Restore::unread_snapshot(data.to_string()),
         }
     }
 }

@@ -26,7 +26,7 @@ use thiserror::Error;
 
 use crate::{
     backup::snapshot,
-    clients::new_pod::until_admitted,
+    clients::new_pod::retry_until_admitted,
     stack::{Address, Backup},
     value::{limit, recipient::VARIABLE, snapshot_name::Encoding},
 };
@@ -146,7 +146,7 @@ impl Bucket {
 
     /// Creates a client that goes through a relay pod. The pod also decrypts, unless this machine has a private
     /// key.
-    pub(crate) fn through(address: &Address, relay: Relay) -> Result<Self, Error> {
+    pub(crate) fn through_relay(address: &Address, relay: Relay) -> Result<Self, Error> {
         let mut settings = Settings::new(address, [], None)?;
         let private = std::env::var(VARIABLE).unwrap_or_default();
         settings.relay = Some(relay.clone());
@@ -173,27 +173,27 @@ impl Bucket {
     }
 
     /// Adds the compression and encryption suffixes that a new snapshot or segment gets.
-    pub(crate) fn name_for(&self, plain: &str) -> String {
-        Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.name_for(plain)
+    pub(crate) fn name_with_suffixes(&self, plain: &str) -> String {
+        Encoding { compress: self.compresses, encrypt_to: &self.keys.public }.encoded_name(plain)
     }
 
     /// Checks that the private keys can decrypt what this client writes. Sends no request.
     pub(crate) fn require_decryptable(&self, below: &Address) -> Result<(), Error> {
-        let address = below.below(&self.name_for("*"));
+        let address = below.below(&self.name_with_suffixes("*"));
         let bytes = self.encrypt_if_needed(&address, b"")?;
         if is_encrypted(&address) { self.keys.decrypt(&address, &bytes, 1).map(drop) } else { Ok(()) }
     }
 
     /// Waits until this pod can reach the server. A NetworkPolicy may take a while to admit a new pod.
-    pub(crate) async fn await_admission(&self, below: &Address, say: impl FnOnce(&str)) {
-        let probe_key = key(&below.below("hello"));
+    pub(crate) async fn wait_until_reachable(&self, below: &Address, say: impl FnOnce(&str)) {
+        let probe_key = object_key(&below.below("hello"));
         let what = || format!("connecting to {below}");
         let ask =
             async || match tokio::time::timeout(FIRST_RESPONSE_TIMEOUT, self.store.head(&probe_key)).await {
-                Ok(answer) => answer.map_err(|error| refused(what(), &error)),
+                Ok(answer) => answer.map_err(|error| request_error(what(), &error)),
                 Err(elapsed) => Err(Error::Refused { what: what(), reason: elapsed.to_string() }),
             };
-        until_admitted(ask, say).await;
+        retry_until_admitted(ask, say).await;
     }
 
     /// Reads a small object. Returns `None` if it does not exist.
@@ -202,7 +202,7 @@ impl Bucket {
     ///
     /// Fails if the request fails.
     pub async fn read(&self, from: &Address) -> Result<Option<Vec<u8>>, Error> {
-        let read = async { self.store.get(&key(from)).await?.bytes().await };
+        let read = async { self.store.get(&object_key(from)).await?.bytes().await };
         match read.await {
             Ok(bytes) => Ok(Some(bytes.to_vec())),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
@@ -211,8 +211,8 @@ impl Bucket {
     }
 
     /// Reads the first bytes of an object.
-    pub(crate) async fn start(&self, from: &Address, bytes: u64) -> Result<Vec<u8>, Error> {
-        self.range(from, 0..self.head(from).await?.size.min(bytes)).await
+    pub(crate) async fn read_first_bytes(&self, from: &Address, bytes: u64) -> Result<Vec<u8>, Error> {
+        self.read_range(from, 0..self.head(from).await?.size.min(bytes)).await
     }
 
     /// Reads the last bytes of an object.
@@ -226,14 +226,14 @@ impl Bucket {
 
     /// Reads the last bytes of an object of known size. Azure does not support suffix ranges.
     async fn read_suffix(&self, from: &Address, size: u64, bytes: usize) -> Result<Vec<u8>, Error> {
-        self.range(from, size.saturating_sub(bytes as u64)..size).await
+        self.read_range(from, size.saturating_sub(bytes as u64)..size).await
     }
 
-    async fn range(&self, from: &Address, range: std::ops::Range<u64>) -> Result<Vec<u8>, Error> {
+    async fn read_range(&self, from: &Address, range: std::ops::Range<u64>) -> Result<Vec<u8>, Error> {
         if range.is_empty() {
             return Ok(Vec::new());
         }
-        let read = self.store.get_range(&key(from), range).await;
+        let read = self.store.get_range(&object_key(from), range).await;
         read.map(|bytes| bytes.to_vec()).map_err(|error| read_error(from, &error))
     }
 
@@ -243,7 +243,7 @@ impl Bucket {
     ///
     /// Fails if the request fails.
     pub async fn size(&self, of: &Address) -> Result<Option<u64>, Error> {
-        match self.store.head(&key(of)).await {
+        match self.store.head(&object_key(of)).await {
             Ok(found) => Ok(Some(found.size)),
             Err(object_store::Error::NotFound { .. }) => Ok(None),
             Err(error) => Err(self.explain_head_error(of, &error).await),
@@ -251,7 +251,7 @@ impl Bucket {
     }
 
     async fn head(&self, of: &Address) -> Result<ObjectMeta, Error> {
-        match self.store.head(&key(of)).await {
+        match self.store.head(&object_key(of)).await {
             Ok(found) => Ok(found),
             Err(error) => Err(self.explain_head_error(of, &error).await),
         }
@@ -261,7 +261,7 @@ impl Bucket {
     async fn explain_head_error(&self, of: &Address, error: &object_store::Error) -> Error {
         let get_error = match error {
             object_store::Error::Generic { .. } => None,
-            _ => self.range(of, 0..1).await.err(),
+            _ => self.read_range(of, 0..1).await.err(),
         };
         get_error.unwrap_or_else(|| read_error(of, error))
     }
@@ -272,9 +272,9 @@ impl Bucket {
     ///
     /// If the server refuses to delete it.
     pub async fn delete(&self, address: &Address) -> Result<(), Error> {
-        match self.store.delete(&key(address)).await {
+        match self.store.delete(&object_key(address)).await {
             Ok(()) | Err(object_store::Error::NotFound { .. }) => Ok(()),
-            Err(error) => Err(refused(format!("deleting {address}"), &error)),
+            Err(error) => Err(request_error(format!("deleting {address}"), &error)),
         }
     }
 
@@ -284,11 +284,11 @@ impl Bucket {
     ///
     /// If the server refuses to list them.
     pub async fn list(&self, below: &Address) -> Result<Vec<(Address, u64)>, Error> {
-        let prefix = (!below.path.is_empty()).then(|| key(below));
+        let prefix = (!below.path.is_empty()).then(|| object_key(below));
         let what = || format!("listing {below}");
         let mut listing = self.store.list(prefix.as_ref());
         let mut found = Vec::new();
-        while let Some(object) = listing.try_next().await.map_err(|error| refused(what(), &error))? {
+        while let Some(object) = listing.try_next().await.map_err(|error| request_error(what(), &error))? {
             found.push((Address { path: object.location.to_string(), ..below.clone() }, object.size));
             let admitted = limit::BUCKET_LIST.admit(found.len() as u64);
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
@@ -297,15 +297,17 @@ impl Bucket {
     }
 
     /// Searches below an address recursively. Calls `parse` on each object name, and returns the first `Some` result.
-    pub(crate) async fn first_below<T>(
+    pub(crate) async fn find_first_below<T>(
         &self,
         below: &Address,
         parse: fn(&str) -> Option<T>,
     ) -> Result<Option<T>, Error> {
-        let mut listing = self.store.list(Some(&key(below)));
+        let mut listing = self.store.list(Some(&object_key(below)));
         for _ in 0..limit::BUCKET_LIST.most {
-            let next =
-                listing.try_next().await.map_err(|error| refused(format!("listing {below}"), &error))?;
+            let next = listing
+                .try_next()
+                .await
+                .map_err(|error| request_error(format!("listing {below}"), &error))?;
             let Some(object) = next else { return Ok(None) };
             if let Some(found) = object.location.filename().and_then(parse) {
                 return Ok(Some(found));
@@ -318,8 +320,11 @@ impl Bucket {
     }
 
     /// Lists one level below an address. Returns the directory names, and the object names with their sizes.
-    pub(crate) async fn level(&self, below: &Address) -> Result<(Vec<String>, Vec<(String, u64)>), Error> {
-        let prefix = (!below.path.is_empty()).then(|| format!("{}/", key(below)));
+    pub(crate) async fn list_one_level(
+        &self,
+        below: &Address,
+    ) -> Result<(Vec<String>, Vec<(String, u64)>), Error> {
+        let prefix = (!below.path.is_empty()).then(|| format!("{}/", object_key(below)));
         let what = || format!("listing {below}");
         let name = |of: &Key| of.filename().map(str::to_owned);
         let mut folders = Vec::new();
@@ -334,9 +339,9 @@ impl Bucket {
                     .list_paginated(prefix.as_deref(), options)
                     .await
                     .map(|page| (page.result, page.page_token)),
-                None => self.store.list_with_delimiter(Some(&key(below))).await.map(|all| (all, None)),
+                None => self.store.list_with_delimiter(Some(&object_key(below))).await.map(|all| (all, None)),
             };
-            let (page, next) = page.map_err(|error| refused(what(), &error))?;
+            let (page, next) = page.map_err(|error| request_error(what(), &error))?;
             folders.extend(page.common_prefixes.iter().filter_map(name));
             objects.extend(
                 page.objects.iter().filter_map(|object| Some((name(&object.location)?, object.size))),
@@ -352,16 +357,16 @@ impl Bucket {
     }
 }
 
-fn key(address: &Address) -> Key {
+fn object_key(address: &Address) -> Key {
     Key::from(address.path.as_str())
 }
 
-fn refused(what: String, error: &object_store::Error) -> Error {
+fn request_error(what: String, error: &object_store::Error) -> Error {
     Error::Refused { what, reason: server_message(error) }
 }
 
 fn read_error(from: &Address, error: &object_store::Error) -> Error {
-    refused(format!("reading {from}"), error)
+    request_error(format!("reading {from}"), error)
 }
 
 /// Extracts the server's error code and message. The rest of the response may contain the string that was signed.

@@ -12,7 +12,7 @@ use super::{
     store::{Location, Stored},
 };
 use crate::{
-    desired::{Desired, Saving, saving_pod, storing_pod},
+    desired::{Desired, Saving, snapshot_save_pod, snapshot_upload_pod},
     value::{
         member::DataHash,
         object::{Object, ObjectKey},
@@ -38,8 +38,12 @@ pub struct Reported {
 
 impl Source<'_> {
     /// Returns the parameters for a pod that saves a snapshot of a healthy follower, or else of the leader.
-    pub(super) fn saving(&self, observed: &Observed, is_proven: bool) -> Result<Saving, Error> {
-        let Sender { ordinal, bytes, .. } = self.sender(observed)?;
+    pub(super) fn snapshot_pod_parameters(
+        &self,
+        observed: &Observed,
+        is_proven: bool,
+    ) -> Result<Saving, Error> {
+        let Sender { ordinal, bytes, .. } = self.choose_sender(observed)?;
         Ok(Saving { ordinal, bytes, has_quorum: true, is_proven })
     }
 
@@ -53,7 +57,8 @@ impl Source<'_> {
         if saving.is_proven {
             self.require_etcdutl().map_err(|error| Error::NeedsHelp(error.to_string()))?;
         }
-        let pod = &saving_pod(&self.desired.stack, &self.desired.names, key, saving).ok_or_else(no_image)?;
+        let pod = &snapshot_save_pod(&self.desired.stack, &self.desired.names, key, saving)
+            .ok_or_else(missing_image_error)?;
         let reported = async |found: &Object| {
             let reported = result(found).and_then(|json| serde_json::from_str::<Reported>(json).ok());
             let missing_report =
@@ -61,25 +66,25 @@ impl Source<'_> {
             reported.and_then(|reported| reported.stored).map(Some).ok_or_else(missing_report)
         };
         let task = Task::Save { is_proven: saving.is_proven };
-        self.follow(PodRun { task, pod, unsent: None, time }, reported).await
+        self.run_pod(PodRun { task, pod, unsent: None, time }, reported).await
     }
 
     /// Runs a pod that transfers no snapshot, and waits for it to succeed.
-    pub(crate) async fn ask_pod(&self, pod: &Object, time: Duration) -> Result<(), Error> {
-        self.follow(PodRun { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
+    pub(crate) async fn run_pod_to_completion(&self, pod: &Object, time: Duration) -> Result<(), Error> {
+        self.run_pod(PodRun { task: Task::Ask, pod, unsent: None, time }, async |_| Ok(Some(()))).await
     }
 
     /// Uploads a local snapshot through a pod, since this machine may have no access to the bucket.
     pub(crate) async fn store_by_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
         let Desired { stack, names, .. } = self.desired;
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
-        let pod = storing_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());
-        let (pod, backup) = pod.ok_or_else(no_image)?;
+        let pod = snapshot_upload_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());
+        let (pod, backup) = pod.ok_or_else(missing_image_error)?;
         let run = PodRun { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
-        self.follow(run, async |_| Ok(Some(Location::Bucket(backup.address_of(&file))))).await
+        self.run_pod(run, async |_| Ok(Some(Location::Bucket(backup.new_snapshot_address(&file))))).await
     }
 }
 
-fn no_image() -> Error {
+fn missing_image_error() -> Error {
     Error::NeedsHelp("the stack file has no `backup.image`".to_owned())
 }

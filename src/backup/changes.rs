@@ -82,7 +82,7 @@ impl Changes {
         since: Option<Point>,
         now: Timestamp,
     ) -> Result<(), log::Error> {
-        let catalog = log.outline().await?;
+        let catalog = log.catalog_without_proofs().await?;
         let judge = Judge::of(&catalog.known);
         let is_ours = |id: Id| cluster.is_none_or(|cluster| id == cluster);
         let all: Vec<_> =
@@ -100,15 +100,15 @@ impl Changes {
             {
                 newest
             }
-            _ => catalog.choose(&all, since.unwrap_or(Point::End), now)?,
+            _ => catalog.choose_timeline(&all, since.unwrap_or(Point::End), now)?,
         };
         let (last, ended) = timeline.end();
         let (listed, after) = match since.unwrap_or(Point::Time(ended - DEFAULT_LOG_WINDOW)) {
             Point::Time(time) => {
                 let after = log.revision_at(timeline, time).await?.0;
-                (log.segments(timeline, time, after, |_| false).await?, after)
+                (log.list_segments(timeline, time, after, |_| false).await?, after)
             }
-            Point::Revision(after) => (log.segments(timeline, ended, after, |_| false).await?, after),
+            Point::Revision(after) => (log.list_segments(timeline, ended, after, |_| false).await?, after),
             Point::End => (Vec::new(), last),
         };
         let after = listed
@@ -123,7 +123,7 @@ impl Changes {
         self.gap = if is_truncated { before.map(|end| (end + 1, after)) } else { None };
         self.range = Some((after, after));
         let mut read = after;
-        let chain = stream::iter(timeline::chain(listed, after, last)?);
+        let chain = stream::iter(timeline::select_segment_chain(listed, after, last)?);
         let mut segments =
             chain.map(async |segment| recipe::read(log.bucket, &segment).await).buffered(READ_AHEAD);
         while let Some(segment) = segments.next().await {
@@ -142,13 +142,13 @@ impl Changes {
 
     /// Collects changes from etcd's history, starting where `read_log` stopped. Skips compacted revisions.
     pub async fn read_history(&mut self, member: &Client, since: Option<i64>) -> Result<(), Ended> {
-        let now = member.revision().await?.1;
+        let now = member.cluster_id_and_revision().await?.1;
         let prefix = self.prefix.clone();
         let read = self.range.map(|(_, read)| read);
         let requested = if read.is_none() { since } else { None };
         let mut after = requested.unwrap_or(now - DEFAULT_HISTORY_REVISIONS).max(read.unwrap_or(1));
         while let Err(ended) =
-            member.changes(&prefix, (after + 1, now), |change| self.add(&change, None)).await
+            member.for_each_change(&prefix, (after + 1, now), |change| self.add(&change, None)).await
         {
             match ended {
                 Ended::Compacted(oldest) if oldest > after => after = oldest,
@@ -165,7 +165,7 @@ impl Changes {
             return;
         }
         if self.rows.back().is_none_or(|row| row.revision != record.revision) {
-            self.judge_last();
+            self.update_largest_delete();
             self.rows.drain(..(self.rows.len() + 1).saturating_sub(self.most).min(self.rows.len()));
             self.rows.push_back(Row {
                 revision: record.revision,
@@ -181,7 +181,7 @@ impl Changes {
     }
 
     /// Updates `worst` from the last row. Call this once after reading, so that the final row is considered too.
-    pub fn judge_last(&mut self) {
+    pub fn update_largest_delete(&mut self) {
         let most = self.worst.as_ref().map_or(1, |row| row.deleted.count);
         if let Some(row) = self.rows.back()
             && row.deleted.count >= most

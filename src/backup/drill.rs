@@ -15,7 +15,7 @@ use crate::{
         object::{Object, ObjectKey},
         transfer::Update,
     },
-    world::rules::restorer::{Task, fetched},
+    world::rules::restorer::{Task, fetch_termination_message},
 };
 
 /// The parameters of a drill.
@@ -79,26 +79,27 @@ impl Source<'_> {
     ) -> Result<Copy, Error> {
         self.require_etcdutl()?;
         let read = async |found: &Object| {
-            let Ok((_, copy)) = self.read_restored(&pod.key, revision).await else { return Ok(None) };
-            let built = fetched(found).and_then(|json| serde_json::from_str::<Reported>(json).ok()?.built);
+            let Ok((_, copy)) = self.read_restored_hash(&pod.key, revision).await else { return Ok(None) };
+            let built = fetch_termination_message(found)
+                .and_then(|json| serde_json::from_str::<Reported>(json).ok()?.built);
             built.map_or(Ok(()), |built| copy.require_built_hash(built)).map(|()| Some(copy))
         };
-        self.follow(PodRun { task: Task::Prove, pod, unsent, time }, read).await
+        self.run_pod(PodRun { task: Task::Prove, pod, unsent, time }, read).await
     }
 
     /// Proves the database on an unresponsive member's volume, then calls `keep` with a client for the restored
     /// cluster and its revision. Returns [`Error::Bad`] if the volume has no usable database.
-    pub(crate) async fn read_volume<T>(
+    pub(crate) async fn prove_volume<T>(
         &self,
         pod: &Object,
         time: Duration,
         keep: impl AsyncFn(&etcd::Client, i64) -> Result<T, snapshot::Error>,
     ) -> Result<T, Error> {
-        let read = async |_: &Object| match self.read_restored(&pod.key, None).await {
+        let read = async |_: &Object| match self.read_restored_hash(&pod.key, None).await {
             Ok((client, copy)) => Ok(Some(keep(&client, copy.revision).await?)),
             Err(_) => Ok(None),
         };
-        self.follow(PodRun { task: Task::ReadVolume, pod, unsent: None, time }, read).await
+        self.run_pod(PodRun { task: Task::ReadVolume, pod, unsent: None, time }, read).await
     }
 
     pub(super) fn require_etcdutl(&self) -> Result<(), Error> {
@@ -107,7 +108,7 @@ impl Source<'_> {
     }
 
     /// Connects to the restored etcd in `pod` and requests its hash, which makes it read all of its data.
-    async fn read_restored(
+    async fn read_restored_hash(
         &self,
         pod: &ObjectKey,
         revision: Option<i64>,
@@ -115,7 +116,7 @@ impl Source<'_> {
         let names = &self.desired.names;
         let dial = tunnel::dial(&self.reader, pod.clone(), COPY_PORT);
         let refused = |error: Error| etcd::Error::Unusable(error.to_string());
-        let Operator { credentials, password } = self.operator().await.map_err(refused)?;
+        let Operator { credentials, password } = self.load_operator().await.map_err(refused)?;
         let client = match credentials {
             Some(credentials) if self.desired.uses_tls() => {
                 etcd::Client::new(&names.client_host(0), dial, &credentials)?

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use super::{Error, Source, snapshot};
 use crate::{
     clients::{etcd, input, kubernetes::Reader, progress::report, tunnel},
-    desired::{PROGRESS_PORT, RECEIVER, reserve_nothing},
+    desired::{PROGRESS_PORT, RECEIVER, clear_disk_request},
     value::{
         limit,
         object::{Object, ObjectKey},
@@ -41,7 +41,7 @@ pub async fn transfer_in(reader: &Reader, pod: &ObjectKey) -> Option<Transfer> {
 pub async fn with_schedulable_disk_request(reader: &Reader, pod: &Object) -> Object {
     let mut pod = pod.clone();
     if !reader.nodes_count_disk().await {
-        reserve_nothing(&mut pod.body["spec"]);
+        clear_disk_request(&mut pod.body["spec"]);
     }
     pod
 }
@@ -58,7 +58,7 @@ pub(super) struct PodRun<'a> {
 
 impl Source<'_> {
     /// Creates the pod and polls it until `finish` returns a result. The pod is deleted afterwards.
-    pub(super) async fn follow<T>(
+    pub(super) async fn run_pod<T>(
         &self,
         run: PodRun<'_>,
         finish: impl AsyncFn(&Object) -> Result<Option<T>, Error>,
@@ -66,7 +66,7 @@ impl Source<'_> {
         let key = &run.pod.key;
         let mut has_begun = false;
         let stores_snapshot = matches!(run.task, Task::Save { .. } | Task::Store);
-        let done = match self.watch(run, &mut has_begun, finish).await {
+        let done = match self.poll_pod(run, &mut has_begun, finish).await {
             // If the pod was evicted, the connection breaks before the kubelet reports the eviction.
             Err(error @ Error::NotSent(_)) => Err(self.wait_for_removal(key).await.unwrap_or(error)),
             Err(Error::Bad(why)) if stores_snapshot => {
@@ -92,7 +92,7 @@ impl Source<'_> {
         }
     }
 
-    async fn watch<T>(
+    async fn poll_pod<T>(
         &self,
         PodRun { task, pod, mut unsent, time }: PodRun<'_>,
         has_begun: &mut bool,

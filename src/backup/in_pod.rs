@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     clients::{input, kubernetes::Clock},
-    desired::{PROGRESS_PORT, SHARED, SNAPSHOT, mark_file, received_file},
+    desired::{PROGRESS_PORT, SHARED, SNAPSHOT, received_snapshot_path, signal_file_path},
     stack::Address,
     value::{canonical::hex, limit, member::DataHash, snapshot_name::Encoding, transfer::Mark},
     world::{observed::ancestry::Choice, rules::way_back::Judge},
@@ -48,7 +48,7 @@ pub async fn save(
 ) -> Result<Backup, Failure> {
     let backup = match confirmed {
         Confirmed::ByQuorum => members.save(place, now).await?,
-        Confirmed::No => members.save_unconfirmed(place, now).await?,
+        Confirmed::No => members.save_without_quorum(place, now).await?,
     };
     let linked = fs::hard_link(&backup.saved.path, Path::new(SHARED).join(SNAPSHOT));
     linked
@@ -69,7 +69,7 @@ pub async fn store(
         Some(members) => Some(prove(members, &backup, clock).await?),
         None => None,
     };
-    let location = store.keep(&backup.saved.path, say).await.map_err(|error| match error {
+    let location = store.move_to_bucket(&backup.saved.path, say).await.map_err(|error| match error {
         // `NotStored` would tell the user where the file was kept, but the file is deleted with the pod.
         store::Error::NotStored { error, .. } => Failure::Bucket(error),
         other => other.into(),
@@ -124,12 +124,13 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
         if !snapshot::tail(&base).is_ok_and(|tail| recipe.identity(&hex(&tail)) == identity) {
             return Err(snapshot::Error::Another(format!("{from}@{revision}").into()).into());
         }
-        Ok((recipe.build(&bucket, &base, Path::new(&received_file())).await?, base))
+        Ok((recipe.build(&bucket, &base, Path::new(&received_snapshot_path())).await?, base))
     };
-    let (hash, base) =
-        built.await.map_err(|error: log::Error| store::Error::of_log(from.cloud, error.with_base(from)))?;
+    let (hash, base) = built
+        .await
+        .map_err(|error: log::Error| store::Error::from_log_error(from.cloud, error.with_base(from)))?;
     fs::remove_file(base)
-        .and_then(|()| fs::write(mark_file(Mark::Arrived), ""))
+        .and_then(|()| fs::write(signal_file_path(Mark::Arrived), ""))
         .map_err(Failure::NotShared)?;
     Ok(hash)
 }
@@ -137,7 +138,7 @@ pub async fn build(from: &Address, revision: i64, identity: &str) -> Result<Data
 /// Downloads a snapshot. The file gets the same path as a snapshot that is sent to the pod. Returns
 /// [`Failure::Damaged`] if the snapshot is corrupt, in which case sending it from the user's machine would not help.
 pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
-    let file = PathBuf::from(received_file());
+    let file = PathBuf::from(received_snapshot_path());
     let bucket = Bucket::open(from, None, Some(&bucket_ca_path()))?;
     match bucket.download(from, &file).await {
         Err(bucket::Error::Snapshot(error)) if error.is_damage() => return Err(Failure::Damaged(error)),
@@ -146,32 +147,35 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
     if !snapshot::tail(&file).is_ok_and(|tail| hex(&tail) == sha256) {
         return Err(Failure::Damaged(snapshot::Error::Another(from.to_string().into())));
     }
-    fs::write(mark_file(Mark::Arrived), "").map_err(Failure::NotShared)
+    fs::write(signal_file_path(Mark::Arrived), "").map_err(Failure::NotShared)
 }
 
 /// Verifies the snapshot that the receiver saved, and uploads it.
 pub async fn forward(to: &Address, encoding: Encoding<'_>) -> Result<(), Failure> {
-    let file = PathBuf::from(received_file());
+    let file = PathBuf::from(received_snapshot_path());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
-    Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?.with_encoding(encoding).store_as(&file, to).await?)
+    Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?
+        .with_encoding(encoding)
+        .upload_snapshot_to(&file, to)
+        .await?)
 }
 
 /// Records which data the user chose to continue with, for a machine that cannot write to the bucket. That machine
 /// might be unable to list the bucket too, so the pod works out which backups the choice abandons.
 pub async fn record(store: &Store<'_>, choice: Choice) -> Result<(), Failure> {
     let known = store.catalog().await?.known;
-    Ok(store.record(&Judge::of(&known).settle(choice)).await?)
+    Ok(store.record(&Judge::of(&known).fill_in_abandoned_backups(choice)).await?)
 }
 
 /// Waits until this pod can reach the bucket. A NetworkPolicy may take a while to admit a new pod.
 pub async fn await_bucket(address: &Address, say: impl FnOnce(&str)) -> Result<(), Failure> {
-    Bucket::open(address, None, Some(&bucket_ca_path()))?.await_admission(address, say).await;
+    Bucket::open(address, None, Some(&bucket_ca_path()))?.wait_until_reachable(address, say).await;
     Ok(())
 }
 
 /// Tests the access that a backup needs: requests a snapshot from a member, then lists, writes and reads the
 /// bucket.
-pub async fn test(
+pub async fn check_backup_access(
     members: Option<&Members<'_>>,
     below: &Address,
     name: &str,
@@ -182,18 +186,18 @@ pub async fn test(
     let address = below.below(name);
     bucket.require_decryptable(below)?;
     if let Some(members) = members {
-        members.test().await?;
+        members.check_snapshot_access().await?;
     }
-    bucket.level(below).await?;
-    bucket.put_sample(Path::new(SHARED), &address).await?;
-    bucket.whole(&address).await?;
+    bucket.list_one_level(below).await?;
+    bucket.upload_test_object(Path::new(SHARED), &address).await?;
+    bucket.read_whole_object(&address).await?;
     // A locked bucket may refuse the deletion.
     drop(bucket.delete(&address).await);
     Ok(())
 }
 
 /// Serves the bucket to the process that created this pod, which connects through a port-forward.
-pub async fn relay(below: &Address, hash: &str) -> Result<(), Failure> {
+pub async fn serve_relay(below: &Address, hash: &str) -> Result<(), Failure> {
     let bucket = Bucket::open(below, None, Some(&bucket_ca_path()))?;
     let serve = async {
         bucket.serve(below, tokio::net::TcpListener::bind(("127.0.0.1", PROGRESS_PORT)).await?, hash).await

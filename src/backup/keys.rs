@@ -76,11 +76,11 @@ pub async fn compare(
 ) -> Result<(KeyChanges, Vec<KeyWrite>), NotCompared> {
     let PutBack { prefix, overwrite, planned_at, cluster_id, .. } = asked;
     if let Some(member) = sources.member {
-        let (found, _) = member.revision().await?;
+        let (found, _) = member.cluster_id_and_revision().await?;
         if let Some(planned) = cluster_id.filter(|planned| *planned != found) {
             return Err(NotCompared::Failed(format!("this is cluster {found}, not {planned}"), None));
         }
-        match member.reach(*planned_at).await? {
+        match member.check_revision(*planned_at).await? {
             Reach::Readable => {}
             Reach::Compacted => return Err(NotCompared::PlannedAtCompacted),
             Reach::Future => return Err(NotCompared::PlannedAtInFuture),
@@ -179,7 +179,7 @@ impl OldKeys {
     fn add_from_snapshot(&mut self, file: &Path, prefix: &Key) -> Result<(), NotCompared> {
         let records = Records::open(file)?;
         let mut last = BTreeMap::new();
-        records.each(|place, change| {
+        records.for_each_change(|place, change| {
             let key = &change.record.key;
             if change.is_delete {
                 last.remove(&key[..]);
@@ -188,7 +188,7 @@ impl OldKeys {
             }
             Ok::<_, NotCompared>(())
         })?;
-        records.each(|place, change| {
+        records.for_each_change(|place, change| {
             if last.get(&change.record.key[..]) == Some(&place) { self.add(&change.record) } else { Ok(()) }
         })
     }
@@ -205,12 +205,16 @@ async fn read_old_keys(
     // Checks that no other cluster has used this revision number. Call it after finding the revision in the running
     // cluster. A run skips the check, because planning has already resolved any ambiguity.
     let require_unambiguous = async |revision: i64| match asked.cluster_id {
-        Some(cluster) if purpose != Purpose::Run => store::only_of(cluster, revision, sources.stack).await,
+        Some(cluster) if purpose != Purpose::Run => {
+            store::require_unambiguous_revision(cluster, revision, sources.stack).await
+        }
         _ => Ok(None),
     };
     let remark = |said: Option<String>| said.map(|said| format!("; {said}")).unwrap_or_default();
     let (location, sha256, source) = match (&asked.origin, sources.member) {
-        (Origin::Revision(revision), Some(member)) if member.reach(*revision).await? == Reach::Readable => {
+        (Origin::Revision(revision), Some(member))
+            if member.check_revision(*revision).await? == Reach::Readable =>
+        {
             let remark = remark(require_unambiguous(*revision).await?);
             member.scan(&prefix, *revision, |record| old.add(&record)).await?;
             return Ok((old, format!("revision {revision}, from etcd's history{remark}")));
@@ -245,7 +249,7 @@ async fn find_in_log(
     cluster: Option<Id>,
     Sources { member, stack, .. }: Sources<'_>,
 ) -> Result<Location, NotCompared> {
-    let error = match store::find(
+    let error = match store::find_restore_point(
         cluster.map_or(On::Any, On::Cluster),
         Point::Revision(revision),
         stack,
@@ -274,13 +278,16 @@ async fn find_in_log(
     // The watch below finds etcd's oldest revision for the error message. Only try it on a compacted revision,
     // because a watch on a future revision would hang.
     let Some(member) = member else { return Err(error.into()) };
-    if member.reach(revision).await? != Reach::Compacted {
+    if member.check_revision(revision).await? != Reach::Compacted {
         return Err(error.into());
     }
-    match member.changes(&Key(vec![0]), (revision, revision), |_| {}).await {
+    match member.for_each_change(&Key(vec![0]), (revision, revision), |_| {}).await {
         Err(Ended::Compacted(oldest)) => {
             let help = error.help().map(|help| format!(": {help}")).unwrap_or_default();
-            Err(NotCompared::Compacted { oldest, log: stack.continuous().map(|_| format!("{error}{help}")) })
+            Err(NotCompared::Compacted {
+                oldest,
+                log: stack.change_log_retention_seconds().map(|_| format!("{error}{help}")),
+            })
         }
         _ => Err(error.into()),
     }

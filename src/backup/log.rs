@@ -42,7 +42,7 @@ use super::{
 };
 use crate::{stack::Address, world::observed::ancestry::Choice};
 use catalog::Catalog;
-use names::{SegmentName, TimelineName, hour};
+use names::{SegmentName, TimelineName, hour_folder_name};
 use notes::Note;
 use timeline::{Listed, Timeline};
 
@@ -119,7 +119,7 @@ impl<'a> Log<'a> {
 
     /// Parses a snapshot's name, and returns its stack's log and the snapshot's metadata. Returns `None` if the name
     /// cannot be parsed, for example because the snapshot was renamed.
-    pub fn beside(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, Kept)> {
+    pub fn for_snapshot(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, Kept)> {
         let name = plain_name(snapshot);
         let (namespace, stack) = name.rsplitn(4, '-').nth(3)?.split_once('_')?;
         let kept = Kept { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
@@ -132,13 +132,13 @@ impl<'a> Log<'a> {
     }
 
     /// Returns the address to upload a segment to.
-    pub fn address_of(&self, timeline: &TimelineName, segment: &SegmentName) -> Address {
-        let name = self.bucket.name_for(&segment.to_string());
-        self.folder().below(&format!("{timeline}/{}/{name}", hour(segment.closed)))
+    pub fn segment_address(&self, timeline: &TimelineName, segment: &SegmentName) -> Address {
+        let name = self.bucket.name_with_suffixes(&segment.to_string());
+        self.folder().below(&format!("{timeline}/{}/{name}", hour_folder_name(segment.closed)))
     }
 
     /// Uploads a note about a timeline.
-    pub async fn note(&self, timeline: &TimelineName, note: &Note) -> Result<(), bucket::Error> {
+    pub async fn upload_note(&self, timeline: &TimelineName, note: &Note) -> Result<(), bucket::Error> {
         self.bucket.write(b"{}", &self.address_of_note(timeline, note)).await
     }
 
@@ -148,21 +148,21 @@ impl<'a> Log<'a> {
 
     /// Lists the stack's snapshots and timelines.
     pub async fn catalog(&self) -> Result<Catalog, bucket::Error> {
-        self.catalog_with(self.bucket.kept(&self.below, &self.namespace, &self.stack).await?).await
+        self.catalog_from_snapshots(self.bucket.kept(&self.below, &self.namespace, &self.stack).await?).await
     }
 
     /// Like `catalog`, but cheaper: does not read which snapshots have been verified.
-    pub async fn outline(&self) -> Result<Catalog, bucket::Error> {
-        let listed = self.bucket.listed(&self.below, &self.namespace, &self.stack).await?;
-        self.catalog_with(listed.into_iter().map(|(kept, _)| kept).collect()).await
+    pub async fn catalog_without_proofs(&self) -> Result<Catalog, bucket::Error> {
+        let listed = self.bucket.list_without_proofs(&self.below, &self.namespace, &self.stack).await?;
+        self.catalog_from_snapshots(listed.into_iter().map(|(kept, _)| kept).collect()).await
     }
 
-    async fn catalog_with(&self, snapshots: Vec<Kept>) -> Result<Catalog, bucket::Error> {
-        let (folders, objects) = self.bucket.level(&self.folder()).await?;
+    async fn catalog_from_snapshots(&self, snapshots: Vec<Kept>) -> Result<Catalog, bucket::Error> {
+        let (folders, objects) = self.bucket.list_one_level(&self.folder()).await?;
         let names: Vec<TimelineName> = folders.iter().filter_map(|name| TimelineName::parse(name)).collect();
         let all = stream::iter(names).map(|name| self.list_timeline(name)).buffered(CONCURRENT_LISTINGS);
         let mut timelines: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
-        self.compare(&mut timelines).await;
+        self.note_shared_histories(&mut timelines).await;
         let newest_choice =
             objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE_PREFIX)).max();
         let choice = match newest_choice {
@@ -182,20 +182,20 @@ impl<'a> Log<'a> {
     /// Summarizes a timeline by listing its first and last hours. Returns `None` if it has no segments.
     async fn list_timeline(&self, name: TimelineName) -> Result<Option<Timeline>, bucket::Error> {
         let folder = self.folder().below(&name.to_string());
-        let (mut hours, notes) = self.bucket.level(&folder).await?;
+        let (mut hours, notes) = self.bucket.list_one_level(&folder).await?;
         hours.sort();
         let Some(first) = hours.first() else { return Ok(None) };
-        let mut first_hour = self.hour(&name, first).await?;
+        let mut first_hour = self.list_segments_in_hour(&name, first).await?;
         // If the server uses real directories, it still lists hourly folders that pruning has emptied.
         if first_hour.is_empty() {
-            let found = self.bucket.first_below(&folder, SegmentName::parse).await?;
-            let Some(first) = found.map(|segment| hour(segment.closed)) else { return Ok(None) };
+            let found = self.bucket.find_first_below(&folder, SegmentName::parse).await?;
+            let Some(first) = found.map(|segment| hour_folder_name(segment.closed)) else { return Ok(None) };
             hours.retain(|hour| *hour >= first);
-            first_hour = self.hour(&name, &first).await?;
+            first_hour = self.list_segments_in_hour(&name, &first).await?;
         }
         let mut last_hour = Vec::new();
         while let ([_, .., last], []) = (&hours[..], &last_hour[..]) {
-            last_hour = self.hour(&name, last).await?;
+            last_hour = self.list_segments_in_hour(&name, last).await?;
             if last_hour.is_empty() {
                 hours.pop();
             }
@@ -218,38 +218,42 @@ impl<'a> Log<'a> {
     ///
     /// Starts at the hour of `since` and goes forward until a segment satisfies `is_enough`. Then adds earlier hours
     /// until a segment starts at or before `revision + 1`.
-    pub async fn segments(
+    pub async fn list_segments(
         &self,
         timeline: &Timeline,
         since: Timestamp,
         revision: i64,
         is_enough: impl Fn(&SegmentName) -> bool,
     ) -> Result<Vec<Listed>, bucket::Error> {
-        let since = hour(since);
+        let since = hour_folder_name(since);
         let (earlier, later) = timeline.hours.split_at(timeline.hours.partition_point(|hour| *hour < since));
         let mut all: Vec<Listed> = Vec::new();
         for hour in later {
             if all.iter().any(|segment| is_enough(&segment.name)) {
                 break;
             }
-            all.extend(self.hour(&timeline.name, hour).await?);
+            all.extend(self.list_segments_in_hour(&timeline.name, hour).await?);
         }
         for hour in earlier.iter().rev() {
             if all.iter().any(|segment| segment.name.first - 1 <= revision) {
                 break;
             }
-            all.extend(self.hour(&timeline.name, hour).await?);
+            all.extend(self.list_segments_in_hour(&timeline.name, hour).await?);
         }
         Ok(all)
     }
 
     /// Lists the segments in one hour's folder.
-    pub async fn hour(&self, timeline: &TimelineName, hour: &str) -> Result<Vec<Listed>, bucket::Error> {
+    pub async fn list_segments_in_hour(
+        &self,
+        timeline: &TimelineName,
+        hour: &str,
+    ) -> Result<Vec<Listed>, bucket::Error> {
         let folder = self.folder().below(&format!("{timeline}/{hour}"));
         let cluster_id = timeline.cluster_id;
         let listed = |(name, bytes): (String, u64)| {
             Some(Listed { name: SegmentName::parse(&name)?, address: folder.below(&name), cluster_id, bytes })
         };
-        Ok(self.bucket.level(&folder).await?.1.into_iter().filter_map(listed).collect())
+        Ok(self.bucket.list_one_level(&folder).await?.1.into_iter().filter_map(listed).collect())
     }
 }

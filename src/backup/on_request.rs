@@ -66,11 +66,11 @@ impl<'a> Work<'a> {
         }
         if let Route::ByPod(_) = route {
             let names = &self.source.desired.names;
-            let saving = self.source.saving(observed, is_proven)?;
+            let saving = self.source.snapshot_pod_parameters(observed, is_proven)?;
             let key = ObjectKey { name: format!("{}-backup-{}", names.stack, self.run_id()), ..names.pod(0) };
             self.pod = Some(key.clone());
             let stored = self.source.save_by_pod(key, saving, self.time).await;
-            let is_on_pvc = self.source.desired.stack.backup_claim().is_some();
+            let is_on_pvc = self.source.desired.stack.backup_pvc_name().is_some();
             let stored = if is_on_pvc { stored.map(Some) } else { fall_back_to_local(stored) };
             if let Some(stored) = stored.map_err(Failure::InPod)? {
                 return Ok(Taken::ByPod(names.member(saving.ordinal), stored));
@@ -101,7 +101,7 @@ impl<'a> Work<'a> {
         if route != Route::Folder
             && let Some(bucket) = Store::in_bucket(&self.source.desired.stack)
         {
-            stored.location = bucket.keep(file, say).await?;
+            stored.location = bucket.move_to_bucket(file, say).await?;
         }
         Ok(stored)
     }
@@ -111,7 +111,7 @@ impl<'a> Work<'a> {
         let stack = &self.source.desired.stack;
         // For a snapshot in a bucket, this directory holds any downloaded copy, and the proof until it is uploaded.
         let folder = tempfile::tempdir().map_err(Failure::NoTemporaryFolder)?;
-        let (file, mut stored) = if let Some(address) = location.for_pods(stack)
+        let (file, mut stored) = if let Some(address) = location.address_for_pods(stack)
             && let Some(stored) = self.prove_in_bucket(&location).await?
         {
             (folder.path().join(address.name()), stored)
@@ -128,7 +128,7 @@ impl<'a> Work<'a> {
             (file, Stored { location, revision, sha256, bytes, proven_at: None })
         };
         stored.proven_at = Some(self.record_proof(&file, &stored.sha256)?);
-        stored.location.keep_proof(stack, &file).await?;
+        stored.location.upload_proof(stack, &file).await?;
         Ok(stored)
     }
 

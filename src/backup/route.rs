@@ -64,7 +64,7 @@ pub enum FolderFrom {
 
 impl FolderFrom {
     /// Classifies the directory that a library caller passed, if any.
-    pub fn setting(folder: Option<&Path>) -> Self {
+    pub fn from_library_setting(folder: Option<&Path>) -> Self {
         if folder.is_some() { FolderFrom::Argument } else { FolderFrom::Default }
     }
 }
@@ -85,7 +85,7 @@ impl Risk {
             return Risk::None;
         }
         let mut in_folder = plan.clone();
-        in_folder.saves_to_folder();
+        in_folder.update_costs_for_local_snapshot();
         if is_allowed(&in_folder) { Risk::Allowed } else { Risk::NotAllowed }
     }
 }
@@ -116,7 +116,7 @@ impl Route {
 
     /// Blocks a plan that needs to save a snapshot locally but has no writable directory. The run would otherwise
     /// fail partway, and a `destroy` would already have disconnected the clients.
-    pub(crate) fn refusal(self, plan: &Plan, folder: Option<&Path>) -> Option<Blocked> {
+    pub(crate) fn block_if_folder_unwritable(self, plan: &Plan, folder: Option<&Path>) -> Option<Blocked> {
         let route = if plan.intended.end.is_some() { self.by_port_forward() } else { self };
         if matches!(route, Route::ByPod(_)) || !plan.steps.iter().any(Step::saves_snapshot) {
             return None;

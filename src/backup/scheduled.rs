@@ -13,7 +13,7 @@ use crate::{
     clients::{
         etcd::{self, Client},
         input,
-        new_pod::until_admitted,
+        new_pod::retry_until_admitted,
     },
     desired::COPY_PORT,
     value::{
@@ -40,25 +40,25 @@ impl Members<'_> {
     ///
     /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
     pub async fn save(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
-        let (client, member) = self.sender().await?;
-        Ok(Backup::of(&client, member, Confirmed::ByQuorum, place, now).await?)
+        let (client, member) = self.choose_sender().await?;
+        Ok(Backup::save_from_member(&client, member, Confirmed::ByQuorum, place, now).await?)
     }
 
     /// Waits until this pod can reach a healthy member. A NetworkPolicy may take a while to admit a new pod.
-    pub(crate) async fn await_admission(&self, say: impl FnOnce(&str)) {
-        until_admitted(async || self.sender().await, say).await;
+    pub(crate) async fn wait_until_reachable(&self, say: impl FnOnce(&str)) {
+        retry_until_admitted(async || self.choose_sender().await, say).await;
     }
 
     /// Requests a snapshot like [`Members::save`], but disconnects after the first bytes.
-    pub(super) async fn test(&self) -> Result<(), Error> {
-        let (client, member) = self.sender().await?;
+    pub(super) async fn check_snapshot_access(&self) -> Result<(), Error> {
+        let (client, member) = self.choose_sender().await?;
         let first = client.snapshot().try_next().await;
         first.map(drop).map_err(|error| Error::Nobody(format!("{member}: {error}")))
     }
 
     /// Picks the member to take a snapshot from, and returns its client and name.
-    async fn sender(&self) -> Result<(Client, String), Error> {
-        let clients: Vec<_> = self.urls.iter().map(|url| self.member(url)).collect();
+    async fn choose_sender(&self) -> Result<(Client, String), Error> {
+        let clients: Vec<_> = self.urls.iter().map(|url| self.member_client(url)).collect();
         let query_status = async |ordinal: usize| {
             let status = async { clients[ordinal].clone()?.status().await };
             let name = member_name(&self.urls[ordinal]);
@@ -66,7 +66,7 @@ impl Members<'_> {
         };
         let mut voters = join_all((0..clients.len()).map(query_status)).await;
         voters.retain(|candidate| !candidate.status.as_ref().is_ok_and(|status| status.role != Role::Voter));
-        let pick_sender = |alarms: &[Alarm]| match snapshots::senders(&voters, None, alarms) {
+        let pick_sender = |alarms: &[Alarm]| match snapshots::rank_snapshot_sources(&voters, None, alarms) {
             Ok(senders) => Ok((
                 clients[senders[0]].clone().map_err(no_sender_error)?,
                 member_name(&self.urls[senders[0]]),
@@ -79,10 +79,14 @@ impl Members<'_> {
     }
 
     /// Saves a snapshot of the first member, without requiring a quorum.
-    pub(super) async fn save_unconfirmed(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
+    pub(super) async fn save_without_quorum(
+        &self,
+        place: Place<'_>,
+        now: Timestamp,
+    ) -> Result<Backup, Error> {
         let url = self.urls.first().ok_or_else(|| Error::Nobody("there is no member".to_owned()))?;
-        let client = self.member(url).map_err(no_sender_error)?;
-        Ok(Backup::of(&client, member_name(url), Confirmed::No, place, now).await?)
+        let client = self.member_client(url).map_err(no_sender_error)?;
+        Ok(Backup::save_from_member(&client, member_name(url), Confirmed::No, place, now).await?)
     }
 
     /// Returns the revision and hash of the restored etcd in this pod, which serves under a member's host name.
@@ -97,7 +101,7 @@ impl Members<'_> {
         Ok(Copy { revision: status.revision, hash: client.hash(revision).await? })
     }
 
-    pub(super) fn member(&self, url: &Uri) -> Result<Client, etcd::Error> {
+    pub(super) fn member_client(&self, url: &Uri) -> Result<Client, etcd::Error> {
         self.client(url, format!("{}:{}", url.host().unwrap_or_default(), url.port_u16().unwrap_or(2379)))
     }
 
@@ -112,7 +116,7 @@ impl Members<'_> {
 }
 
 /// Reads the operator's certificate from the folder where it is mounted.
-pub(crate) fn certificate_in(folder: &Path) -> Result<Credentials, String> {
+pub(crate) fn read_certificate(folder: &Path) -> Result<Credentials, String> {
     let read = |name: &str| input::text(folder.join(name), limit::CREDENTIAL);
     let all = || -> io::Result<Credentials> {
         let ca_pem = read("ca.crt")?;

@@ -43,10 +43,10 @@ pub(crate) mod records;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;
-pub(crate) use contents::{auth, has_fence};
+pub(crate) use contents::{has_fence, read_auth};
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME};
-use partial::{folder, keep, open, require_free_space};
+use partial::{open, parent_folder, rename_and_sync, require_free_space};
 pub(crate) use passing::save_and_send;
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
@@ -192,20 +192,20 @@ pub(crate) async fn save_as(
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<Saved, Error> {
-    let (file, path) = create(cluster_id, revision, place, now)?;
+    let (file, path) = create_partial_file(cluster_id, revision, place, now)?;
     let Verified { bytes, sha256 } = write_and_persist(file, member.snapshot(), &path).await?;
     Ok(Saved { path, bytes, sha256, revision })
 }
 
 /// Creates the temporary file for a new snapshot, and returns it with the snapshot's final path.
-fn create(
+fn create_partial_file(
     cluster_id: Id,
     revision: i64,
     place: Place<'_>,
     now: Timestamp,
 ) -> Result<(NamedTempFile, PathBuf), Error> {
     let Place { folder, namespace, stack } = place;
-    let prefix = kept::prefix(namespace, stack);
+    let prefix = kept::file_name_prefix(namespace, stack);
     let name = format!("{prefix}{cluster_id}-{revision}-{}.db", now.strftime(kept::TIME));
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join(name);
@@ -243,18 +243,20 @@ pub(crate) async fn save_pieces(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
 ) -> Result<(), Error> {
-    let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
+    let file =
+        open(path).map_err(|reason| Error::Folder { folder: parent_folder(path).to_owned(), reason })?;
     write_and_persist(file, pieces, path).await.map(drop)
 }
 
 /// Calls `write` to fill a temporary file, and renames that file to `path` if it succeeds.
-pub(crate) fn make<T, E: From<Error>>(
+pub(crate) fn write_atomically<T, E: From<Error>>(
     path: &Path,
     write: impl FnOnce(&File) -> Result<T, E>,
 ) -> Result<T, E> {
-    let file = open(path).map_err(|reason| Error::Folder { folder: folder(path).to_owned(), reason })?;
+    let file =
+        open(path).map_err(|reason| Error::Folder { folder: parent_folder(path).to_owned(), reason })?;
     let made = write(file.as_file())?;
-    keep(file, path)?;
+    rename_and_sync(file, path)?;
     Ok(made)
 }
 
@@ -320,7 +322,7 @@ async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
     path: &Path,
 ) -> Result<Verified, Error> {
     let verified = write(partial.as_file(), snapshot, path).await?;
-    keep(partial, path)?;
+    rename_and_sync(partial, path)?;
     Ok(verified)
 }
 
@@ -329,7 +331,7 @@ async fn write<P: AsRef<[u8]>, E: Into<Error>>(
     mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
-    let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
+    let in_folder = |reason| Error::Folder { folder: parent_folder(path).to_owned(), reason };
     let copy = file.try_clone().map_err(in_folder)?;
     let mut writer = BufWriter::with_capacity(BUFFER, tokio::fs::File::from_std(copy));
     let mut hash = SnapshotHasher::default();
@@ -441,7 +443,7 @@ mod tests {
         assert_eq!((bytes, sha256), (40_992, hex(&whole[40_960..])));
         assert_eq!(mode(&path), 0o600);
         assert_eq!(["state", "state/snapshots"].map(|made| mode(&home.path().join(made))), [0o700; 2]);
-        assert_eq!(file_names(folder(&path)), ["orders.db"]);
+        assert_eq!(file_names(parent_folder(&path)), ["orders.db"]);
     }
 
     #[tokio::test]

@@ -83,7 +83,7 @@ impl From<Saved> for Stored {
 
 impl Stored {
     /// Converts the snapshot to its journal record.
-    pub fn recorded(self, saved_at: Timestamp) -> Snapshot {
+    pub fn into_journal_record(self, saved_at: Timestamp) -> Snapshot {
         Snapshot { path: self.location.into(), revision: self.revision, sha256: self.sha256, saved_at }
     }
 }
@@ -120,7 +120,7 @@ pub enum Error {
 }
 
 impl Error {
-    pub(super) fn of_log(cloud: Cloud, error: log::Error) -> Self {
+    pub(super) fn from_log_error(cloud: Cloud, error: log::Error) -> Self {
         match error {
             log::Error::Bucket(error) if !matches!(error, bucket::Error::Snapshot(_)) => {
                 Error::Bucket(cloud, error)
@@ -165,7 +165,7 @@ impl Location {
         if Cloud::of(name).is_none() {
             return Ok(Location::Local(name.into()));
         }
-        let parsed = match point::in_address(name) {
+        let parsed = match point::split_url_and_revision(name) {
             Some((base, revision)) => base.parse().map(|base| Location::Point(base, revision)),
             None => name.parse().map(Location::Bucket),
         };
@@ -195,7 +195,7 @@ impl Location {
     /// Returns the snapshot's metadata, without downloading the whole snapshot.
     pub async fn describe(&self, stack: &Stack) -> Result<Described, Error> {
         match self {
-            Location::Local(path) => Described::of(path).map_err(|error| Error::Log(error.into())),
+            Location::Local(path) => Described::from_file(path).map_err(|error| Error::Log(error.into())),
             Location::Bucket(address) => {
                 with_stack_bucket(address, stack, async |bucket| bucket.describe(address).await).await
             }
@@ -226,14 +226,14 @@ impl Location {
     }
 
     /// Returns the snapshot's address if the stack's pods can download it directly.
-    pub fn for_pods(&self, stack: &Stack) -> Option<&Address> {
+    pub fn address_for_pods(&self, stack: &Stack) -> Option<&Address> {
         let (Location::Bucket(address) | Location::Point(address, _)) = self else { return None };
         stack.can_fetch(address).then_some(address)
     }
 
     /// Uploads a proof for this snapshot. `copy` is the local copy that passed the drill. Does nothing for local
     /// snapshots, restore points and read-only PVCs.
-    pub async fn keep_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
+    pub async fn upload_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
         let Location::Bucket(address) = self else { return Ok(()) };
         if stack.is_read_only_pvc(address) {
             return Ok(());
@@ -263,7 +263,12 @@ impl Location {
 
 /// Finds a restore point. With `On::Snapshot`, searches that snapshot's timeline, which may belong to another
 /// stack. Otherwise searches this stack's change log.
-pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Result<Found, Error> {
+pub async fn find_restore_point(
+    on: On<'_>,
+    point: Point,
+    stack: &Stack,
+    now: Timestamp,
+) -> Result<Found, Error> {
     let On::Snapshot(base) = on else {
         let store = Store::in_bucket(stack).ok_or(Error::NoBucket)?;
         return store.with_log(async |log| log.find(on, point, now).await).await;
@@ -279,20 +284,24 @@ pub async fn find(on: On<'_>, point: Point, stack: &Stack, now: Timestamp) -> Re
                 .to_owned(),
         )
     };
-    let (log, _) = Log::beside(&bucket, base).ok_or_else(renamed)?;
-    log.find(on, point, now).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
+    let (log, _) = Log::for_snapshot(&bucket, base).ok_or_else(renamed)?;
+    log.find(on, point, now).await.map_err(|error| Error::from_log_error(base.cloud, error.with_base(base)))
 }
 
 /// Fails if another cluster in the change log also has this revision. If the user has abandoned that cluster, returns a
 /// note instead.
-pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result<Option<String>, Error> {
+pub(crate) async fn require_unambiguous_revision(
+    cluster: Id,
+    revision: i64,
+    stack: &Stack,
+) -> Result<Option<String>, Error> {
     let Some(store) = Store::in_bucket(stack) else { return Ok(None) };
-    if stack.continuous().is_none() {
+    if stack.change_log_retention_seconds().is_none() {
         return Ok(None);
     }
     // An unreadable bucket is not an error, because restoring from etcd's own history does not need it.
     match Box::pin(store.best_effort_catalog()).await {
-        Ok(catalog) => catalog.only_of(cluster, revision).map_err(Error::Log),
+        Ok(catalog) => catalog.require_unambiguous_revision(cluster, revision).map_err(Error::Log),
         Err(why) => Ok(Some(format!(
             "cannot check whether another cluster also has this revision, because the change log was not \
              read: {why}"
@@ -302,7 +311,7 @@ pub(crate) async fn only_of(cluster: Id, revision: i64, stack: &Stack) -> Result
 
 /// Lists the snapshots in `folder` and in the stack's bucket, and the end of each change log timeline. If no backup is
 /// found, falls back to the newest snapshot that a move saved.
-pub async fn everywhere(stack: &Stack, folder: Option<&Path>) -> Snapshots {
+pub async fn list_all_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let mut all = own_backups(stack, folder).await;
     if let Some(folder) = folder
         && all.found.is_empty()
@@ -337,7 +346,7 @@ async fn with_recipe<T>(
 ) -> Result<T, Error> {
     let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base).await?;
     let done = async { work(&bucket, Recipe::of(&bucket, base, revision).await?).await };
-    Box::pin(done).await.map_err(|error| Error::of_log(base.cloud, error.with_base(base)))
+    Box::pin(done).await.map_err(|error| Error::from_log_error(base.cloud, error.with_base(base)))
 }
 
 /// Whether a snapshot that a run saved still exists. A local file is read in full, which can be slow.
@@ -367,18 +376,18 @@ async fn with_stack_bucket<T>(
     stack: &Stack,
     ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
 ) -> Result<T, Error> {
-    Store::of(stack, Location::Bucket(address.clone())).ask(address, ask).await
+    Store::of(stack, Location::Bucket(address.clone())).with_bucket(address, ask).await
 }
 
 /// Stores a copy of a snapshot in the stack's bucket, with the credentials of this machine or of this pod.
 pub async fn upload(file: &Path, stack: &Stack) -> Result<Location, Error> {
     let backup = stack.backup.as_ref().ok_or(Error::NoBucket)?;
-    let stored = async { own_bucket(backup)?.store(file, &backup.bucket).await };
+    let stored = async { open_bucket_directly(backup)?.store(file, &backup.bucket).await };
     stored.await.map(Location::Bucket).map_err(|error| Error::Bucket(backup.bucket.cloud, error))
 }
 
 /// Opens a stack's bucket directly, without a relay pod.
-pub fn own_bucket(backup: &Backup) -> Result<Bucket, bucket::Error> {
+pub fn open_bucket_directly(backup: &Backup) -> Result<Bucket, bucket::Error> {
     Bucket::open(&backup.bucket, Some(backup), Some(&bucket_ca_path()))
 }
 
@@ -389,7 +398,8 @@ pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, 
     {
         return Ok(false);
     }
-    let start = with_stack_bucket(address, stack, async |bucket| bucket.start(address, 2).await).await?;
+    let start =
+        with_stack_bucket(address, stack, async |bucket| bucket.read_first_bytes(address, 2).await).await?;
     Ok(snapshot::foreign::is_packed(&start))
 }
 
@@ -475,13 +485,13 @@ impl<'a> Store<'a> {
     }
 
     /// The store in a bucket, for a CronJob pod, which has no stack file.
-    pub fn of_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
+    pub fn for_cron_job(namespace: &'a str, stack: &'a str, below: Address, encoding: Encoding<'a>) -> Self {
         let place = Location::Bucket(below);
         let extra_ca = Some(bucket_ca_path());
         Store { namespace, stack, place, settings: None, extra_ca, encoding, is_optional: false }
     }
 
-    async fn ask<T>(
+    async fn with_bucket<T>(
         &self,
         address: &Address,
         ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,
@@ -490,13 +500,13 @@ impl<'a> Store<'a> {
     }
 
     async fn open(&self, address: &Address) -> Result<Bucket, Error> {
-        let relay = if self.is_optional && !pod::was_needed().await {
+        let relay = if self.is_optional && !pod::has_used_relay().await {
             Ok(None)
         } else {
-            Box::pin(pod::relay(address)).await
+            Box::pin(pod::relay_if_needed(address)).await
         };
         let bucket = relay.and_then(|relay| match relay {
-            Some(relay) => Bucket::through(address, relay),
+            Some(relay) => Bucket::through_relay(address, relay),
             None => Bucket::open(address, self.settings, self.extra_ca.as_deref()),
         });
         Ok(bucket.map_err(|error| Error::Bucket(address.cloud, error))?.with_encoding(self.encoding))
@@ -510,7 +520,7 @@ impl<'a> Store<'a> {
         let Location::Bucket(below) = &self.place else { return Err(Error::NoBucket) };
         let bucket = self.open(below).await?;
         let done = Box::pin(work(&Log::of(&bucket, below, self.namespace, self.stack))).await;
-        done.map_err(|error| Error::of_log(below.cloud, error))
+        done.map_err(|error| Error::from_log_error(below.cloud, error))
     }
 
     /// Returns the store's directory or bucket address.
@@ -558,11 +568,11 @@ impl<'a> Store<'a> {
     /// A best-effort [`catalog`](Self::catalog), for commands that can do without it. Unless a relay pod is already
     /// in use, it has a short timeout. It never asks this machine's metadata service for credentials.
     pub async fn best_effort_catalog(&self) -> Result<Catalog, String> {
-        if matches!(self.place, Location::Bucket(_)) && pod::was_needed().await {
+        if matches!(self.place, Location::Bucket(_)) && pod::has_used_relay().await {
             return self.catalog().await.map_err(|error| error.to_string());
         }
         if !self.has_credentials() {
-            let is_pvc = self.settings.is_some_and(|backup| backup.bucket.claim().is_some());
+            let is_pvc = self.settings.is_some_and(|backup| backup.bucket.pvc_name().is_some());
             let has_pods = self.settings.is_some_and(|backup| backup.pods().is_some());
             let why = if is_pvc { "it is a PVC" } else { "no bucket credentials are set in the environment" };
             let how = if has_pods { "reads it through a pod" } else { "also tries this machine's identity" };
@@ -578,7 +588,7 @@ impl<'a> Store<'a> {
 
     /// Moves a local snapshot and its proof to the bucket. The files stay in place if the upload fails, or if this
     /// is a local store.
-    pub async fn keep(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
+    pub async fn move_to_bucket(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
         let stored = self.open(below).await?.store(file, below).await;
         let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;

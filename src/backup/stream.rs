@@ -129,7 +129,7 @@ impl<'a> Streamer<'a> {
         {
             leases = self.fetch_leases_and_size(&client).await;
         }
-        if self.spool.borrow().has_open() || !leases.is_empty() {
+        if self.spool.borrow().has_open_segment() || !leases.is_empty() {
             drop(self.spool.borrow_mut().close(&leases, self.clock.now()));
         }
         drop(
@@ -172,20 +172,20 @@ impl<'a> Streamer<'a> {
     /// Uploads a queued note or, if there is none, the oldest segment. Returns false if nothing is queued.
     async fn upload_next(&self) -> Result<bool, bucket::Error> {
         // Notes go first, because a timeline without its `Began` note would be mistaken for format 1.
-        let note = self.spool.borrow().any_note();
+        let note = self.spool.borrow().any_queued_note();
         if let Some((timeline, note, path)) = note {
-            self.track_bucket_failures(self.log.note(&timeline, &note).await)?;
+            self.track_bucket_failures(self.log.upload_note(&timeline, &note).await)?;
             return fs::remove_file(&path)
                 .map(|()| true)
                 .map_err(|reason| bucket::Error::File { path, reason });
         }
-        let Some(next) = self.spool.borrow().oldest() else { return Ok(false) };
+        let Some(next) = self.spool.borrow().oldest_segment() else { return Ok(false) };
         let bytes = input::file(&next.path, limit::SEGMENT);
         let bytes = bytes.map_err(|reason| bucket::Error::File { path: next.path.clone(), reason })?;
         self.track_bucket_failures(
-            self.log.bucket.write(&bytes, &self.log.address_of(&next.timeline, &next.name)).await,
+            self.log.bucket.write(&bytes, &self.log.segment_address(&next.timeline, &next.name)).await,
         )?;
-        self.spool.borrow_mut().forget_oldest();
+        self.spool.borrow_mut().delete_oldest_segment();
         Ok(true)
     }
 

@@ -6,15 +6,15 @@ use serde_json::json;
 
 use super::{
     arguments::Apply as Arguments,
-    automated,
     exit::Exit,
+    is_automated,
     terminal::{consent, events::Events, output::Output},
 };
 use crate::{
     engine::{observe::Planned, stack_file::StackFile},
     output::{plan_file::Made, render},
     plan::{Approval, NotApproved, Plan, SavedApproval},
-    report::{Allowances, Approved, command, repairs_since_last_apply, short_name},
+    report::{Allowances, Approved, command, describe_recent_repairs, short_name},
     value::canonical::sha256,
 };
 
@@ -22,12 +22,12 @@ use crate::{
 const NOT_APPROVED: &str = "apply::not_approved";
 
 /// Returns true if we can prompt the user: standard input is a terminal, and this is not CI or other automation.
-pub fn can_ask() -> bool {
-    io::stdin().is_terminal() && !automated()
+pub fn can_prompt() -> bool {
+    io::stdin().is_terminal() && !is_automated()
 }
 
 /// Hashes the stack's settings and the identity of its Kubernetes cluster, to detect changes during a rollout.
-pub fn subject(loaded: &StackFile, plan: &Plan) -> String {
+pub fn stack_and_cluster_hash(loaded: &StackFile, plan: &Plan) -> String {
     sha256(&json!([loaded.checked.stack, plan.target.context, plan.target.cluster_uid.found()]))
 }
 
@@ -43,21 +43,32 @@ pub struct Approving<'a> {
 
 impl Approving<'_> {
     /// Returns true if the user will be prompted for approval.
-    pub fn asks(&self) -> bool {
+    pub fn will_prompt(&self) -> bool {
         let how = &self.arguments.how;
-        can_ask() && !how.auto_approve && how.expect.is_none() && self.saved.is_none()
+        can_prompt() && !how.auto_approve && how.expect.is_none() && self.saved.is_none()
     }
 
     /// Returns true if the approval also covers a plan that has changed since it was shown.
-    pub fn takes_any_plan(&self) -> bool {
+    pub fn accepts_changed_plan(&self) -> bool {
         let how = &self.arguments.how;
         how.auto_approve && how.expect.is_none() && self.saved.is_none()
     }
 
     /// Fails if the stack file or the Kubernetes context has changed since a multi-stack apply began. Earlier waves
     /// have not tested such a change.
-    pub fn check_subject(&self, loaded: &StackFile, plan: &Plan, output: &Output) -> Result<(), Exit> {
-        if self.arguments.how.subject.as_ref().is_none_or(|shown| *shown == subject(loaded, plan)) {
+    pub fn require_same_stack_and_cluster(
+        &self,
+        loaded: &StackFile,
+        plan: &Plan,
+        output: &Output,
+    ) -> Result<(), Exit> {
+        if self
+            .arguments
+            .how
+            .subject
+            .as_ref()
+            .is_none_or(|shown| *shown == stack_and_cluster_hash(loaded, plan))
+        {
             return Ok(());
         }
         let what = format!(
@@ -66,12 +77,12 @@ impl Approving<'_> {
             loaded.file, plan.target.context
         );
         let help = "nothing was changed. Review the new plan above, and run the command again";
-        Events::of(self.arguments, output).stop(NOT_APPROVED, &what, Some(help));
+        Events::of(self.arguments, output).report_stop(NOT_APPROVED, &what, Some(help));
         Err(Exit::Mismatch)
     }
 
     /// Returns the approval from `--expect` or a saved plan, or `None` if there is neither.
-    pub fn given(&self, output: &Output) -> Result<Option<Approval>, Exit> {
+    pub fn approval_from_arguments(&self, output: &Output) -> Result<Option<Approval>, Exit> {
         self.require_approvable_arguments(output)?;
         let saved = self
             .saved
@@ -88,12 +99,12 @@ impl Approving<'_> {
                 format!("--expect {expected} is not a digest"),
                 "pass at least eight hexadecimal digits of the digest that `plan` shows",
             ),
-            Some(expected) if !can_ask() && normalize_digest(expected).len() < 32 => (
+            Some(expected) if !can_prompt() && normalize_digest(expected).len() < 32 => (
                 format!("--expect {expected} is too short: without a terminal, 32 digits are needed"),
                 "copy the full digest from `plan --json`, or from the `Apply it:` line of a \
                  non-interactive plan",
             ),
-            None if !can_ask() && !arguments.how.auto_approve && saved.is_none() => (
+            None if !can_prompt() && !arguments.how.auto_approve && saved.is_none() => (
                 format!(
                     "{} asks for approval, but there is no terminal to ask on",
                     command(arguments.intents.end)
@@ -125,7 +136,7 @@ impl Approving<'_> {
     }
 
     /// Prints why the approval does not cover the plan, and returns the exit code.
-    pub fn refuse(&self, why: &NotApproved, planned: &Planned, output: &Output) -> Exit {
+    pub fn report_not_approved(&self, why: &NotApproved, planned: &Planned, output: &Output) -> Exit {
         let plan = &planned.plan;
         let (what, help) = match why {
             NotApproved::OtherCluster { approved, found } => {
@@ -153,14 +164,14 @@ impl Approving<'_> {
                 return self.report_changed_plan(planned, &expected_digest, output);
             }
         };
-        Events::of(self.arguments, output).stop(NOT_APPROVED, &what, Some(help));
+        Events::of(self.arguments, output).report_stop(NOT_APPROVED, &what, Some(help));
         Exit::Mismatch
     }
 
     /// Returns the allowances given as flags, plus those that the user could still grant at a prompt.
     pub fn possible_allowances(&self) -> Allowances {
         let given = self.arguments.intents.allowances();
-        if self.asks() { consent::left_to_prompt(&given) } else { given }
+        if self.will_prompt() { consent::with_promptable_allowances(&given) } else { given }
     }
 
     /// Returns the digest, or digest prefix, that the plan must match. Fails if a saved plan has no digest or
@@ -191,15 +202,15 @@ impl Approving<'_> {
 
     /// Returns the granted allowances, after prompting the user if needed. Fails if a required allowance is missing, or
     /// if the user declines.
-    pub fn allowances(&self, plan: &Plan, output: &Output) -> Result<Allowances, Exit> {
+    pub fn obtain_allowances(&self, plan: &Plan, output: &Output) -> Result<Allowances, Exit> {
         let allowances = self.arguments.intents.allowances();
-        if plan.is_empty() || !self.asks() {
-            consent::is_given(&allowances, plan, output)?;
+        if plan.is_empty() || !self.will_prompt() {
+            consent::require_allowances(&allowances, plan, output)?;
             return Ok(allowances);
         }
-        let to_be_asked = consent::left_to_prompt(&allowances);
-        consent::is_given(&to_be_asked, plan, output)?;
-        consent::asked(&allowances, plan, output)?;
+        let to_be_asked = consent::with_promptable_allowances(&allowances);
+        consent::require_allowances(&to_be_asked, plan, output)?;
+        consent::confirm_plan(&allowances, plan, output)?;
         Ok(to_be_asked)
     }
 
@@ -216,7 +227,7 @@ impl Approving<'_> {
             None => Approved::Digest(expected_digest),
         };
         let style = output.progress;
-        let repaired = observed.live.journal.found().and_then(repairs_since_last_apply);
+        let repaired = observed.live.journal.found().and_then(describe_recent_repairs);
         let repaired = repaired.map(|repaired| format!("; {repaired}")).unwrap_or_default();
         let what = format!(
             "the plan has changed: you approved {}, but it is now {now}{repaired}",
@@ -226,7 +237,7 @@ impl Approving<'_> {
         output.say(&render::mismatch(approved, plan, style));
         let help = "nothing was changed. Review the new plan above and approve it again";
         output.say(&style.wrap("  help: ", 8, help));
-        Events::of(self.arguments, output).stopped(NOT_APPROVED, &what, Some(help));
+        Events::of(self.arguments, output).print_stop_event(NOT_APPROVED, &what, Some(help));
         Exit::Mismatch
     }
 }

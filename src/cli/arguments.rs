@@ -31,7 +31,7 @@ pub use backing_up::{Backup, Backups, Changes, Drill, Folder, Image, MemberOptio
 pub use commenting::{Approved, Comment, On, PullRequest, When};
 pub use connecting::{Attached, Connect};
 pub use creating::Init;
-pub use groups::grouped;
+pub use groups::command_with_grouped_help;
 pub use guarding::Guard;
 pub use inspecting::{Check, Document, History, Schema, Status, StatusFormat};
 pub use intents::{End, Intents};
@@ -121,9 +121,11 @@ impl Global {
     /// Connects to a stack's Kubernetes cluster. Fails if the context in use conflicts with `stack.context`.
     pub async fn cluster_for(&self, file: &StackFile) -> Result<Handle, kubernetes::Error> {
         let named = file.checked.stack.context.as_deref();
-        let cluster = self.connect(self.connection.chosen(named)).await?;
-        match cluster.is_for(&file.checked.stack) {
-            Err(kubernetes::Error::Context(what)) if self.connection.chosen(named).is_none() => {
+        let cluster = self.connect(self.connection.context_unless_pinned(named)).await?;
+        match cluster.require_matching_context(&file.checked.stack) {
+            Err(kubernetes::Error::Context(what))
+                if self.connection.context_unless_pinned(named).is_none() =>
+            {
                 Err(kubernetes::Error::Context(format!(
                     "{what}. The context is not switched automatically, because other stack files in this \
                      command do not set a context"
@@ -134,13 +136,13 @@ impl Global {
     }
 
     /// Returns the connection options. `--context` takes precedence over the `context` argument.
-    pub fn options(&self, context: Option<&str>) -> kubernetes::Connect {
+    pub fn connect_options(&self, context: Option<&str>) -> kubernetes::Connect {
         let context = self.context.as_deref().or(context).map(str::to_owned);
         kubernetes::Connect { context, kubeconfig: self.kubeconfig.clone(), heard: None }
     }
 
     async fn connect(&self, context: Option<&str>) -> Result<Handle, kubernetes::Error> {
-        let handle = self.connection.handle(&self.options(context)).await?;
+        let handle = self.connection.handle(&self.connect_options(context)).await?;
         Ok(handle.with_snapshots_in(snapshot_folder::folder(None)))
     }
 }

@@ -32,12 +32,12 @@ pub struct Connection {
 
 impl Connection {
     /// Pins all stacks to `--context` or the current context. A stack with a different `stack.context` then fails.
-    pub fn stay(&self) {
+    pub fn pin_context(&self) {
         self.is_context_pinned.store(true, Ordering::Relaxed);
     }
 
     /// Returns the context that a stack file names, or `None` if the context is pinned.
-    pub fn chosen<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
+    pub fn context_unless_pinned<'a>(&self, named: Option<&'a str>) -> Option<&'a str> {
         if self.is_context_pinned.load(Ordering::Relaxed) { None } else { named }
     }
 

@@ -81,9 +81,13 @@ fn load_entries(files: Vec<Found>, mut reported: Reported, output: &Output) -> V
 
 /// Loads stack files for `status` and `plan --drift`. Prints no file warnings, and skips the stacks that
 /// `--context` excludes.
-pub fn of_contexts(files: Vec<Found>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
+pub fn open_in_selected_contexts(
+    files: Vec<Found>,
+    global: &Global,
+    output: &Output,
+) -> Result<Vec<Entry>, Exit> {
     let mut entries = load_entries(files, Reported::without_warnings(true), output);
-    contexts::check(&entries, global, output).map_err(|refusal| refusal.print(output))?;
-    contexts::select(&mut entries, global, output).map_err(|refusal| refusal.print(output))?;
+    contexts::require_unambiguous(&entries, global, output).map_err(|refusal| refusal.print(output))?;
+    contexts::retain_selected(&mut entries, global, output).map_err(|refusal| refusal.print(output))?;
     Ok(entries)
 }

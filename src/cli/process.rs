@@ -8,7 +8,7 @@ use rustix::process::{Pid, Signal, getpgrp, kill_process};
 pub const HANG_UP: u8 = 1;
 
 /// Sends a signal to a process. Ignores errors, because the process may already have exited.
-pub fn send(id: u32, number: u8) {
+pub fn send_signal(id: u32, number: u8) {
     if let (Some(id), Some(signal)) = (pid(id), Signal::from_named_raw(i32::from(number))) {
         let _gone = kill_process(id, signal);
     }
@@ -20,7 +20,7 @@ pub const BY_KEYS: [u8; 2] = [2, 3];
 /// Forwards a signal to a child process, unless the terminal has already sent it to the child.
 pub fn forward_signal(id: u32, number: u8) {
     if !(BY_KEYS.contains(&number) && is_in_foreground()) {
-        send(id, number);
+        send_signal(id, number);
     }
 }
 
@@ -59,7 +59,7 @@ pub fn file_in_memory(_: &str) -> Option<(File, PathBuf)> {
 
 /// Returns a path that runs this same binary, even if it has since been replaced on disk. This needs Linux with
 /// `/proc` mounted, and returns `None` elsewhere.
-pub fn this_program() -> Option<PathBuf> {
+pub fn own_executable() -> Option<PathBuf> {
     Some(PathBuf::from("/proc/self/exe")).filter(|path| cfg!(target_os = "linux") && path.exists())
 }
 
@@ -67,7 +67,7 @@ pub fn this_program() -> Option<PathBuf> {
 pub const NAME: &str = "etcdctl-stack";
 
 /// Sets the process name to `NAME`. Otherwise a process started through `/proc/self/exe` is listed as `exe`.
-pub fn take_name() {
+pub fn set_process_name() {
     drop(std::fs::write("/proc/self/comm", NAME));
 }
 

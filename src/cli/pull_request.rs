@@ -21,7 +21,7 @@ use crate::{
 
 mod write;
 
-pub use write::{Wanted, limit, write};
+pub use write::{Wanted, comment_limit, write_comments};
 
 /// The details of a CI job and its pull request.
 #[derive(Debug)]
@@ -54,14 +54,14 @@ pub struct CiJob {
 type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// Reads an environment variable, treating an empty value as unset.
-pub fn variable(name: &str) -> Option<String> {
+pub fn non_empty_env(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 impl CiJob {
     /// Reads the job's details from the flags and the environment. Prints an error if a required detail is missing.
     pub fn find(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
-        let event = match variable("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
+        let event = match non_empty_env("GITHUB_EVENT_PATH").map(|path| input::text(path, limit::CI_EVENT)) {
             Some(Err(error)) if error.kind() == ErrorKind::FileTooLarge => {
                 let what = format!("cannot read the file in GITHUB_EVENT_PATH: {error}");
                 return Err(output.error(&what, None));
@@ -70,7 +70,7 @@ impl CiJob {
             read => read.and_then(Result::ok),
         };
         let event = event.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or(Value::Null);
-        CiJob::from_environment(arguments, &variable, &event)
+        CiJob::from_environment(arguments, &non_empty_env, &event)
             .map_err(|(what, help)| output.error(&what, Some(&help)))
     }
 
@@ -99,7 +99,7 @@ impl CiJob {
     }
 
     /// Prints an error about the missing API token, and returns the exit code.
-    pub fn without_token(&self, output: &Output) -> Exit {
+    pub fn report_missing_token(&self, output: &Output) -> Exit {
         let (name, help) = match self.on {
             On::Github => ("GITHUB_TOKEN", "in a workflow, set `env: { GITHUB_TOKEN: ${{ github.token }} }`"),
             On::Gitlab => (
@@ -122,7 +122,8 @@ impl CiJob {
                 Forge::GitHub(GitHub::new((&api, &graphql), at, token, patience)?)
             }
             On::Gitlab => {
-                let api = variable("CI_API_V4_URL").unwrap_or_else(|| "https://gitlab.com/api/v4".to_owned());
+                let api =
+                    non_empty_env("CI_API_V4_URL").unwrap_or_else(|| "https://gitlab.com/api/v4".to_owned());
                 Forge::GitLab(GitLab::new(&api, at, token, patience)?)
             }
         })
@@ -138,7 +139,7 @@ impl CiJob {
         files: &[String],
         output: &Output,
     ) -> Result<u64, Exit> {
-        let failed = |error| failed(&error, output);
+        let failed = |error| report_forge_error(&error, output);
         let unknown = |why: &str| {
             let what = format!("cannot tell which pull request this is{why}");
             output.error(&what, Some("pass its number with --number"))
@@ -167,7 +168,7 @@ impl CiJob {
 }
 
 /// Prints a GitHub or GitLab error, and returns the exit code.
-pub fn failed(error: &Error, output: &Output) -> Exit {
+pub fn report_forge_error(error: &Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
@@ -261,12 +262,12 @@ fn validate_repository(on: On, repository: &str) -> Result<(), (String, String)>
 /// GitHub's REST and GraphQL endpoints. GitHub Enterprise Server has them at
 /// `/api/v3` and `/api/graphql`.
 fn github_api_urls() -> (String, String) {
-    let api = variable("GITHUB_API_URL").unwrap_or_else(|| "https://api.github.com".to_owned());
+    let api = non_empty_env("GITHUB_API_URL").unwrap_or_else(|| "https://api.github.com".to_owned());
     let default_graphql_url = || match api.strip_suffix("/api/v3") {
         Some(server) => format!("{server}/api/graphql"),
         None => format!("{api}/graphql"),
     };
-    let graphql = variable("GITHUB_GRAPHQL_URL").unwrap_or_else(default_graphql_url);
+    let graphql = non_empty_env("GITHUB_GRAPHQL_URL").unwrap_or_else(default_graphql_url);
     (api, graphql)
 }
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, btree_map::Entry};
 use super::{
     arguments::PullRequest as Arguments,
     exit::Exit,
-    pull_request::{CiJob, Wanted, failed, limit, write},
+    pull_request::{CiJob, Wanted, comment_limit, report_forge_error, write_comments},
     terminal::output::Output,
 };
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
     review::{
         comment::{
             self, Approval, Marker, Mentioned, Missing, Note, Part, Request, Review, Run, State, Unapproved,
-            body_with, is_same_file,
+            body_with_snapshots, is_same_file,
         },
         forge::Forge,
     },
@@ -35,19 +35,23 @@ impl Reviews {
     pub async fn connect(arguments: &Arguments, output: &Output) -> Result<Self, Exit> {
         let job = CiJob::find(arguments, output)?;
         if !job.has_token() {
-            return Err(job.without_token(output));
+            return Err(job.report_missing_token(output));
         }
-        let forge = job.connect(arguments).map_err(|error| failed(&error, output))?;
-        let me = forge.me().await.map_err(|error| failed(&error, output))?;
+        let forge = job.connect(arguments).map_err(|error| report_forge_error(&error, output))?;
+        let me = forge.me().await.map_err(|error| report_forge_error(&error, output))?;
         Ok(Reviews { job, forge, me, requests: BTreeMap::new(), comments: BTreeMap::new() })
     }
 
     /// Returns the digest of a stack's approved plan, if any. Prints who approved it, or why it is not approved.
     ///
     /// `files` holds the stack file first, followed by its shared files.
-    pub async fn digest(&mut self, files: &[String], output: &Output) -> Result<Option<String>, Exit> {
+    pub async fn approved_digest(
+        &mut self,
+        files: &[String],
+        output: &Output,
+    ) -> Result<Option<String>, Exit> {
         let Reviews { job, forge, me, requests, comments } = self;
-        let failed = |error| failed(&error, output);
+        let failed = |error| report_forge_error(&error, output);
         let file = &files[0];
         let number = job.resolve(forge, files, output).await?;
         let (request, notes, reviews) = match requests.entry(number) {
@@ -62,7 +66,7 @@ impl Reviews {
             Ok(Approval { digest, by }) => {
                 output.say(&format!("{file}: approved by {by}"));
                 comments.extend(
-                    comment::marker_about(file, notes, me)
+                    comment::find_marker_for_file(file, notes, me)
                         .map(|marker| ((number, marker.name.clone()), marker)),
                 );
                 Ok(Some(digest))
@@ -78,7 +82,7 @@ impl Reviews {
     /// approval of its remaining plans.
     ///
     /// `snapshots` is keyed by stack file. `unchanged` lists the stack files that had nothing to apply.
-    pub async fn mark(
+    pub async fn mark_applied(
         mut self,
         applied: &[Saved],
         snapshots: &BTreeMap<String, Vec<String>>,
@@ -106,10 +110,10 @@ impl Reviews {
             let url = self.job.run_url.clone();
             let attempt = self.job.attempt;
             let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
-            let text = body_with(&parts, &run, &name, limit(&self.forge)).text;
+            let text = body_with_snapshots(&parts, &run, &name, comment_limit(&self.forge)).text;
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });
             self.forge.at(number);
-            if let Err(error) = write(&self.forge, &self.me, wanted.as_slice(), output).await {
+            if let Err(error) = write_comments(&self.forge, &self.me, wanted.as_slice(), output).await {
                 output.say(&format!("{name}: cannot update the comment: {error}"));
             }
         }

@@ -34,13 +34,13 @@ use futures::future::BoxFuture;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 pub use crate::value::certificate::Credentials;
-pub(crate) use answer::stored_alarm;
-pub(crate) use auth::{stored_role, stored_user};
+pub(crate) use answer::decode_stored_alarm;
+pub(crate) use auth::{decode_stored_role, decode_stored_user};
 pub use change::Change;
 pub use client::Client;
 pub use deadlines::{CHANGE_DEADLINE, CONNECT_TIMEOUT, READ_DEADLINE, STATUS_DEADLINE};
 pub use error::{Error, NO_USER};
-pub(crate) use http::page;
+pub(crate) use http::fetch_body;
 pub use keys::KeyWrite;
 pub(crate) use keys::{Reach, Record};
 pub use receiver::{send_mark, send_snapshot};

@@ -104,13 +104,13 @@ impl Cluster {
     }
 
     /// Keeps `clock` in sync with the dates in the API server's responses.
-    pub(crate) fn correcting(mut self, clock: &Clock) -> Self {
+    pub(crate) fn with_clock(mut self, clock: &Clock) -> Self {
         self.http.clock = Some(clock.clone());
         self
     }
 
     /// Caches responses in `answers`, so that data shared by several stacks is fetched only once.
-    pub(crate) fn sharing(mut self, answers: &Answers) -> Self {
+    pub(crate) fn with_response_cache(mut self, answers: &Answers) -> Self {
         self.http.answers = Some(answers.clone());
         self
     }
@@ -133,24 +133,24 @@ impl Cluster {
 
 impl Reader {
     /// Declares that this process runs in a pod, so it can reach other pods without port-forwards.
-    pub(crate) fn beside_pods(self) -> Self {
+    pub(crate) fn with_direct_pod_access(self) -> Self {
         Reader { is_beside_pods: true, ..self }
     }
 
-    pub(crate) fn is_beside_pods(&self) -> bool {
+    pub(crate) fn has_direct_pod_access(&self) -> bool {
         self.is_beside_pods
     }
 
     /// Opens connections in advance for `count` expected port-forwards.
-    pub(crate) fn expect_forwards(&self, count: usize) {
+    pub(crate) fn preconnect_for_forwards(&self, count: usize) {
         if !self.is_beside_pods {
-            self.http.session.expect_upgrades(count);
+            self.http.session.preconnect_for_upgrades(count);
         }
     }
 
     /// Runs both futures concurrently, but delays `rest` until `first` has opened a connection to share. Otherwise
     /// every request in `rest` would open its own connection.
-    pub(crate) async fn on_one_connection<A, B>(
+    pub(crate) async fn join_on_one_connection<A, B>(
         &self,
         first: impl Future<Output = Result<A, Error>>,
         rest: impl Future<Output = Result<B, Error>>,
@@ -166,7 +166,7 @@ impl Reader {
     }
 
     /// Converts local time to the API server's time. Returns `time` unchanged if the connection has no [`Clock`].
-    pub(crate) fn corrected(&self, time: Timestamp) -> Timestamp {
+    pub(crate) fn to_server_time(&self, time: Timestamp) -> Timestamp {
         self.http.clock.as_ref().map_or(time, |clock| time + clock.correction())
     }
 }

@@ -14,7 +14,10 @@ static DEADLINE: LazyLock<Instant> = LazyLock::new(|| Instant::now() + POLICY_DE
 /// Retries `attempt` until the deadline, as long as its error could be caused by a packet filter.
 ///
 /// The final error is discarded, because the caller's real request will report it.
-pub async fn until_admitted<T, E: Display>(attempt: impl AsyncFn() -> Result<T, E>, say: impl FnOnce(&str)) {
+pub async fn retry_until_admitted<T, E: Display>(
+    attempt: impl AsyncFn() -> Result<T, E>,
+    say: impl FnOnce(&str),
+) {
     retry_until(*DEADLINE, attempt, say).await;
 }
 

@@ -23,9 +23,9 @@ use time::OffsetDateTime;
 use crate::value::certificate::{BACKDATED, Credentials, Facts, Request, Usage};
 
 pub use crate::value::certificate::Pair;
-pub(crate) use facts::authority as read_authority;
+pub(crate) use facts::parse_ca as read_authority;
 pub use facts::{authorities, facts, handshake};
-pub(crate) use identity::identity;
+pub(crate) use identity::load_client_identity;
 pub use renew::renew;
 use renew::trust_bundle;
 
@@ -161,7 +161,7 @@ fn create_or_import_ca(
     let Pair { certificate_pem, key_pem } = pair_of(&copied);
     let pair = Pair { certificate_pem: renew::first_certificate_pem(&certificate_pem)?, key_pem };
     // Check that the imported CA can sign certificates.
-    issuer(&pair)?;
+    load_issuer(&pair)?;
     Ok((pair, renew::parent_cas(&copied)?))
 }
 
@@ -199,7 +199,7 @@ pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
         return Err(Error::WrongUsage(request.usage));
     }
     let key = new_key()?;
-    let mut params = params(request, &key, now, requested_expiry(request, now)?)?;
+    let mut params = certificate_params(request, &key, now, requested_expiry(request, now)?)?;
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     let certificate = params.self_signed(&key).map_err(issue_error)?;
@@ -210,12 +210,13 @@ pub fn authority(request: &Request, now: Timestamp) -> Result<Pair, Error> {
 /// only while all of its certificates are.
 pub fn leaf(request: &Request, authority: &Pair, now: Timestamp) -> Result<Pair, Error> {
     let purposes = extended_key_usages(request.usage)?;
-    let (issuer, authority_ends) = issuer(authority)?;
+    let (issuer, authority_ends) = load_issuer(authority)?;
     if authority_ends <= now {
         return Err(Error::AuthorityEnded(authority_ends));
     }
     let key = new_key()?;
-    let mut params = params(request, &key, now, requested_expiry(request, now)?.min(authority_ends))?;
+    let mut params =
+        certificate_params(request, &key, now, requested_expiry(request, now)?.min(authority_ends))?;
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = purposes;
@@ -236,7 +237,7 @@ fn extended_key_usages(usage: Usage) -> Result<Vec<ExtendedKeyUsagePurpose>, Err
 
 /// Returns an `rcgen` issuer for the CA, and the CA's expiry time. Also checks that the certificate is a CA and
 /// that the key matches, which `rcgen` does not do.
-fn issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Error> {
+fn load_issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Error> {
     let der = facts::first_certificate(authority.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&der)?;
     let key = renew::ca_signing_key(authority, &certificate)?;
@@ -244,7 +245,7 @@ fn issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp), Err
     Ok((Issuer::from_ca_cert_der(&der, key).map_err(issue_error)?, ends))
 }
 
-fn params(
+fn certificate_params(
     request: &Request,
     key: &KeyPair,
     now: Timestamp,
@@ -264,7 +265,7 @@ fn params(
     params.subject_alt_names.extend(request.ip_addresses.iter().copied().map(SanType::IpAddress));
     params.not_before = to_offset_date_time(now - BACKDATED)?;
     params.not_after = to_offset_date_time(not_after)?;
-    params.serial_number = Some(serial(key, now));
+    params.serial_number = Some(derive_serial_number(key, now));
     params.use_authority_key_identifier_extension = true;
     Ok(params)
 }
@@ -272,7 +273,7 @@ fn params(
 /// Derives a 16-byte serial number from a hash of the public key and the time. The time is included because a
 /// renewed CA keeps its key. The top bit is cleared because serial numbers must be positive (RFC 5280,
 /// 4.1.2.2).
-fn serial(key: &KeyPair, now: Timestamp) -> SerialNumber {
+fn derive_serial_number(key: &KeyPair, now: Timestamp) -> SerialNumber {
     let seed = [key.public_key_raw(), &now.as_second().to_be_bytes()].concat();
     let mut bytes = Sha256::digest(seed)[..16].to_vec();
     bytes[0] &= 0x7f;
@@ -301,7 +302,7 @@ fn issue_error(error: impl fmt::Display) -> Error {
 mod tests;
 
 /// Generates a password with 160 random bits. It contains only letters and digits, so it never needs quoting.
-pub(crate) fn password() -> Option<Vec<u8>> {
+pub(crate) fn generate_password() -> Option<Vec<u8>> {
     let mut bytes = [0; 20];
     rustls::crypto::ring::default_provider().secure_random.fill(&mut bytes).ok()?;
     Some(format!("p{}", crate::value::canonical::hex(&bytes)).into_bytes())

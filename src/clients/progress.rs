@@ -44,16 +44,16 @@ pub async fn watched<T>(work: impl Future<Output = T>, mut show: impl FnMut(Upda
     let mut ticks: Option<Interval> = None;
     poll_fn(|context| {
         let done = work.as_mut().poll(context);
-        let unread = mem::take(&mut locked(&watcher).unread);
+        let unread = mem::take(&mut lock_ignoring_poison(&watcher).unread);
         unread.into_iter().for_each(&mut show);
-        let running = locked(&watcher).running.upgrade();
+        let running = lock_ignoring_poison(&watcher).running.upgrade();
         if let Some(meter) = running
             && done.is_pending()
         {
             while ticks.get_or_insert_with(report_timer).poll_tick(context).is_ready() {
                 // Do not show a transfer as complete before the other side has confirmed it. `finish` reports
                 // completion.
-                let transfer = meter.read();
+                let transfer = meter.sample_progress();
                 if !transfer.is_done() {
                     show(Update::Moved(transfer));
                 }
@@ -72,7 +72,7 @@ fn report_timer() -> Interval {
 
 /// Sends an update to the innermost enclosing [`watched`] call, if there is one.
 pub fn report(update: Update) {
-    let _unwatched = WATCHER.try_with(|watcher| locked(watcher).unread.push(update));
+    let _unwatched = WATCHER.try_with(|watcher| lock_ignoring_poison(watcher).unread.push(update));
 }
 
 /// Counts the bytes of one transfer. Progress is reported until the meter is dropped or another transfer
@@ -94,7 +94,8 @@ impl Meter {
         let readings = Mutex::new([(began, 0)].into());
         let meter =
             Arc::new(Meter { what: what.into(), bytes: 0.into(), total: total.into(), began, readings });
-        let _unwatched = WATCHER.try_with(|watcher| locked(watcher).running = Arc::downgrade(&meter));
+        let _unwatched =
+            WATCHER.try_with(|watcher| lock_ignoring_poison(watcher).running = Arc::downgrade(&meter));
         meter
     }
 
@@ -118,8 +119,8 @@ impl Meter {
         report(Update::Moved(self.progress_since(self.began, 0)));
     }
 
-    fn read(&self) -> Transfer {
-        let mut readings = locked(&self.readings);
+    fn sample_progress(&self) -> Transfer {
+        let mut readings = lock_ignoring_poison(&self.readings);
         readings.push_back((Instant::now(), self.bytes()));
         if readings.len() > RATE_SAMPLES {
             readings.pop_front();
@@ -154,7 +155,7 @@ impl Meter {
     }
 }
 
-fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+fn lock_ignoring_poison<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
     shared.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -65,7 +65,7 @@ fn dial_directly(host: Option<String>, port: u16) -> etcd::Dial {
 /// Inside the pod network we prefer the IP address, because DNS may be stale. TLS still verifies the member's host
 /// name. We only know the IP address of `pod`, so other members are dialled by host name.
 fn dial_member(reader: &Reader, names: &Names, ordinal: usize, pod: &Pod, port: u16) -> etcd::Dial {
-    match reader.is_beside_pods() {
+    match reader.has_direct_pod_access() {
         false => dial(reader, names.pod(ordinal), port),
         true if names.member(ordinal) == pod.name => dial_directly(pod.ip.map(|ip| ip.to_string()), port),
         true => dial_directly(Some(names.host(ordinal)), port),

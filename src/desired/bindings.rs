@@ -11,18 +11,18 @@ use super::{Desired, Names, protected};
 use crate::{
     stack::User,
     value::{
-        binding::{Binding, COPY, COPY_OF, FULL_HOST, FULL_URI, copy_of},
+        binding::{Binding, COPY, COPY_OF, FULL_HOST, FULL_URI, annotated_copy_key},
         object::{Kind, Object, ObjectKey},
     },
 };
 
 impl Desired {
     /// The URL of the client Service inside the Kubernetes cluster.
-    pub(crate) fn address(&self) -> String {
-        self.url_of(&host(&self.names))
+    pub(crate) fn client_service_url(&self) -> String {
+        self.client_url_for_host(&client_service_host(&self.names))
     }
 
-    fn url_of(&self, host: &str) -> String {
+    fn client_url_for_host(&self, host: &str) -> String {
         format!("{}://{host}:{}", if self.uses_tls() { "https" } else { "http" }, self.names.ports.client)
     }
 
@@ -32,7 +32,7 @@ impl Desired {
     }
 
     /// The users whose applications mount their Secrets in this namespace.
-    pub(crate) fn users_in(&self, namespace: &str) -> Vec<&User> {
+    pub(crate) fn users_with_secret_in(&self, namespace: &str) -> Vec<&User> {
         let is_in_namespace = |key: &ObjectKey| key.namespace.as_deref() == Some(namespace);
         self.stack
             .tls
@@ -43,22 +43,22 @@ impl Desired {
     }
 
     /// Whether a live NetworkPolicy is the one that the stack file describes.
-    pub(crate) fn is_own_policy(&self, policy: &Value) -> bool {
+    pub(crate) fn matches_desired_policy(&self, policy: &Value) -> bool {
         self.network_policy.as_ref().is_some_and(|own| policy["metadata"]["name"] == own.key.name)
     }
 
     /// Returns the application Secret of each user that sets `namespace`.
     pub(crate) fn bindings(&self) -> Vec<(&User, Binding)> {
-        self.stack.tls.users.iter().filter_map(|user| Some((user, self.binding(user)?))).collect()
+        self.stack.tls.users.iter().filter_map(|user| Some((user, self.binding_for_user(user)?))).collect()
     }
 
-    fn binding(&self, user: &User) -> Option<Binding> {
+    fn binding_for_user(&self, user: &User) -> Option<Binding> {
         let key = user.mounted.as_ref()?;
         let names = &self.names;
         let own =
             self.secrets.iter().find(|secret| secret.object.key == *key).map(|secret| secret.object.clone());
         let object = own.unwrap_or_else(|| {
-            let mut copy = bare_copy(names, key);
+            let mut copy = empty_secret_copy(names, key);
             copy.body["metadata"]["labels"] = json!(self.stack.labels);
             add_user_metadata(&mut copy, user);
             copy
@@ -70,11 +70,11 @@ impl Desired {
         let values = [
             ("type", "etcd".to_owned()),
             ("provider", "etcdctl-stack".to_owned()),
-            ("host", host(names)),
+            ("host", client_service_host(names)),
             ("port", names.ports.client.to_string()),
-            ("uri", self.address()),
-            (FULL_HOST, full_host(names)),
-            (FULL_URI, self.url_of(&full_host(names))),
+            ("uri", self.client_service_url()),
+            (FULL_HOST, client_service_fqdn(names)),
+            (FULL_URI, self.client_url_for_host(&client_service_fqdn(names))),
         ];
         let values = values.into_iter().chain(password.as_ref().map(|_| ("username", user.name.clone())));
         let values = values.map(|(name, value)| (name.to_owned(), value)).collect();
@@ -85,9 +85,9 @@ impl Desired {
 /// Returns a binding for the copy of the live Secret `original`, if an annotation on `original` names a copy in
 /// another namespace. The binding has no values, and is only meant for emptying the copy.
 pub(crate) fn binding_for_annotated_copy(names: &Names, original: &Object) -> Option<Binding> {
-    let key = copy_of(original).filter(|key| key.namespace != original.key.namespace)?;
+    let key = annotated_copy_key(original).filter(|key| key.namespace != original.key.namespace)?;
     Some(Binding {
-        object: bare_copy(names, &key),
+        object: empty_secret_copy(names, &key),
         original: original.key.clone(),
         password: None,
         values: BTreeMap::new(),
@@ -111,18 +111,18 @@ fn add_user_metadata(secret: &mut Object, user: &User) {
     }
 }
 
-fn bare_copy(names: &Names, key: &ObjectKey) -> Object {
+fn empty_secret_copy(names: &Names, key: &ObjectKey) -> Object {
     let annotations =
         protected([(COPY_OF.to_owned(), format!("{}/{}", names.namespace, names.stack))].into());
     let metadata = json!({ "name": key.name, "namespace": key.namespace, "annotations": annotations });
     Object { key: key.clone(), body: json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata }) }
 }
 
-fn host(names: &Names) -> String {
+fn client_service_host(names: &Names) -> String {
     format!("{}.{}.svc{}", names.client_service().name, names.namespace, names.client_domain())
 }
 
 /// The client Service's fully qualified name, which resolves without a DNS search list.
-fn full_host(names: &Names) -> String {
+fn client_service_fqdn(names: &Names) -> String {
     format!("{}.{}.svc.{}", names.client_service().name, names.namespace, names.domain)
 }

@@ -48,26 +48,26 @@ pub fn window(stack: &Stack, names: &Names, window: &Window) -> Object {
     let (list, state) = match window {
         Window::Sealed => (SEALED.to_owned(), "existing"),
         Window::Founding => (format!("{}={}", names.member(0), names.peer_url(0)), "new"),
-        Window::Joining { ordinal, members } => (join_list(names, *ordinal, members), "existing"),
+        Window::Joining { ordinal, members } => (member_list_for_join(names, *ordinal, members), "existing"),
     };
     let mut data = json!({ "initial-cluster": list, "initial-cluster-state": state });
-    set_folder(&mut data, names, names.data_folder());
-    labels::set_if_any(&mut data, "initial-cluster-token", &stack.token);
+    set_data_dir(&mut data, names, names.data_folder());
+    labels::set_unless_empty(&mut data, "initial-cluster-token", &stack.token);
     labels::object(stack, names, names.bootstrap(), json!({ "data": data }))
 }
 
 /// Sets the data directory in the ConfigMap's `data`, along with the WAL path if the stack sets
 /// `inherited.wal_dir`.
-pub(crate) fn set_folder(data: &mut Value, names: &Names, folder: &str) {
+pub(crate) fn set_data_dir(data: &mut Value, names: &Names, folder: &str) {
     data["data-folder"] = json!(folder);
     if names.inherited.wal_dir.is_some() {
-        data[LOG_FOLDER] = json!(log_path(names, folder));
+        data[LOG_FOLDER] = json!(wal_path_for(names, folder));
     }
 }
 
 /// Returns the WAL path for a data directory. Only an adopted cluster's original directory can have a custom path,
 /// because a restore writes the WAL to the default location.
-pub(crate) fn log_path(names: &Names, folder: &str) -> String {
+pub(crate) fn wal_path_for(names: &Names, folder: &str) -> String {
     match &names.inherited.wal_dir {
         Some(log) if folder == names.data_folder() => format!("{DATA_MOUNT}/{log}"),
         _ => default_wal_path(folder),
@@ -75,7 +75,7 @@ pub(crate) fn log_path(names: &Names, folder: &str) -> String {
 }
 
 /// Returns the WAL path that a live bootstrap ConfigMap sets or implies.
-pub(crate) fn log_path_in(object: &Object) -> Option<String> {
+pub(crate) fn wal_path_in_config_map(object: &Object) -> Option<String> {
     object.body["data"][LOG_FOLDER].as_str().map(str::to_owned).or(data_folder(object).map(default_wal_path))
 }
 
@@ -84,7 +84,7 @@ fn default_wal_path(folder: &str) -> String {
 }
 
 /// Builds the sealed bootstrap ConfigMap.
-pub fn sealed(stack: &Stack, names: &Names) -> Object {
+pub fn sealed_config_map(stack: &Stack, names: &Names) -> Object {
     window(stack, names, &Window::Sealed)
 }
 
@@ -107,7 +107,7 @@ impl Window {
             entries.iter().map(|(_, url)| names.ordinal_of(url)).collect::<Option<_>>()?;
         let is_joining = |ordinal: &&usize| entries.iter().any(|(name, _)| *name == names.member(**ordinal));
         let ordinal = *members.iter().find(is_joining)?;
-        (state == "existing" && list == join_list(names, ordinal, &members))
+        (state == "existing" && list == member_list_for_join(names, ordinal, &members))
             .then_some(Window::Joining { ordinal, members })
     }
 }
@@ -122,7 +122,7 @@ pub fn token(object: &Object) -> Option<&str> {
     object.body.pointer("/data/initial-cluster-token")?.as_str()
 }
 
-fn join_list(names: &Names, joiner: usize, members: &[usize]) -> String {
+fn member_list_for_join(names: &Names, joiner: usize, members: &[usize]) -> String {
     let entry = |ordinal: &usize| {
         let name = if *ordinal == joiner { names.member(joiner) } else { format!("sealed.{ordinal}") };
         format!("{name}={}", names.peer_url(*ordinal))

@@ -75,7 +75,7 @@ fn ca_request(stack: &Stack, side: &str) -> Request {
 fn server_request(stack: &Stack, names: &Names) -> Request {
     let mut dns_names: BTreeSet<String> = service_dns_names(names, &names.client_service().name).into();
     dns_names.insert("localhost".to_owned());
-    dns_names.extend(wildcards(names));
+    dns_names.extend(wildcard_dns_names(names));
     // Clients of an adopted cluster may also connect through the headless Service.
     if !names.inherited.is_nothing() {
         let service = names.peer_service().name;
@@ -99,7 +99,7 @@ fn peer_request(stack: &Stack, names: &Names) -> Request {
     let hosts = (0..ORDINALS).map(|ordinal| names.host(ordinal));
     let mut dns_names: BTreeSet<String> =
         hosts.flat_map(|host| [format!("{host}.{}", names.domain), host]).collect();
-    dns_names.extend(wildcards(names));
+    dns_names.extend(wildcard_dns_names(names));
     leaf_request(stack, "etcd-peer", Usage::ServerAndClient, dns_names, BTreeSet::new(), &stack.tls.peer)
 }
 
@@ -117,7 +117,7 @@ fn service_dns_names(names: &Names, service: &str) -> [String; 4] {
     ]
 }
 
-fn wildcards(names: &Names) -> [String; 2] {
+fn wildcard_dns_names(names: &Names) -> [String; 2] {
     let host = format!("*.{}.{}.svc", names.peer_service().name, names.namespace);
     [format!("{host}.{}", names.domain), host]
 }

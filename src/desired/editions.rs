@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 use super::{
     Desired, Names, desired,
     stateful_set::{
-        EDITION_ANNOTATION, GO_MEMORY_LIMIT, allowed_peers, data_folder_limit, limits_peers,
-        skip_address_check_argument, skips_addresses,
+        EDITION_ANNOTATION, GO_MEMORY_LIMIT, allowed_peers_argument, data_volume_size_limit,
+        is_allowed_peers_argument, is_skip_address_check_argument, skip_address_check_argument,
     },
 };
 use crate::{
@@ -94,15 +94,16 @@ impl NewDefault {
                 let is_default = stack.tls.check_peer_addresses.is_none();
                 is_default
                     && skip_address_check_argument(stack).is_some()
-                    && !items(&etcd["args"]).any(skips_addresses)
+                    && !items(&etcd["args"]).any(is_skip_address_check_argument)
             }
             NewDefault::NodeDisk => {
-                stack.storage.is_on_node() && data_folder_limit(stack, &template["spec"]).is_some()
+                stack.storage.is_on_node() && data_volume_size_limit(stack, &template["spec"]).is_some()
             }
             NewDefault::LogSize => has_old_wal_defaults(stack, etcd),
             NewDefault::TinyValues => edition >= 1 && has_lower_memory_limit(stack, etcd),
             NewDefault::PeerNames => {
-                allowed_peers(stack, &Names::of(stack)).is_some() && !items(&etcd["args"]).any(limits_peers)
+                allowed_peers_argument(stack, &Names::of(stack)).is_some()
+                    && !items(&etcd["args"]).any(is_allowed_peers_argument)
             }
         }
     }
@@ -123,7 +124,7 @@ impl NewDefault {
                 stack.etcd.log_files = None;
             }
             NewDefault::TinyValues => {
-                let former = stack.limit_without_tiny_values(stack.etcd.quota);
+                let former = stack.legacy_default_memory_limit(stack.etcd.quota);
                 stack.resources.limits.extend(former.map(|limit| ("memory".to_owned(), limit)));
             }
             NewDefault::StartupProbe
@@ -138,7 +139,7 @@ impl NewDefault {
     fn undo_in_template(self, stack: &Stack, template: &mut Value) {
         let etcd = &mut template["spec"]["containers"][0];
         match self {
-            NewDefault::Memory => without_go_memory_limit(stack, etcd),
+            NewDefault::Memory => remove_go_memory_limit(stack, etcd),
             NewDefault::Protection if stack.pod.annotations.is_empty() => {
                 template["metadata"].as_object_mut().map(|metadata| metadata.shift_remove("annotations"));
             }
@@ -155,8 +156,8 @@ impl NewDefault {
                 let arguments = etcd["args"].as_array_mut().into_iter().flatten();
                 arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir());
             }
-            NewDefault::PeerAddresses => remove_matching(&mut etcd["args"], skips_addresses),
-            NewDefault::PeerNames => remove_matching(&mut etcd["args"], limits_peers),
+            NewDefault::PeerAddresses => remove_matching(&mut etcd["args"], is_skip_address_check_argument),
+            NewDefault::PeerNames => remove_matching(&mut etcd["args"], is_allowed_peers_argument),
             NewDefault::NodeDisk => {
                 let volumes = template["spec"]["volumes"].as_array_mut().into_iter().flatten();
                 let data = volumes.filter(|volume| volume["name"] == stack.inherited.claim);
@@ -186,7 +187,7 @@ pub fn with_defaults_of(wanted: Desired, template: &Value) -> Desired {
 }
 
 /// Removes `GOMEMLIMIT` from the etcd container, unless the stack file sets it explicitly.
-pub fn without_go_memory_limit(stack: &Stack, etcd: &mut Value) {
+pub fn remove_go_memory_limit(stack: &Stack, etcd: &mut Value) {
     if !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT) {
         remove_variable(etcd, GO_MEMORY_LIMIT);
     }
@@ -219,7 +220,7 @@ fn has_old_wal_defaults(stack: &Stack, etcd: &Value) -> bool {
 /// current default is higher.
 fn has_lower_memory_limit(stack: &Stack, etcd: &Value) -> bool {
     let limit = etcd["resources"]["limits"]["memory"].as_str().and_then(|text| text.parse::<Quantity>().ok());
-    let former = |quota| stack.limit_without_tiny_values(quota);
+    let former = |quota| stack.legacy_default_memory_limit(quota);
     limit.is_some()
         && limit == numeric_option(etcd, "quota-backend-bytes").and_then(former)
         && former(stack.etcd.quota).as_ref() < stack.resources.limits.get("memory")

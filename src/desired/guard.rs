@@ -17,20 +17,20 @@ pub(crate) use deployment::{PORT, SNAPSHOTS, pod_labels};
 pub(super) use deployment::{configure_long_running, long_running_pod};
 pub use mandate::approved;
 pub(crate) use role::{Rule, rules_to_repair};
-pub(crate) use view::{VIEW, how_to_grant, repairs_needing_cluster_view};
+pub(crate) use view::{VIEW, describe_grant_commands, repairs_needing_cluster_view};
 
 /// Returns the guard's objects in creation order, or nothing if the stack has no guard.
 pub(super) fn objects(desired: &Desired) -> Vec<Object> {
     let Desired { stack, names, .. } = desired;
     let Some(guard) = &stack.guard else { return Vec::new() };
     let name = names.guard(Kind::ServiceAccount).name;
-    let rules: Vec<_> = role::rules(desired, guard).iter().map(Rule::body).collect();
+    let rules: Vec<_> = role::rules(desired, guard).iter().map(Rule::to_json).collect();
     let binding = json!({
         "roleRef": { "apiGroup": Kind::RbacRole.group_version().0, "kind": "Role", "name": name },
         "subjects": [{ "kind": "ServiceAccount", "name": name, "namespace": names.namespace }],
     });
     let all = [
-        (Kind::ConfigMap, json!({ "data": mandate::data(stack, guard) })),
+        (Kind::ConfigMap, json!({ "data": mandate::config_map_data(stack, guard) })),
         (Kind::ServiceAccount, json!({})),
         (Kind::RbacRole, json!({ "rules": rules })),
         (Kind::RoleBinding, binding),

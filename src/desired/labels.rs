@@ -17,7 +17,7 @@ pub fn metadata(stack: &Stack, names: &Names, key: &ObjectKey) -> Value {
     labels.extend(names.inherited.labels.clone());
     labels.insert(super::MANAGED_BY.to_owned(), super::FIELD_MANAGER.to_owned());
     let mut metadata = json!({ "name": key.name });
-    set_if_any(&mut metadata, "namespace", &key.namespace);
+    set_unless_empty(&mut metadata, "namespace", &key.namespace);
     metadata["labels"] = json!(labels);
     metadata["annotations"] = json!(protected(stack.annotations.clone()));
     if !names.inherited.is_nothing() {
@@ -49,7 +49,7 @@ pub fn named(kind: Kind, key: ObjectKey, mut metadata: Value, spec: &Value) -> O
 }
 
 /// Sets a field unless the value is `None` or an empty collection, which the API server would drop.
-pub fn set_if_any(object: &mut Value, field: &str, value: impl Serialize) {
+pub fn set_unless_empty(object: &mut Value, field: &str, value: impl Serialize) {
     match json!(value) {
         Value::Null => {}
         Value::Array(items) if items.is_empty() => {}

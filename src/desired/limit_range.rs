@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use crate::value::{object::DISK, quantity::Quantity};
 
-/// Returns true if the API server rejected a pod for a reason that [`fit`] can fix.
-pub fn can_fit(refusal: &str) -> bool {
+/// Returns true if the API server rejected a pod for a reason that [`fit_to_limit_ranges`] can fix.
+pub fn is_fixable_rejection(refusal: &str) -> bool {
     refusal.contains("minimum ") && refusal.contains(" usage per ")
         || refusal.contains("maximum cpu usage per Container")
         || refusal.contains("limit to request ratio")
@@ -17,7 +17,7 @@ pub fn can_fit(refusal: &str) -> bool {
 
 /// Adjusts the containers in a pod's spec, and returns whether anything changed. `ranges` are the entries of the
 /// LimitRanges' `spec.limits`. To satisfy a rule for whole pods, we apply that rule to each container.
-pub fn fit(spec: &mut Value, ranges: &[Value]) -> bool {
+pub fn fit_to_limit_ranges(spec: &mut Value, ranges: &[Value]) -> bool {
     let before = spec.clone();
     for list in ["initContainers", "containers"] {
         for container in spec.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
@@ -42,14 +42,14 @@ fn fit_resource(container: &mut Value, resource: &str, ranges: &[Value]) {
         *limit = json!(maximum);
     }
     let minimum = rules("min").max();
-    raise(container, "limits", resource, minimum);
+    raise_to_minimum(container, "limits", resource, minimum);
     let limit = quantity(&container["resources"]["limits"][resource]).or_else(|| rules("default").max());
     let ratio = rules("maxLimitRequestRatio").min();
     let by_ratio = limit.zip(ratio).and_then(|(limit, ratio)| lowest_request(resource, limit, ratio));
-    raise(container, "requests", resource, minimum.max(by_ratio));
+    raise_to_minimum(container, "requests", resource, minimum.max(by_ratio));
 }
 
-fn raise(container: &mut Value, table: &str, resource: &str, lowest: Option<Quantity>) {
+fn raise_to_minimum(container: &mut Value, table: &str, resource: &str, lowest: Option<Quantity>) {
     if let Some(amount) = container.pointer_mut(&format!("/resources/{table}/{resource}"))
         && quantity(amount) < lowest
     {
@@ -86,7 +86,7 @@ mod tests {
     fn a_maximum_lowers_the_cpu_limit_but_not_the_memory_limit() {
         let mut spec =
             json!({ "containers": [{ "resources": { "limits": { "cpu": "250m", "memory": "128Mi" } } }] });
-        assert!(fit(&mut spec, &[json!({ "max": { "cpu": "200m", "memory": "64Mi" } })]));
+        assert!(fit_to_limit_ranges(&mut spec, &[json!({ "max": { "cpu": "200m", "memory": "64Mi" } })]));
         assert_eq!(spec["containers"][0]["resources"]["limits"], json!({ "cpu": "200m", "memory": "128Mi" }));
     }
 
@@ -101,7 +101,7 @@ mod tests {
             (ratio, ["334m", "64Mi", "128Mi"]),
         ] {
             let mut fitted = spec(usual);
-            assert_eq!(fit(&mut fitted, &[range]), expected != usual);
+            assert_eq!(fit_to_limit_ranges(&mut fitted, &[range]), expected != usual);
             assert_eq!(fitted, spec(expected));
         }
     }

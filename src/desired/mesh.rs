@@ -58,7 +58,7 @@ impl Mesh {
 
     /// Returns the mesh for which the labels of the pod or its namespace enable injection. That mesh is not
     /// necessarily installed.
-    pub fn asked_for(namespace: &Object, pod: &Object) -> Option<&'static Mesh> {
+    pub fn requested_by_labels(namespace: &Object, pod: &Object) -> Option<&'static Mesh> {
         MESHES.iter().find(|mesh| {
             let (name, disabled) = mesh.opt_out;
             let values = |object| mesh.opt_in.iter().filter_map(move |name| Object::label(object, name));
@@ -81,7 +81,7 @@ impl Mesh {
 }
 
 /// Disables sidecar injection for a pod, even if its namespace enables it.
-pub fn opt_out(labels: &mut StringMap, annotations: &mut StringMap) {
+pub fn disable_injection(labels: &mut StringMap, annotations: &mut StringMap) {
     for all in [&mut *labels, &mut *annotations] {
         all.retain(|name, value| !name.ends_with("/inject") || is_disabled(value));
     }

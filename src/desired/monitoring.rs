@@ -31,7 +31,11 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
     let all = [
         (*pod_monitor, names.monitoring(Kind::PodMonitor), monitor),
         (*pod_monitor && stack.guard.is_some(), names.guard(Kind::PodMonitor), guard_monitor),
-        (*pod_monitor && stack.continuous().is_some(), names.streamer(Kind::PodMonitor), streamer_monitor),
+        (
+            *pod_monitor && stack.change_log_retention_seconds().is_some(),
+            names.streamer(Kind::PodMonitor),
+            streamer_monitor,
+        ),
         (*rules, names.monitoring(Kind::PrometheusRule), groups),
     ];
     let wanted = all.into_iter().filter(|(wanted, ..)| *wanted);
@@ -187,7 +191,7 @@ fn volume_alert(stack: &Stack, names: &Names) -> Option<Value> {
 fn streamer_alert(stack: &Stack, names: &Names) -> Option<Value> {
     let selector = format!("namespace=\"{}\",stack=\"{}\"", names.namespace, names.stack);
     let stored = format!("(max(etcdctl_stack_changes_stored_timestamp_seconds{{{selector}}}) or vector(0))");
-    (stack.continuous().is_some() && !stack.hibernate).then(|| {
+    (stack.change_log_retention_seconds().is_some() && !stack.hibernate).then(|| {
         alert(
             stack,
             "EtcdContinuousBackupBehind",
@@ -226,7 +230,7 @@ fn alert(
         "labels": labels,
         "annotations": {
             "summary": format!("etcd cluster {namespace}/{name}: {summary}"),
-            "description": Names::by_default(name, namespace).in_commands("Run `etcdctl-stack status FILE` to see the cause and how to fix it"),
+            "description": Names::with_default_settings(name, namespace).replace_file_in_commands("Run `etcdctl-stack status FILE` to see the cause and how to fix it"),
             "runbook_url": format!("{}#{}", monitoring.runbook_url.as_deref().unwrap_or(RUNBOOK), alert.to_lowercase()),
         },
     })

@@ -11,7 +11,7 @@ use crate::{
         certificate::Side,
         member::{DataPlace, Member, same_address},
         object::{DATA_MOUNT, Kind, ObjectKey, Scope},
-        shell::with_stack,
+        shell::fill_stack_placeholder,
     },
 };
 
@@ -67,13 +67,13 @@ impl Names {
 
     /// The names of stack `orders` in namespace `etcd`.
     #[cfg(test)]
-    pub(crate) fn of_a_test() -> Self {
-        Names::by_default("orders", "etcd")
+    pub(crate) fn for_tests() -> Self {
+        Names::with_default_settings("orders", "etcd")
     }
 
     /// The names of a stack with default settings. The names of the journal, lock, guard and StatefulSet are
     /// correct for any settings.
-    pub(crate) fn by_default(stack: &str, namespace: &str) -> Self {
+    pub(crate) fn with_default_settings(stack: &str, namespace: &str) -> Self {
         let ports = Ports { client: 2379, peer: 2380, metrics: 2381 };
         let [stack, namespace, domain] = [stack, namespace, "cluster.local"].map(str::to_owned);
         Names {
@@ -118,10 +118,10 @@ impl Names {
 
     /// The absolute path of the data directory `folder` in a pod that mounts the member's volume.
     pub(crate) fn data_path(&self, member: &str, folder: &str) -> String {
-        format!("{DATA_MOUNT}/{}", self.on_volume(member, folder))
+        format!("{DATA_MOUNT}/{}", self.path_on_volume(member, folder))
     }
 
-    fn on_volume(&self, member: &str, folder: &str) -> String {
+    fn path_on_volume(&self, member: &str, folder: &str) -> String {
         self.own_folder.as_ref().map_or_else(|| folder.to_owned(), |own| format!("{own}/{member}/{folder}"))
     }
 
@@ -130,7 +130,7 @@ impl Names {
         let claim = (!self.data_in_pods).then(|| self.inherited.claim.clone());
         DataPlace {
             claim,
-            folder: self.on_volume("$(POD_NAME)", self.data_folder()),
+            folder: self.path_on_volume("$(POD_NAME)", self.data_folder()),
             log: self.inherited.wal_dir.clone(),
         }
     }
@@ -250,20 +250,20 @@ impl Names {
         // Adopted clusters need another name, because older Helm charts already have a Secret `NAME-server` that
         // running pods mount.
         let suffix = if self.inherited.is_nothing() { "-server" } else { "-server-tls" };
-        self.secret(self.existing.client.as_ref(), suffix)
+        self.certificate_secret_key(self.existing.client.as_ref(), suffix)
     }
 
     /// The peer certificate, which every member mounts.
     pub fn peer_secret(&self) -> ObjectKey {
-        self.secret(self.existing.peer.as_ref(), "-peer-tls")
+        self.certificate_secret_key(self.existing.peer.as_ref(), "-peer-tls")
     }
 
     /// The operator's client certificate, which this tool uses.
     pub fn operator_secret(&self) -> ObjectKey {
-        self.secret(self.existing.operator.as_ref(), "-operator")
+        self.certificate_secret_key(self.existing.operator.as_ref(), "-operator")
     }
 
-    fn secret(&self, provided: Option<&Provided>, suffix: &str) -> ObjectKey {
+    fn certificate_secret_key(&self, provided: Option<&Provided>, suffix: &str) -> ObjectKey {
         provided.map_or_else(
             || self.key(Kind::Secret, suffix),
             |provided| self.external_certificate_key(provided),
@@ -314,8 +314,8 @@ impl Names {
     }
 
     /// Rewrites the commands in `text` to use `-n NAMESPACE NAME` instead of `FILE`.
-    pub(crate) fn in_commands(&self, text: &str) -> String {
-        with_stack(text, &self.as_arguments())
+    pub(crate) fn replace_file_in_commands(&self, text: &str) -> String {
+        fill_stack_placeholder(text, &self.as_arguments())
     }
 
     /// The command-line arguments that select this stack without a stack file.
@@ -429,7 +429,7 @@ mod tests {
 
     #[test]
     fn only_a_name_that_is_too_long_for_a_cron_job_is_shortened() {
-        let with_length = |length| Names { stack: "a".repeat(length), ..Names::of_a_test() };
+        let with_length = |length| Names { stack: "a".repeat(length), ..Names::for_tests() };
         assert_eq!(with_length(41).defragment().name, format!("{}-defragment", "a".repeat(41)));
         assert_eq!(with_length(45).backup().name, format!("{}-backup", "a".repeat(45)));
         assert_eq!(with_length(42).defragment().name, format!("{}-7a5386-defragment", "a".repeat(34)));

@@ -24,13 +24,13 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
         let guard = json!({ "podSelector": { "matchLabels": guard::pod_labels(names) } });
         clients.extend(stack.guard.is_some().then_some(guard));
         let streamer = json!({ "podSelector": { "matchLabels": streamer::pod_labels(names) } });
-        clients.extend(stack.continuous().map(|_| streamer));
+        clients.extend(stack.change_log_retention_seconds().map(|_| streamer));
         clients
     });
     let rules = [
-        rule(ports.peer, Some(&vec![members])),
-        rule(ports.client, clients.as_ref()),
-        rule(ports.metrics, network.metrics.as_ref()),
+        ingress_rule(ports.peer, Some(&vec![members])),
+        ingress_rule(ports.client, clients.as_ref()),
+        ingress_rule(ports.metrics, network.metrics.as_ref()),
     ];
     let spec = json!({
         "podSelector": { "matchLabels": names.selector() },
@@ -42,7 +42,7 @@ pub fn policy(stack: &Stack, names: &Names, network: &Network) -> Object {
 
 /// Builds the ingress rule for a port. An empty `from` list means "deny all" in the stack file but "allow all" in
 /// Kubernetes, so in that case this returns `None`.
-fn rule(port: u16, from: Option<&Vec<Value>>) -> Option<Value> {
+fn ingress_rule(port: u16, from: Option<&Vec<Value>>) -> Option<Value> {
     let ports = json!([{ "protocol": "TCP", "port": port }]);
     match from {
         None => Some(json!({ "ports": ports })),

@@ -7,13 +7,13 @@ use serde_json::{Value, json};
 
 use super::{
     Names,
-    labels::{self, set_if_any},
+    labels::{self, set_unless_empty},
 };
 use crate::{stack::Stack, value::object::Object};
 
 /// Builds the headless Service. It includes pods that are not Ready, because joining members and learners are never
 /// Ready.
-pub fn peer(stack: &Stack, names: &Names) -> Object {
+pub fn build_peer_service(stack: &Stack, names: &Names) -> Object {
     let ports = stack.ports;
     let spec = json!({
         "type": "ClusterIP",
@@ -29,15 +29,15 @@ pub fn peer(stack: &Stack, names: &Names) -> Object {
 pub fn client(stack: &Stack, names: &Names) -> Object {
     let service = &stack.service;
     let mut client_port = port(names, "client", stack.ports.client);
-    set_if_any(&mut client_port, "nodePort", service.node_port);
+    set_unless_empty(&mut client_port, "nodePort", service.node_port);
     let mut spec = json!({
         "type": service.kind,
         "selector": names.selector(),
         "ports": [client_port],
     });
-    set_if_any(&mut spec, "loadBalancerClass", &service.load_balancer_class);
-    set_if_any(&mut spec, "loadBalancerSourceRanges", &service.source_ranges);
-    set_if_any(&mut spec, "ipFamilyPolicy", &service.ip_family_policy);
+    set_unless_empty(&mut spec, "loadBalancerClass", &service.load_balancer_class);
+    set_unless_empty(&mut spec, "loadBalancerSourceRanges", &service.source_ranges);
+    set_unless_empty(&mut spec, "ipFamilyPolicy", &service.ip_family_policy);
     let mut object = labels::object(stack, names, names.client_service(), json!({ "spec": spec }));
     if !service.annotations.is_empty() {
         let mut annotations = stack.annotations.clone();

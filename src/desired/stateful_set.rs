@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::{
     Names,
-    labels::{self, set_if_any},
+    labels::{self, set_unless_empty},
     protected,
 };
 use crate::{
@@ -30,7 +30,8 @@ mod listening;
 
 pub use arguments::SERVER_TLS;
 pub(super) use arguments::{
-    ALLOWED_PEERS, allowed_peers, limits_peers, skip_address_check_argument, skips_addresses,
+    ALLOWED_PEERS, allowed_peers_argument, is_allowed_peers_argument, is_skip_address_check_argument,
+    skip_address_check_argument,
 };
 pub use container::{
     GO_MEMORY_LIMIT, data_security_context, go_memory_limit, image, restricted_security_context,
@@ -125,15 +126,15 @@ fn pod_spec(stack: &Stack, names: &Names) -> Value {
 /// Gives a pod spec the members' node selector, tolerations, priority class, ServiceAccount and pull Secrets.
 pub fn apply_member_settings(spec: &mut Value, stack: &Stack) {
     let placement = &stack.placement;
-    set_if_any(spec, "nodeSelector", &placement.node_selector);
-    set_if_any(spec, "tolerations", &placement.tolerations);
-    set_if_any(spec, "priorityClassName", &placement.priority_class);
-    set_if_any(spec, "serviceAccountName", &stack.pod.service_account);
+    set_unless_empty(spec, "nodeSelector", &placement.node_selector);
+    set_unless_empty(spec, "tolerations", &placement.tolerations);
+    set_unless_empty(spec, "priorityClassName", &placement.priority_class);
+    set_unless_empty(spec, "serviceAccountName", &stack.pod.service_account);
     // The API server copies `serviceAccountName` to the deprecated `serviceAccount` field. We must own both fields.
     // Otherwise removing the name would leave `serviceAccount` set, and the server would copy the name back
     // (`Convert_v1_PodSpec_To_core_PodSpec`).
-    set_if_any(spec, "serviceAccount", &stack.pod.service_account);
-    set_if_any(spec, "imagePullSecrets", pull_secrets(stack));
+    set_unless_empty(spec, "serviceAccount", &stack.pod.service_account);
+    set_unless_empty(spec, "imagePullSecrets", pull_secrets(stack));
 }
 
 /// The `imagePullSecrets` of a pod.
@@ -182,7 +183,7 @@ fn empty_dir_volume(stack: &Stack, names: &Names) -> Option<Value> {
 }
 
 /// Returns the `sizeLimit` of a pod's data volume, if that volume is an `emptyDir` on the node's disk.
-pub fn data_folder_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
+pub fn data_volume_size_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
     let folder = &items(&spec["volumes"]).find(|volume| volume["name"] == stack.inherited.claim)?["emptyDir"];
     if folder["medium"] == "Memory" { None } else { folder["sizeLimit"].as_str()?.parse().ok() }
 }
@@ -217,7 +218,7 @@ pub fn certificate_volume(name: &str, secret: &str, provided: Option<&Provided>)
 
 fn set_placement(spec: &mut Value, stack: &Stack, names: &Names) {
     let placement = &stack.placement;
-    let affinity = placement.affinity.clone().or_else(|| one_per_node(placement.nodes, names));
+    let affinity = placement.affinity.clone().or_else(|| host_anti_affinity(placement.nodes, names));
     if let Some(affinity) = affinity {
         spec["affinity"] = affinity;
     }
@@ -225,10 +226,10 @@ fn set_placement(spec: &mut Value, stack: &Stack, names: &Names) {
         .into_iter()
         .chain(placement.topology_spread.clone())
         .collect();
-    set_if_any(spec, "topologySpreadConstraints", &spread);
+    set_unless_empty(spec, "topologySpreadConstraints", &spread);
 }
 
-fn one_per_node(spread: Spread, names: &Names) -> Option<Value> {
+fn host_anti_affinity(spread: Spread, names: &Names) -> Option<Value> {
     let term = same_node_term(names.selector());
     let rule = match spread {
         Spread::Required => json!({ "requiredDuringSchedulingIgnoredDuringExecution": [term] }),
@@ -262,7 +263,7 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
         "resources": { "requests": { "storage": storage.size } },
         "volumeMode": "Filesystem",
     });
-    set_if_any(&mut spec, "storageClassName", &storage.class);
+    set_unless_empty(&mut spec, "storageClassName", &storage.class);
     // We set `kind` explicitly, because `volumeClaimTemplates` is an atomic list, and any difference from the
     // stored value counts as a change.
     let mut claim = json!({
@@ -279,6 +280,6 @@ fn claim_template(stack: &Stack, names: &Names) -> Value {
     let mut metadata = storage.metadata.clone();
     metadata.annotations = protected(metadata.annotations);
     metadata.annotations.retain(|name, _| storage.metadata.annotations.contains_key(name));
-    metadata.put_on(&mut claim);
+    metadata.apply_to_pvc(&mut claim);
     claim
 }

@@ -29,13 +29,13 @@ pub fn pod_labels(names: &Names) -> BTreeMap<String, String> {
 
 /// Builds the streamer's Deployment. Returns `None` unless `backup.continuous` is set.
 pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
-    let backup = stack.continuous().and(stack.backup.as_ref())?;
+    let backup = stack.change_log_retention_seconds().and(stack.backup.as_ref())?;
     let pods = backup.pods()?;
     // The streamer discovers members through the headless Service, so scaling does not change its arguments.
     let mut arguments = backup::connection_arguments(stack, names, &[schedule::endpoint(stack, names, 0)]);
     arguments.push(format!("--service={}.{}.svc", names.peer_service().name, names.namespace));
     arguments.push(format!("--bucket={}", backup.bucket));
-    arguments.extend(tool::encoding(backup));
+    arguments.extend(tool::encoding_arguments(backup));
     let mut container = tool::container(stack, &pods, "stream", arguments);
     append(&mut container["volumeMounts"], [schedule::operator_mount(stack)]);
     // The streamer must be able to hold several copies of a 64 MiB revision in memory.
@@ -51,7 +51,7 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     spec["automountServiceAccountToken"] = json!(false);
     spec["terminationGracePeriodSeconds"] = json!(10);
     disk::request(spec, disk::needed(spec, stack.etcd.quota + SEGMENT_BUFFER_BYTES));
-    disk::reserve_nothing(spec);
+    disk::clear_disk_request(spec);
     // Normally the old pod runs until the new one has caught up. With encryption, we stop the old pod right away.
     // Otherwise, if the new pod failed to start, the old one could keep storing plaintext or using a withdrawn key.
     let unavailable = u8::from(!backup.encrypt_to.is_empty());

@@ -202,7 +202,7 @@ fn wal_options_are_derived_from_the_quota_and_request_size() {
         ("[etcd]\nquota = \"460Mi\"\nextra_env.ETCD_MAX_WALS = \"9\"\n", "snapshot-count=153"),
     ] {
         let desired = desired(&stack(rest));
-        let arguments = desired.arguments().filter_map(|argument| argument.as_str()?.strip_prefix("--"));
+        let arguments = desired.etcd_arguments().filter_map(|argument| argument.as_str()?.strip_prefix("--"));
         let wal_options = arguments
             .filter(|argument| argument.starts_with("snapshot-count") || argument.starts_with("max-wals"));
         assert_eq!(wal_options.collect::<Vec<_>>().join(" "), options, "{rest}");

@@ -21,9 +21,9 @@ use crate::{
     },
     plan::{
         Action, Intent, Plan,
-        after_restore::{clients_to_restart, only_sets_users},
+        after_restore::{client_restart_warning, only_sets_users},
         backup_test,
-        way_back::chosen_after,
+        way_back::steps_until_restored_data_is_served,
     },
     report::{Allowances, Event, Outcome, Report, reasons, unfinished},
 };
@@ -129,8 +129,9 @@ where
         let guard_timeout = lock_timeout.max(step_timeout);
         let pause = Duration::from_secs(1);
         let wait = LockWait { cluster, clock, names, who, guard_timeout, user_timeout: lock_timeout, pause };
-        let world = wait.until(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
-        let folder_from = FolderFrom::setting(self.snapshots.as_deref());
+        let world =
+            wait.retry_while_locked(lock, waits_for).await?.with_stack(&approved.desired, step_timeout);
+        let folder_from = FolderFrom::from_library_setting(self.snapshots.as_deref());
         Ok(Locked { folder_from, strict_snapshot: false, runner: self, world })
     }
 
@@ -164,12 +165,12 @@ where
         let Replanned::Approved(planned) = self.plan_again(approved).await? else {
             return Err(Refused::Changed);
         };
-        Ok(self.carry_out(approved, &planned, &self.runner.options.approved, stop, events).await)
+        Ok(self.execute_and_verify(approved, &planned, &self.runner.options.approved, stop, events).await)
     }
 
     /// Applies `planned`, which was computed under the lock, and records the run with `digest`. `first` is
     /// the plan that the lock was acquired for.
-    pub(crate) async fn carry_out(
+    pub(crate) async fn execute_and_verify(
         &self,
         first: &Planned,
         planned: &Planned,
@@ -193,7 +194,14 @@ where
         let mut report = self.finish_and_verify(planned, report, &options, stop, events).await;
         self.test_backup_if_due(planned, &report, stop, events).await;
         let total_steps = self.steps_before() + plan.steps.len();
-        Box::pin(old_source::check(&self.world, planned, total_steps, &mut report, events)).await;
+        Box::pin(old_source::check_source_stays_stopped(
+            &self.world,
+            planned,
+            total_steps,
+            &mut report,
+            events,
+        ))
+        .await;
         self.warn_of_stray_snapshots(events).await;
         self.warn_to_restart_clients(planned, &report, events);
         report
@@ -294,7 +302,7 @@ where
 
     /// Warns about snapshots that were meant for the bucket but only exist on this machine.
     async fn warn_of_stray_snapshots(&self, events: &mut dyn FnMut(Event)) {
-        if let Some(text) = self.world.stray_snapshots().await {
+        if let Some(text) = self.world.describe_failed_uploads().await {
             events(Event::Warning { code: "apply::snapshot_not_in_bucket".to_owned(), text });
         }
     }
@@ -302,9 +310,9 @@ where
     /// Once members serve the restored data, warns that clients must restart. Warns even if a later step failed.
     fn warn_to_restart_clients(&self, planned: &Planned, report: &Report, events: &mut dyn FnMut(Event)) {
         let Planned { plan, desired, observed } = planned;
-        let is_served = chosen_after(plan, &desired.names)
+        let is_served = steps_until_restored_data_is_served(plan, &desired.names)
             .is_some_and(|steps| self.steps_before() + steps <= report.done);
-        if let Some(text) = clients_to_restart(desired, observed, &plan.intended)
+        if let Some(text) = client_restart_warning(desired, observed, &plan.intended)
             && is_served
         {
             events(Event::Warning { code: "apply::restart_clients".to_owned(), text });
@@ -343,7 +351,7 @@ where
         {
             return Ok(Replanned::Changed(planned));
         }
-        if let Some(mismatch) = compare::broken_prediction(approved, &planned) {
+        if let Some(mismatch) = compare::describe_misprediction(approved, &planned) {
             return Err(Refused::Prediction(mismatch));
         }
         if !self.runner.permissions.missing(&planned.plan).is_empty() {

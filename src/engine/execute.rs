@@ -26,7 +26,10 @@ use std::{
 
 use crate::{
     desired::Names,
-    plan::{Action, Plan, Precondition, Step, stops::stops, way_back::chosen_after},
+    plan::{
+        Action, Plan, Precondition, Step, stops::stops_of_first_step,
+        way_back::steps_until_restored_data_is_served,
+    },
     report::{Event, Outcome, Report, describe},
     world::{observed::Journal, rules::stopping},
 };
@@ -121,7 +124,7 @@ impl Stop {
         self.0.fetch_add(1, Ordering::SeqCst) + 1
     }
 
-    fn after_the_step(&self) -> bool {
+    fn is_stop_requested(&self) -> bool {
         self.0.load(Ordering::SeqCst) > 0
     }
 
@@ -230,7 +233,7 @@ pub(crate) async fn execute_after<W: World>(
         Err(Halt::BrokenOff) => run.aborted_outcome(steps_before + done + 1, plan.steps.get(done)),
         Err(Halt::LockLost(reason)) => Outcome::LockLost(reason),
         Err(Halt::Stopped { reason, mut details }) => {
-            details.extend(run.killed_for_memory(began).await);
+            details.extend(run.describe_oom_kills(began).await);
             Outcome::Stopped { number: steps_before + done + 1, title, reason, details }
         }
     };
@@ -239,7 +242,7 @@ pub(crate) async fn execute_after<W: World>(
 
 /// Performs a single action without preconditions, waits or events, and without recording a run. Returns true on
 /// success. A guard uses this to seal the bootstrap list after a repair has stopped early.
-pub(crate) async fn act_alone<W: World>(
+pub(crate) async fn perform_single_action<W: World>(
     action: &Action,
     names: &Names,
     world: &W,
@@ -250,7 +253,7 @@ pub(crate) async fn act_alone<W: World>(
     let mut run = Run::new(world, names, options, &stop, &mut ignore_events);
     let Ok(journal) = world.journal().await else { return false };
     run.journal = journal;
-    run.act(action).await.is_ok()
+    run.perform_action(action).await.is_ok()
 }
 
 impl<'a, W: World> Run<'a, W> {
@@ -286,12 +289,12 @@ impl<'a, W: World> Run<'a, W> {
     /// that the caller knows how far a failed run got.
     async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         let steps_before = self.number;
-        self.begin(plan).await?;
-        if chosen_after(plan, self.names) == Some(0) {
+        self.record_run_start(plan).await?;
+        if steps_until_restored_data_is_served(plan, self.names) == Some(0) {
             self.record_choice().await?;
         }
         for (index, step) in plan.steps.iter().enumerate() {
-            if self.stop.after_the_step() {
+            if self.stop.is_stop_requested() {
                 return Err(Halt::Interrupted);
             }
             let began = self.world.now();
@@ -304,8 +307,8 @@ impl<'a, W: World> Run<'a, W> {
                 of: steps_before + plan.steps.len(),
                 title: step.title.clone(),
             });
-            self.step(step, &stops(self.names, &plan.steps[index..])).await?;
-            if chosen_after(plan, self.names) == Some(index + 1) {
+            self.execute_step(step, &stops_of_first_step(self.names, &plan.steps[index..])).await?;
+            if steps_until_restored_data_is_served(plan, self.names) == Some(index + 1) {
                 self.record_choice().await?;
             }
             *done = index + 1;
@@ -317,7 +320,7 @@ impl<'a, W: World> Run<'a, W> {
                 milliseconds: u64::try_from(milliseconds).unwrap_or(0),
             });
         }
-        self.finish(plan.complete, !plan.restarts().is_empty()).await
+        self.record_run_end(plan.complete, !plan.restarts().is_empty()).await
     }
 
     /// Executes one step: checks its preconditions, performs its actions, waits for their results, and records it.
@@ -325,8 +328,8 @@ impl<'a, W: World> Run<'a, W> {
     ///
     /// If the step restarts several members, the checks run just before each restart instead, and the restarts may be
     /// reordered. See `several_restarts`.
-    async fn step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
-        let restarts_several = several_restarts::are_in(step);
+    async fn execute_step(&mut self, step: &Step, stops: &[stopping::Stop]) -> Result<(), Halt> {
+        let restarts_several = several_restarts::has_reorderable_restarts(step);
         if !restarts_several {
             self.wait_for_preconditions(&step.before, stops).await?;
         }
@@ -336,13 +339,15 @@ impl<'a, W: World> Run<'a, W> {
             let index = if restarts_several { self.next_restart(step, &mut awaited).await? } else { planned };
             let action = &step.actions[index];
             // A member that was down when the step began may be serving again.
-            if restarts_several && self.may_stop(stops.get(index..=index).unwrap_or_default()).await? {
-                self.precondition(&step.before[index]).await?;
+            if restarts_several
+                && self.wait_until_safe_to_stop(stops.get(index..=index).unwrap_or_default()).await?
+            {
+                self.require_precondition(&step.before[index]).await?;
             }
             self.fail_if_aborted()?;
             self.world.hold_lock().await?;
-            self.announce(action).await?;
-            self.act(action).await?;
+            self.record_pending_creation(action).await?;
+            self.perform_action(action).await?;
             self.acted.push(index);
         }
         self.record_created_objects(step).await?;
@@ -351,8 +356,8 @@ impl<'a, W: World> Run<'a, W> {
                 self.wait(wait).await?;
             }
         }
-        self.record_return(step).await?;
-        self.step_done().await
+        self.record_serving_after_step(step).await?;
+        self.record_step_done().await
     }
 
     /// Waits until the step's preconditions hold and its members are safe to stop.
@@ -362,20 +367,20 @@ impl<'a, W: World> Run<'a, W> {
         stops: &[stopping::Stop],
     ) -> Result<(), Halt> {
         for precondition in before {
-            self.precondition(precondition).await?;
+            self.require_precondition(precondition).await?;
         }
         // The cluster may change while we wait here, in which case the preconditions need checking again.
-        let has_waited = self.may_stop(stops).await?;
+        let has_waited = self.wait_until_safe_to_stop(stops).await?;
         if has_waited {
             for precondition in before {
-                self.precondition(precondition).await?;
+                self.require_precondition(precondition).await?;
             }
         }
         Ok(())
     }
 
     /// Reports what the step waits for, unless the text is unchanged since the last report.
-    fn say(&mut self, text: String) {
+    fn report_waiting_for(&mut self, text: String) {
         if text != self.said {
             self.said.clone_from(&text);
             (self.events)(Event::StepProgress { number: self.number, waiting_for: text });

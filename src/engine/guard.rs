@@ -87,15 +87,15 @@ pub(crate) async fn run(
 ) {
     let names = {
         let status = status.get();
-        Names::by_default(&status.stack, &status.namespace)
+        Names::with_default_settings(&status.stack, &status.namespace)
     };
     let bucket = BucketTest::default();
     let mut guard = Guard {
         handle,
-        reader: handle.reader().beside_pods(),
+        reader: handle.reader().with_direct_pod_access(),
         writer: handle.writer(),
         names,
-        who: identity::of_user(GUARD_USER, handle.now()),
+        who: identity::with_user_name(GUARD_USER, handle.now()),
         status,
         log,
         shutdown,
@@ -116,9 +116,9 @@ impl Guard<'_> {
     async fn run_rounds(&mut self) {
         let mut pace = Pace::default();
         let mut shutdown = self.shutdown.clone();
-        let mut tested = self.bucket.results();
+        let mut tested = self.bucket.subscribe_to_results();
         while !*shutdown.borrow() {
-            let next = Box::pin(self.round()).await;
+            let next = Box::pin(self.run_round()).await;
             let (min_delay, max_delay) = pace.after(next, self.handle.now());
             let changed = async {
                 sleep(min_delay).await;
@@ -141,8 +141,8 @@ impl Guard<'_> {
         loop {
             sleep(POLL_INTERVAL).await;
             let Some(before) = self.status.get().members().cloned() else { continue };
-            let Some(members) = self.pulse.if_steady(&before).await else { return };
-            self.status.get().confirm(members, self.handle.now());
+            let Some(members) = self.pulse.poll_if_unchanged(&before).await else { return };
+            self.status.get().refresh_members(members, self.handle.now());
         }
     }
 }

@@ -21,7 +21,7 @@ use super::{
     apply::{Locked, Refused, Runner},
     execute::{Options, Stop},
     identity,
-    observe::{Planned, with_snapshots_in},
+    observe::{Planned, observe_with_local_snapshots},
     stack_file::StackFile,
 };
 use crate::{
@@ -105,8 +105,8 @@ impl Handle {
     ///
     /// Fails if [`Cluster::connect`] does.
     pub async fn connect(options: &Connect, clock: Clock) -> Result<Self, Error> {
-        let cluster = Cluster::connect(options).await?.correcting(&clock);
-        Ok(Handle { cluster, who: identity::of_this_run(clock.now()), clock, snapshots: None })
+        let cluster = Cluster::connect(options).await?.with_clock(&clock);
+        Ok(Handle { cluster, who: identity::for_current_process(clock.now()), clock, snapshots: None })
     }
 
     /// Makes plans consider the snapshots in this local directory, as well as those in the stack's bucket.
@@ -119,7 +119,7 @@ impl Handle {
     /// share. The cache is never refreshed, so do not apply plans with this handle.
     #[must_use]
     pub fn sharing(self, answers: &Answers) -> Self {
-        Handle { cluster: self.cluster.sharing(answers), ..self }
+        Handle { cluster: self.cluster.with_response_cache(answers), ..self }
     }
 
     /// Returns the current time. Once the API server has responded, the time is corrected to match the server's
@@ -135,7 +135,7 @@ impl Handle {
 
     /// Returns the uncorrected local clock.
     pub(crate) fn machine_clock(&self) -> fn() -> Timestamp {
-        self.clock.machine()
+        self.clock.local_clock()
     }
 
     /// Returns a reader.
@@ -149,7 +149,7 @@ impl Handle {
     }
 
     /// Fails if the stack is for another context.
-    pub(crate) fn is_for(&self, stack: &Stack) -> Result<(), Error> {
+    pub(crate) fn require_matching_context(&self, stack: &Stack) -> Result<(), Error> {
         let context = self.cluster.context();
         match &stack.context {
             Some(wanted) if wanted != context && context != "in-cluster" => Err(Error::Context(format!(
@@ -165,12 +165,18 @@ impl Handle {
     ///
     /// Fails if the stack is for another context, or the API server cannot be queried at all.
     pub async fn plan(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
-        self.is_for(&file.checked.stack)?;
+        self.require_matching_context(&file.checked.stack)?;
         let folder = self.snapshots.as_deref();
         let stack = &file.checked.stack;
-        let mut planned =
-            Box::pin(with_snapshots_in(folder, &self.reader(), stack, intent, self.clock.machine())).await?;
-        file.complete(&mut planned, intent);
+        let mut planned = Box::pin(observe_with_local_snapshots(
+            folder,
+            &self.reader(),
+            stack,
+            intent,
+            self.clock.local_clock(),
+        ))
+        .await?;
+        file.add_locations_and_warnings(&mut planned, intent);
         planned.plan.warnings.extend(self.clock.is_wrong());
         Ok(planned)
     }
@@ -195,12 +201,13 @@ impl Handle {
         if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
             planned = self.plan(file, &intent).await?;
         }
-        let resumed = approval.and_then(|approval| approval.resumed(&planned.observed.live, &intent));
+        let resumed =
+            approval.and_then(|approval| approval.intent_to_resume(&planned.observed.live, &intent));
         if let Some(resumed) = resumed.filter(|resumed| *resumed != intent) {
             intent = resumed;
             planned = self.plan(file, &intent).await?;
         }
-        intent.pin(&planned.plan.intended);
+        intent.pin_key_revision(&planned.plan.intended);
         Ok(Proposal { planned, file, intent, approval })
     }
 
@@ -218,9 +225,11 @@ impl Handle {
     ) -> Result<Report, Refused> {
         let Planned { plan, desired, observed } = ready.planned();
         let folder = settings.snapshots.as_deref();
-        let route =
-            Route::of(&desired.stack, Saver::Run(FolderFrom::setting(folder), Risk::of(plan, |_| true)));
-        if let Some(reason) = route.refusal(plan, folder) {
+        let route = Route::of(
+            &desired.stack,
+            Saver::Run(FolderFrom::from_library_setting(folder), Risk::of(plan, |_| true)),
+        );
+        if let Some(reason) = route.block_if_folder_unwritable(plan, folder) {
             let plan = Plan { blocked: vec![reason], ..plan.clone() };
             return Err(Refused::Blocked(Box::new(Planned {
                 plan,
@@ -258,7 +267,7 @@ impl Handle {
             },
             lock_timeout: settings.lock_timeout,
             snapshots: settings.snapshots.clone(),
-            clock: self.clock.machine(),
+            clock: self.clock.local_clock(),
             is_dead: identity::is_dead,
         };
         runner.begin(planned, waits_for).await
@@ -274,7 +283,7 @@ impl<'a> Proposal<'a> {
         }
         let digest = match self.approval {
             Some(approval) => {
-                approval.covers(plan, &observed.live, &self.intent).map_err(NotReady::NotApproved)?
+                approval.require_covers(plan, &observed.live, &self.intent).map_err(NotReady::NotApproved)?
             }
             None => plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default(),
         };
@@ -322,7 +331,7 @@ impl<'a> Ready<'a> {
     }
 
     /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
-    pub(crate) fn instead(&self, planned: Planned) -> Proposal<'a> {
+    pub(crate) fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
         Proposal { planned, file: self.proposal.file, intent: self.proposal.intent.clone(), approval: None }
     }
 }

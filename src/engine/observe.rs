@@ -30,7 +30,7 @@ use crate::{
 
 pub(crate) use beside::{Pulse, observe_for_guard};
 use survey::Survey;
-pub(crate) use their_cluster::refused_adoption;
+pub(crate) use their_cluster::blocked_adoption_plan;
 pub use their_cluster::stack_file_of;
 
 /// A plan, with the desired and observed state behind it.
@@ -65,7 +65,7 @@ impl Planned {
     }
 
     /// Returns the desired state with this release's new defaults, if the plan restarts every member anyway.
-    fn renewed(&self, stack: &Stack, intent: &Intent) -> Option<Desired> {
+    fn desired_with_new_defaults(&self, stack: &Stack, intent: &Intent) -> Option<Desired> {
         if self.desired.waiting.is_empty() {
             return None;
         }
@@ -86,11 +86,11 @@ pub async fn observe(
     intent: &Intent,
     clock: fn() -> Timestamp,
 ) -> Result<Planned, kubernetes::Error> {
-    with_snapshots_in(None, reader, stack, intent, clock).await
+    observe_with_local_snapshots(None, reader, stack, intent, clock).await
 }
 
 /// Like `observe`, but also considers the snapshots in a local directory.
-pub(crate) async fn with_snapshots_in(
+pub(crate) async fn observe_with_local_snapshots(
     folder: Option<&Path>,
     reader: &Reader,
     stack: &Stack,
@@ -100,7 +100,7 @@ pub(crate) async fn with_snapshots_in(
     let mut survey = Survey::new(reader, intent);
     survey.folder = folder;
     let mut kept = read_and_plan(&mut survey, reader, stack, clock).await?;
-    let Some(desired) = kept.renewed(stack, intent) else { return Ok(kept) };
+    let Some(desired) = kept.desired_with_new_defaults(stack, intent) else { return Ok(kept) };
     // The members' responses are still valid, but the reads that depend on the desired objects must be
     // repeated.
     let mut observed = Observed { proposals: Default::default(), ..kept.observed.clone() };
@@ -108,7 +108,7 @@ pub(crate) async fn with_snapshots_in(
     let mut again = &reads::for_changes(&observed.live) - &survey.done;
     again.extend([Read::Setbacks, Read::RecoveringPod]);
     survey.read(again, &desired, &mut observed).await?;
-    let plan = survey.plan(&desired, &mut observed, reader.corrected(clock())).await?;
+    let plan = survey.plan(&desired, &mut observed, reader.to_server_time(clock())).await?;
     let renewed = Planned { plan, desired, observed };
     Ok(if new_defaults::choose(&mut kept.plan, &renewed.plan) { renewed } else { kept })
 }
@@ -134,10 +134,10 @@ async fn read_and_plan(
     clock: fn() -> Timestamp,
 ) -> Result<Planned, kubernetes::Error> {
     survey.clock = clock;
-    reader.expect_forwards(if stack.hibernate { 0 } else { stack.members.into() });
+    reader.preconnect_for_forwards(if stack.hibernate { 0 } else { stack.members.into() });
     let (desired, mut observed) =
         survey.begin(&desired(stack), reads::PLAN, reads_for_possible_changes).await?;
-    let plan = Box::pin(survey.plan(&desired, &mut observed, reader.corrected(clock()))).await?;
+    let plan = Box::pin(survey.plan(&desired, &mut observed, reader.to_server_time(clock()))).await?;
     Ok(Planned { plan, desired, observed })
 }
 
@@ -164,7 +164,7 @@ pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), ku
         .read(reads::for_status(desired, observed), desired, observed)
         .await?;
     if let Members::Read(reading) = &mut observed.members {
-        vitals::add_recent(reader, &desired.names, reading).await;
+        vitals::add_recent_log_findings(reader, &desired.names, reading).await;
     }
     Ok(())
 }
@@ -209,7 +209,7 @@ pub fn from_recording(
         Planned { plan, desired, observed }
     };
     let mut kept = planned(settle(&desired(stack), &observed.live));
-    match kept.renewed(stack, intent).map(planned) {
+    match kept.desired_with_new_defaults(stack, intent).map(planned) {
         Some(renewed) if new_defaults::choose(&mut kept.plan, &renewed.plan) => renewed,
         _ => kept,
     }

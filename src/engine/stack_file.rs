@@ -8,12 +8,12 @@ use super::observe::{Planned, from_recording};
 use crate::{
     clients::input,
     desired::Names,
-    plan::{Against, Fact, Intent, Plan, beside_adopted, renamed},
+    plan::{Against, Fact, Intent, Plan, adopted_neighbour_warning, renamed},
     report::helm,
     stack::{Checked, Extended, Findings, is_shared, parse_extended},
     value::{
         limit,
-        shell::{quoted, with_stack},
+        shell::{fill_stack_placeholder, quoted},
     },
     world::observed::Observed,
 };
@@ -38,18 +38,18 @@ impl StackFile {
     ///
     /// Fails if any of the files is invalid or cannot be read.
     pub fn of(file: &str, text: &str) -> Result<Self, Findings> {
-        let Extended { text, checked, .. } = extended(file, text)?;
+        let Extended { text, checked, .. } = parse_with_shared_files(file, text)?;
         Ok(StackFile { file: file.to_owned(), text, checked })
     }
 
     /// Tries to load an arbitrary file. Returns `None` if it is not a valid stack file.
-    pub(crate) fn peek(path: &Path) -> Option<Self> {
+    pub(crate) fn try_load(path: &Path) -> Option<Self> {
         StackFile::of(&path.display().to_string(), &input::peek(path, limit::STACK_FILE)?).ok()
     }
 
     /// Returns true if the stack came from the output of `helm template`, so commands cannot refer to it by
     /// path.
-    pub(crate) fn is_rendered(&self) -> bool {
+    pub(crate) fn is_from_helm_template(&self) -> bool {
         self.file.starts_with(crate::stack::helm::RENDERED)
     }
 
@@ -73,12 +73,12 @@ impl StackFile {
 
     /// Adds this file's source locations to the plan. Also adds the warnings that depend on this file or on other
     /// stack files in its directory.
-    pub(super) fn complete(&self, planned: &mut Planned, intent: &Intent) {
+    pub(super) fn add_locations_and_warnings(&self, planned: &mut Planned, intent: &Intent) {
         let Planned { plan, desired, observed } = planned;
         self.add_locations(plan);
         if plan.is_applicable() && intent.end.is_none() {
             if plan.intended.restore.is_none()
-                && let Some(warning) = beside_adopted(desired, &observed.live)
+                && let Some(warning) = adopted_neighbour_warning(desired, &observed.live)
             {
                 plan.warnings.insert(0, warning);
             }
@@ -90,9 +90,9 @@ impl StackFile {
 
     /// Returns the names of the stacks in this namespace that have a file in the same directory.
     fn sibling_stacks(&self) -> BTreeSet<String> {
-        let files = fs::read_dir(folder_of(Path::new(&self.file))).into_iter().flatten().flatten();
+        let files = fs::read_dir(parent_directory(Path::new(&self.file))).into_iter().flatten().flatten();
         let files = files.map(|file| file.path()).filter(|path| is_stack_file(path));
-        let stacks = files.filter_map(|path| Some(StackFile::peek(&path)?.checked.stack));
+        let stacks = files.filter_map(|path| Some(StackFile::try_load(&path)?.checked.stack));
         stacks
             .filter(|stack| stack.namespace == self.checked.stack.namespace)
             .map(|stack| stack.name)
@@ -101,7 +101,7 @@ impl StackFile {
 
     /// Inserts this file's path into the commands in `text`.
     fn with_file_in_commands(&self, text: &str) -> String {
-        with_stack(text, &quoted(&self.file))
+        fill_stack_placeholder(text, &quoted(&self.file))
     }
 
     /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested
@@ -117,7 +117,7 @@ impl StackFile {
 }
 
 /// Reads the shared files that a stack file extends, and validates the merged result.
-pub(crate) fn extended(file: &str, text: &str) -> Result<Extended, Findings> {
+pub(crate) fn parse_with_shared_files(file: &str, text: &str) -> Result<Extended, Findings> {
     parse_extended(file, text, |path| shared::read(Path::new(file), path))
 }
 
@@ -140,6 +140,6 @@ pub(crate) fn is_shared_file(path: &Path) -> bool {
 }
 
 /// Returns the file's directory, or `.` for a bare file name.
-pub(crate) fn folder_of(file: &Path) -> &Path {
+pub(crate) fn parent_directory(file: &Path) -> &Path {
     file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }

@@ -128,7 +128,7 @@ impl Saved {
         if sha256(&value) != hash {
             return Err(Unreadable::Damaged("it has changed since it was saved".to_owned()));
         }
-        earlier::translate(&mut value);
+        earlier::upgrade_format(&mut value);
         let saved: Saved = serde_json::from_value(value).map_err(|error| {
             if Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
                 Unreadable::Newer(version)
@@ -161,6 +161,6 @@ impl Made {
     ///
     /// A saved plan can be applied only once. An interrupted run does not count, because it can be resumed.
     pub fn used<'a>(&self, journal: &'a Journal) -> Option<(&'a str, Timestamp)> {
-        crate::plan::carried_out(&self.plan.digest.as_ref()?.0, self.last_run, journal)
+        crate::plan::find_completed_run(&self.plan.digest.as_ref()?.0, self.last_run, journal)
     }
 }

@@ -13,7 +13,9 @@ use super::{
     data::snapshot::Snapshot,
     model::{given::Given, removal::Removal},
     objects::{
-        between_moves::{in_folder, settled, with_cluster_id, with_token},
+        between_moves::{
+            with_cluster_id, with_data_directory, with_live_cluster_token, with_live_membership,
+        },
         immutable,
         recreate::Recreated,
     },
@@ -99,19 +101,27 @@ impl<'a> Inputs<'a> {
 
 pub fn apply(inputs: &Inputs<'_>, object: &Object, fill: Vec<Fill>) -> Action {
     let key = &object.key;
-    let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
-    Action::Apply { object: object.clone(), expects: expects(inputs, key), fill, take }
+    let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
+    Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), fill, take }
 }
 
 /// Issues a certificate.
 pub fn issue(inputs: &Inputs<'_>, secret: &SecretRequest, reason: IssueReason, writes: Writes) -> Action {
     let SecretRequest { object, request, authority, copy_of } = secret.clone();
     let authority = authority.or(copy_of);
-    let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
-    Action::Issue { expects: expects(inputs, &object.key), object, request, authority, writes, reason, take }
+    let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
+    Action::Issue {
+        expects: expected_identity(inputs, &object.key),
+        object,
+        request,
+        authority,
+        writes,
+        reason,
+        take,
+    }
 }
 
-pub fn expects(inputs: &Inputs<'_>, key: &ObjectKey) -> Expects {
+pub fn expected_identity(inputs: &Inputs<'_>, key: &ObjectKey) -> Expects {
     match inputs.live.object(key).and_then(Object::uid) {
         Some(uid) => Expects::Uid(uid.to_owned()),
         None => Expects::Absent,
@@ -119,13 +129,13 @@ pub fn expects(inputs: &Inputs<'_>, key: &ObjectKey) -> Expects {
 }
 
 /// Returns the body to apply outside membership steps. The fields that those steps control keep their live values.
-pub fn as_between_moves(inputs: &Inputs<'_>, object: &Object) -> Object {
-    settled(inputs.desired, inputs.live, object)
+pub fn with_live_membership_fields(inputs: &Inputs<'_>, object: &Object) -> Object {
+    with_live_membership(inputs.desired, inputs.live, object)
 }
 
 /// Applies the StatefulSet of a bootstrapped cluster with the given replica count. See `stateful_set` for how
 /// immutable fields are handled.
-pub fn sized(inputs: &Inputs<'_>, is_recreation_pending: bool, replicas: usize) -> Action {
+pub fn apply_with_replicas(inputs: &Inputs<'_>, is_recreation_pending: bool, replicas: usize) -> Action {
     let body = with_cluster_id(
         with_replicas(&stateful_set(inputs, is_recreation_pending), replicas),
         inputs.cluster_id,
@@ -140,7 +150,7 @@ pub fn stateful_set(inputs: &Inputs<'_>, is_recreation_pending: bool) -> Object 
     let wanted = &inputs.desired.stateful_set;
     let is_new = inputs.recreated.contains_key(&wanted.key) && !is_recreation_pending;
     let live = if is_new { None } else { inputs.live.object(&wanted.key) };
-    live.map_or_else(|| wanted.clone(), |live| immutable::with_kept(wanted, live))
+    live.map_or_else(|| wanted.clone(), |live| immutable::with_live_immutable_fields(wanted, live))
 }
 
 /// Applies the bootstrap ConfigMap with the given `Window`, which says which members may start without data.
@@ -152,12 +162,15 @@ pub fn window(inputs: &Inputs<'_>, window: &Window) -> Action {
     let Desired { stack, names, .. } = inputs.desired;
     let joins_first_member = inputs.starts_empty && *window != Window::Founding;
     let token_fill = if joins_first_member { Fill::LiveToken } else { Fill::NewToken };
-    let window = with_token(desired::window(stack, names, window), inputs.live.object(&names.bootstrap()));
+    let window = with_live_cluster_token(
+        desired::window(stack, names, window),
+        inputs.live.object(&names.bootstrap()),
+    );
     let mut fill = if desired::token(&window).is_some() { Vec::new() } else { vec![token_fill] };
     if inputs.folder.is_none() {
         fill.push(Fill::DataFolder);
     }
-    apply(inputs, &in_folder(window, names, inputs.folder.as_deref()), fill)
+    apply(inputs, &with_data_directory(window, names, inputs.folder.as_deref()), fill)
 }
 
 pub fn record_member(inputs: &Inputs<'_>, ordinal: usize) -> Action {

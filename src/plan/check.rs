@@ -11,9 +11,9 @@ use super::{
         membership::Moves,
         procedures::{Listed, Moved},
     },
-    model::{admission_help, blocked::NOBODY_ASKED, facts::namespace_goes, given::Given},
+    model::{admission_help, blocked::NOBODY_ASKED, facts::is_namespace_terminating, given::Given},
     objects::{
-        dry_runs::{next_claim, next_pod},
+        dry_runs::{next_pod, next_pvc},
         recreate::Recreated,
     },
 };
@@ -32,7 +32,7 @@ pub mod placement;
 pub mod quota;
 mod room;
 
-pub use permissions::permissions;
+pub use permissions::check_permissions;
 
 const NO_DEFAULT_CLASS: &str =
     "the cluster has no default StorageClass, and the stack file does not specify a class";
@@ -54,7 +54,7 @@ fn unchecked(name: &str, detail: impl Into<String>) -> Checked {
 
 /// Runs the checks, and returns their results and the reasons that block the plan. If a growing stack lacks nodes or
 /// volumes, we only warn, because an autoscaler may add more.
-pub fn checks(
+pub fn run_preflight_checks(
     given: Given<'_>,
     members: &Moves,
     recreated: &BTreeMap<ObjectKey, Recreated>,
@@ -66,14 +66,14 @@ pub fn checks(
     let creating = observed.live.objects.get(&stateful_set).is_some_and(Lookup::is_absent);
     let growing =
         creating || moves.iter().any(|moved| moved.after.members.len() > moved.before.members.len());
-    let mut results = vec![permissions(&observed.live.rights)];
+    let mut results = vec![check_permissions(&observed.live.rights)];
     if desired.claim.is_some() && (growing || recreated.contains_key(&stateful_set)) {
         results.push(check_storage_class(given));
     }
     results.extend(check_placement(given, members, growing, warnings));
-    if !namespace_goes(desired, &observed.live) {
+    if !is_namespace_terminating(desired, &observed.live) {
         let pod = next_pod(desired, &observed.live);
-        let claim = next_claim(desired, &observed.live);
+        let claim = next_pvc(desired, &observed.live);
         let adds_members = creating || claim.is_some();
         let dry_runs = Check::DRY_RUNS.into_iter().zip([pod, claim]);
         results
@@ -83,7 +83,7 @@ pub fn checks(
     }
     let (mut checks, failed): (Vec<Check>, Vec<Option<Blocked>>) = results.into_iter().unzip();
     let mut blocked: Vec<Blocked> = failed.into_iter().flatten().collect();
-    if let Some((check, exceeded)) = quota::quotas(given, moves) {
+    if let Some((check, exceeded)) = quota::check_quotas(given, moves) {
         blocked.retain(|blocker| exceeded.is_empty() || !admission_help::is_quota_exceeded(&blocker.reason));
         checks.push(check);
         blocked.extend(exceeded);
@@ -118,11 +118,16 @@ fn check_placement(
         results.push((check, None));
     }
     if !restarted.is_empty() {
-        results.extend(room::no_node_accepts(given, warnings));
+        results.extend(room::check_any_node_accepts_pods(given, warnings));
     }
-    results.extend(restarted.into_iter().filter_map(|ordinal| room::volume_out_of_place(given, ordinal)));
+    results.extend(restarted.into_iter().filter_map(|ordinal| room::check_stranded_volume(given, ordinal)));
     for ordinal in replaced {
-        results.push(room::for_replacement(given, ordinal, replicas_at_join(moves, ordinal), warnings));
+        results.push(room::check_node_for_replacement(
+            given,
+            ordinal,
+            replicas_at_join(moves, ordinal),
+            warnings,
+        ));
     }
     results
 }
@@ -223,7 +228,7 @@ fn check_volume_count(given: Given<'_>) -> Option<Check> {
     };
     let claims = observed.live.claims.found().map_or(0, Vec::len);
     let new = usize::from(desired.stack.members).saturating_sub(claims);
-    let free = placement::free_volumes(desired, volumes);
+    let free = placement::count_free_volumes(desired, volumes);
     let suitable = count(free, "suitable free volume");
     if free < new {
         let detail = format!("too few volumes: {suitable} for {}", count(new, "new member"));
@@ -255,7 +260,7 @@ fn check_dry_run(name: &str, key: &ObjectKey, observed: &Observed, adds_members:
         Some(Proposal::Rejected { message, .. })
             if adds_members || !admission_help::is_quota_exceeded(message) =>
         {
-            let blocked = admission_help::refused(key, message);
+            let blocked = admission_help::blocked_by_rejection(key, message);
             (Check::new(name, Outcome::Fail, format!("{kind} refused")), Some(blocked))
         }
         Some(Proposal::Accepted { .. } | Proposal::Rejected { .. }) => {

@@ -9,21 +9,21 @@ use super::{
     compare::template::Template,
     model::{
         defaults::Defaults,
-        facts::{self, namespace_goes},
+        facts::{self, is_namespace_terminating},
         given::Given,
         object_owner::others,
         removal::Removal,
         source::{self, Sides},
     },
     objects::{
-        between_moves::settled,
-        dry_runs::{next_claim, next_pod},
+        between_moves::with_live_membership,
+        dry_runs::{next_pod, next_pvc},
         immutable::{self, Unchangeable},
         recreate::{self, Recreated},
     },
     ownership::{
         adopt, adopt_cluster, field_owner,
-        prune::{LeftOver, delete, left_over},
+        prune::{LeftOver, delete, find_leftover_objects},
     },
     trust::{
         certificates::{self, Judge, Verdict},
@@ -51,8 +51,8 @@ pub mod template;
 mod user;
 mod version;
 
-pub use existing::open_peer_port;
-pub use memory::lower_memory_limit;
+pub use existing::open_peer_port_warning;
+pub use memory::memory_limit_advice;
 
 /// The result of comparing every object.
 #[derive(Default)]
@@ -85,7 +85,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     let Given { desired, observed, .. } = given;
     let mut result = Comparison::default();
     result.compare_namespace(given);
-    if namespace_goes(desired, &observed.live) {
+    if is_namespace_terminating(desired, &observed.live) {
         // A terminating namespace would reject every object, so report the problem only once.
         return result;
     }
@@ -94,7 +94,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
     }
     // A bad certificate only makes a member unreachable if the member has already loaded it. New pods start after the
     // certificates are issued, and members that await adoption do not use our certificates.
-    let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
+    let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &given.intended.adopt);
     let runs = observed.members != Members::NotRunning && theirs.is_none();
     result.cut_off = runs
         && result.issues.iter().any(|(key, reason)| {
@@ -119,7 +119,7 @@ pub fn compare(given: Given<'_>) -> Comparison {
 }
 
 /// Compares only the objects in `keys`.
-pub fn only(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
+pub fn compare_selected(given: Given<'_>, keys: &[ObjectKey]) -> Comparison {
     let mut result = Comparison::default();
     for object in given.desired.objects().into_iter().filter(|object| keys.contains(&object.key)) {
         result.compare_object(given, object);
@@ -156,7 +156,7 @@ fn lacks_member_hostname(Given { desired, observed, roster, .. }: Given<'_>, key
     let side = Side::BOTH.into_iter().find(|side| names.mounted(*side) == *key);
     side.zip(facts::certificate_in(&observed.live, key)).is_some_and(|(side, certificate)| {
         let mut with_pods = roster.members().filter(|member| member.pod.is_some());
-        with_pods.any(|member| !certificate.is_for(&names.host_for(side, member.ordinal)))
+        with_pods.any(|member| !certificate.covers_host(&names.host_for(side, member.ordinal)))
     })
 }
 
@@ -169,7 +169,7 @@ pub fn unread(observed: &Observed) -> impl Iterator<Item = Unread> {
 }
 
 /// Returns the error from querying the members, if they were expected to respond.
-pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread> {
+pub fn member_query_failure(observed: &Observed, should_answer: bool) -> Option<Unread> {
     match &observed.members {
         Members::Failed(reason) if should_answer => Some(Unread::members(reason)),
         Members::Failed(_) | Members::NotRunning | Members::Read(_) => None,
@@ -179,7 +179,7 @@ pub fn silent_members(observed: &Observed, should_answer: bool) -> Option<Unread
 /// Returns an error for each dry run of the next pod or PVC that could not be performed.
 fn failed_dry_runs(given: Given<'_>) -> impl Iterator<Item = Unread> {
     let Given { desired, observed, .. } = given;
-    let next = next_pod(desired, &observed.live).into_iter().chain(next_claim(desired, &observed.live));
+    let next = next_pod(desired, &observed.live).into_iter().chain(next_pvc(desired, &observed.live));
     next.map(|object| object.key).filter_map(|key| match observed.proposals.get(&key)? {
         Proposal::Failed(reason) => Some(Unread::check(format!("`{key}`"), reason)),
         _ => None,
@@ -191,7 +191,7 @@ impl Comparison {
         let Given { desired, observed, .. } = given;
         let key = &desired.namespace.key;
         match observed.live.objects.get(key) {
-            Some(Lookup::Found(_)) if namespace_goes(desired, &observed.live) => self.block(
+            Some(Lookup::Found(_)) if is_namespace_terminating(desired, &observed.live) => self.block(
                 Code::NamespaceTerminating,
                 format!("`{key}` is being deleted"),
                 "wait until it is gone, then plan again; or choose another namespace",
@@ -242,24 +242,25 @@ impl Comparison {
     ) {
         let Given { desired, observed, .. } = given;
         let secret = desired.secrets.iter().find(|secret| secret.object.key == object.key);
-        let mut unchangeable = found.map(|found| immutable::unchangeable(object, found)).unwrap_or_default();
-        if let Some(blocked) = immutable::refused(&object.key, &unchangeable) {
+        let mut unchangeable =
+            found.map(|found| immutable::immutable_differences(object, found)).unwrap_or_default();
+        if let Some(blocked) = immutable::block_refused_change(&object.key, &unchangeable) {
             return self.blocked.push(blocked);
         }
-        let issue = match secret.map(|secret| self.judge_certificate(given, secret, found, &unchangeable)) {
+        let issue = match secret.map(|secret| self.check_certificate(given, secret, found, &unchangeable)) {
             None | Some(Verdict::Good) => None,
             Some(Verdict::Issue(reason)) => Some(reason),
             Some(Verdict::Stop(blocked)) => return self.blocked.push(blocked),
         };
         if issue.is_some() {
-            unchangeable.extend(found.and_then(immutable::frozen));
+            unchangeable.extend(found.and_then(immutable::immutable_secret_change));
         }
         let refused = match found {
             Some(found) if !unchangeable.is_empty() => {
-                recreate::refused(desired, &observed.live, found, &unchangeable)
+                recreate::recreation_blockers(desired, &observed.live, found, &unchangeable)
             }
             // Field ownership only matters if the Secret is kept. Recreating it removes other field managers.
-            Some(found) if issue.is_some() => field_owner::foreign_certificates(given, object, found),
+            Some(found) if issue.is_some() => field_owner::certificate_key_conflicts(given, object, found),
             _ => Vec::new(),
         };
         if !refused.is_empty() {
@@ -269,7 +270,7 @@ impl Comparison {
         let defaults = Defaults::of(observed.live.kubernetes.as_deref());
         let mut change = match found {
             None if confidence == Confidence::Verified => {
-                let sent = settled(desired, &observed.live, object);
+                let sent = with_live_membership(desired, &observed.live, object);
                 Change { wanted: object.body.clone(), ..creation_change(&sent, confidence, &after, defaults) }
             }
             None => creation_change(object, confidence, &after, defaults),
@@ -283,7 +284,7 @@ impl Comparison {
         let removals = given.removals.iter().filter(|removal| removal.key == object.key);
         change.fields.extend(removals.map(Removal::change));
         if let (Some(secret), Some(reason)) = (secret, &issue) {
-            change.notes = vec![certificates::note(secret, reason)];
+            change.notes = vec![certificates::describe_issuance(secret, reason)];
         }
         if let Some(found) = adopted {
             change.verb = Verb::Adopt;
@@ -307,7 +308,7 @@ impl Comparison {
         after: Value,
     ) {
         match found {
-            Some(found) if immutable::is_replaced(&given.desired.stateful_set, found) => {
+            Some(found) if immutable::is_recreated_on_adoption(&given.desired.stateful_set, found) => {
                 self.template = Template::Changes
             }
             Some(found) => self.template = Template::after(change, found, after, given.removals),
@@ -320,7 +321,7 @@ impl Comparison {
         }
     }
 
-    fn judge_certificate(
+    fn check_certificate(
         &mut self,
         given: Given<'_>,
         secret: &SecretRequest,
@@ -331,12 +332,13 @@ impl Comparison {
         // Once the first member has started during bootstrap, it depends on the CAs that it loaded.
         let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
         // Members that await adoption do not use our CAs.
-        let theirs = adopt_cluster::theirs(desired, &observed.live, &given.intended.adopt);
-        let is_ca_in_use =
-            given.has_run() && theirs.is_none() && !adopt_cluster::was_deleted_early(desired, &observed.live)
-                || founding.is_some_and(|founding| founding.claim_uid.is_some());
+        let theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &given.intended.adopt);
+        let is_ca_in_use = given.has_had_running_cluster()
+            && theirs.is_none()
+            && !adopt_cluster::was_deleted_early(desired, &observed.live)
+            || founding.is_some_and(|founding| founding.claim_uid.is_some());
         let is_ca_in_use = is_ca_in_use && !lost_authority::may_reissue_from_new_ca(given, secret);
-        let frozen = found.and_then(immutable::frozen);
+        let frozen = found.and_then(immutable::immutable_secret_change);
         let judge = Judge {
             desired,
             live: &observed.live,
@@ -376,7 +378,7 @@ impl Comparison {
 
     /// Plans the deletion of objects that earlier runs created but that are no longer in the stack file.
     fn prune_leftovers(&mut self, given: Given<'_>) {
-        for LeftOver { object, goes } in left_over(given.desired, &given.observed.live) {
+        for LeftOver { object, goes } in find_leftover_objects(given.desired, &given.observed.live) {
             match goes {
                 Ok(uid) => {
                     self.pruned.push((object.key.clone(), uid));
@@ -410,7 +412,7 @@ impl Comparison {
         let is_gone = live.object(&names.stateful_set()).is_none();
         let moves = |url: &&str| is_gone && names.ordinal_of(url).is_none();
         let wanted = given.desired.stack.ports.peer;
-        if let Some(port) = given.other_peer_port() {
+        if let Some(port) = given.mismatched_peer_port() {
             self.block(
                 Code::NotSupportedYet,
                 format!(
@@ -419,7 +421,7 @@ impl Comparison {
                 ),
                 &format!("set `ports.peer` to {port}"),
             );
-        } else if let Some(url) = given.recorded_urls().find(moves) {
+        } else if let Some(url) = given.recorded_peer_urls().find(moves) {
             self.block(
                 Code::Immutable,
                 format!(
@@ -447,8 +449,9 @@ impl Comparison {
             );
             return;
         }
-        let live = observed.live.object(&desired.names.bootstrap()).and_then(crate::desired::log_path_in);
-        let wanted = crate::desired::log_path(&desired.names, &wanted);
+        let live =
+            observed.live.object(&desired.names.bootstrap()).and_then(crate::desired::wal_path_in_config_map);
+        let wanted = crate::desired::wal_path_for(&desired.names, &wanted);
         if let Some(live) = live.filter(|live| bootstrapped && *live != wanted) {
             self.block(
                 Code::OtherDataFolder,

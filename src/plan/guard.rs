@@ -119,19 +119,19 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
         }
     }
     let needs = proofs::needs(context, waits);
-    let concerns = proofs::concerns(context);
+    let concerns = proofs::find_concerns(context);
     let mut begun = journal.unfinished().map(|run| run.intended.repairs.clone()).unwrap_or_default();
     waits.forget_cleared_faults(context, &needs, &concerns);
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
-    decision.notices.extend(needs.iter().map(|need| Notice::needed(context, need)));
+    decision.notices.extend(needs.iter().map(|need| Notice::for_need(context, need)));
     decision
         .notices
-        .extend(journal.guard.breakers.iter().map(|(repair, open)| Notice::breaker(*repair, open)));
+        .extend(journal.guard.breakers.iter().map(|(repair, open)| Notice::for_open_breaker(*repair, open)));
     for concern in &concerns {
-        let is_due = decision.is_due(waits.until(&concern.key, concern.wait, now), now);
+        let is_due = decision.is_due(waits.wait_deadline(&concern.key, concern.wait, now), now);
         if is_due {
-            decision.notices.insert(Notice::unproven(concern));
+            decision.notices.insert(Notice::for_concern(concern));
         }
     }
     let due = decision.due_needs(context, waits, &needs, &mut begun);
@@ -163,7 +163,7 @@ impl Decision {
     /// Otherwise, updates the decision with either a task to open the breaker, or a notice and a time to retry. An
     /// open breaker needs no update, because `decide` already reports it.
     fn is_within_limits(&mut self, context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> bool {
-        match limits::limited(context, repair, needs) {
+        match limits::find_blocking_limit(context, repair, needs) {
             None => return true,
             Some(Limited::BreakerOpen) => {}
             Some(Limited::Exceeded(reason)) => self.task = Some(Task::OpenBreaker(repair, reason)),
@@ -190,7 +190,8 @@ impl Decision {
         for repair in Repair::ALL.iter().copied() {
             let needs: Vec<&Need> = all_needs.iter().filter(|need| need.repair == repair).collect();
             let resumes = repair.ignores_obstacles_once_begun() && begun.contains_key(&repair);
-            let wait_ends = needs.iter().map(|need| waits.until(&need.key(), need.wait, context.now)).max();
+            let wait_ends =
+                needs.iter().map(|need| waits.wait_deadline(&need.key(), need.wait, context.now)).max();
             let Some(wait_ends) = wait_ends else { continue };
             if !context.lists_repair(repair) {
                 continue;
@@ -202,7 +203,7 @@ impl Decision {
             } else if has_waited && self.is_within_limits(context, repair, &needs) {
                 due.extend(needs);
             } else {
-                begun.retain(|unfinished, _| !repair.is_part_of(*unfinished));
+                begun.retain(|unfinished, _| !repair.is_side_effect_of(*unfinished));
             }
         }
         due
@@ -222,13 +223,13 @@ impl Decision {
         mut begun: Proofs,
     ) {
         let (renewals, others): (Vec<&Need>, Vec<&Need>) =
-            due.iter().partition(|need| need.repair.goes_first());
+            due.iter().partition(|need| need.repair.must_run_first());
         if !renewals.is_empty() {
             self.task = self.plan_repair(context, waits, &renewals, Proofs::new());
         }
         // An unfinished renewal is only resumed alone, when no other repair is unfinished or due.
         if begun.len() > 1 || !others.is_empty() {
-            begun.retain(|unfinished, _| !unfinished.goes_first());
+            begun.retain(|unfinished, _| !unfinished.must_run_first());
         }
         begun.retain(|repair, _| self.is_within_limits(context, *repair, &[]));
         if self.task.is_none() && !begun.is_empty() {
@@ -262,14 +263,14 @@ impl Decision {
         // fresh proof. We do this after vetting, to avoid repeatedly recreating the pod of a member that cannot be
         // replaced anyway.
         if let Some((need, (ordinal, id))) = needs.iter().find_map(|need| Some((*need, need.stale_proof?))) {
-            waits.retry(id, need.pod.as_deref()?, now);
+            waits.record_retry(id, need.pod.as_deref()?, now);
             let need = need
                 .clone()
-                .recreating(ordinal, "the waiting period has ended, so the pod is recreated to check whether the volume still fails");
+                .with_pod_recreation_only(ordinal, "the waiting period has ended, so the pod is recreated to check whether the volume still fails");
             return self.plan_repair(context, waits, &[&need], begun);
         }
         plan.guard.counted.retain(|counted| now.duration_since(counted.at) < DAY);
-        plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counted(context, need)));
+        plan.guard.counted.extend(needs.iter().filter_map(|need| limits::counter_entry_for(context, need)));
         Some(Task::Repair(scope.repairs, Box::new(plan)))
     }
 }

@@ -63,9 +63,15 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     // that the journal recorded.
     let claims =
         &restored::claims(desired, &observed.live) & &adopt::requested(desired, &observed.live, intent);
-    let accepted = restored::accepted(desired, observed, &claims);
-    let mut plan = plan_for_intent(desired, &addresses::corrected(desired, &accepted), intent, &claims, now);
-    emptied_nodes::add_risk(&mut plan, desired, &observed.live, intent);
+    let accepted = restored::forget_members_with_adopted_pvcs(desired, observed, &claims);
+    let mut plan = plan_for_intent(
+        desired,
+        &addresses::with_corrected_peer_urls(desired, &accepted),
+        intent,
+        &claims,
+        now,
+    );
+    emptied_nodes::add_autoscaler_risk(&mut plan, desired, &observed.live, intent);
     served::check(&mut plan, desired, observed, intent);
     giving_up::add_warnings(&mut plan, desired, observed, intent);
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
@@ -76,7 +82,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     let roster = Roster::of(&desired.names, observed);
     super::stops::check(&mut plan, desired, observed, &roster, now);
     mixups::check(&mut plan, &roster);
-    if applications::are_due(&plan, intent) {
+    if applications::should_check(&plan, intent) {
         plan.warnings.extend(applications::notes(desired, &observed.live));
     }
     plan
@@ -93,26 +99,26 @@ fn plan_for_intent(
     now: Timestamp,
 ) -> Plan {
     let live = &observed.live;
-    let mut blocked = name_taken::occupied(desired, observed, intent);
+    let mut blocked = name_taken::name_conflict_blockers(desired, observed, intent);
     // Always allow `release` here: it touches no data, and it lets the user discard an incorrect journal.
     if intent.end != Some(Ending::Release) {
-        blocked.extend(data_place::moved(desired, live));
+        blocked.extend(data_place::check_location_unchanged(desired, live));
     }
     blocked.extend(Misdirected::find(desired, observed).map(Misdirected::into_blocked));
     blocked.extend(giving_up::blocking_reason(desired, observed, intent));
     if !blocked.is_empty() {
-        return end_of_stack::blocked(desired, observed, intent, blocked, now);
+        return end_of_stack::plan_blocked_by(desired, observed, intent, blocked, now);
     }
-    if let Some(plan) = end_of_stack::ending(desired, observed, intent, now) {
+    if let Some(plan) = end_of_stack::plan_destroy_or_release(desired, observed, intent, now) {
         return plan;
     }
-    if let Some(instead) = move_in::instead(desired, observed, intent) {
-        let mut plan = end_of_stack::blocked(desired, observed, intent, Vec::new(), now);
+    if let Some(instead) = move_in::planning_override(desired, observed, intent) {
+        let mut plan = end_of_stack::plan_blocked_by(desired, observed, intent, Vec::new(), now);
         match instead {
             Ok(step) => plan.steps.push(step),
             Err(reason) => plan.blocked.push(reason),
         }
-        return plan.sealed(desired, observed);
+        return plan.with_basis_and_digest(desired, observed);
     }
     match starting_over::requested_recovery(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => return starting_over::plan(desired, observed, intent, source, now),
@@ -141,8 +147,8 @@ fn plan_for_intent(
     }
     // An interrupted run's snapshot only covers that run's remaining steps. A plan with additional steps needs a new
     // snapshot.
-    if let Some(run) = snapshot::saved_by(live, intent, now)
-        && !restore::saves_again(desired, live)
+    if let Some(run) = snapshot::run_with_reusable_snapshot(live, intent, now)
+        && !restore::needs_new_snapshot(desired, live)
     {
         let rest = plan_with(Snapshot::Saved);
         if resumes(&run.actions, &action_hashes(&rest.steps)) {

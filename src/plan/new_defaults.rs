@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Code, Cost, Intent, Plan, compare::open_peer_port, data::restore,
+    Action, Blocked, Code, Cost, Intent, Plan, compare::open_peer_port_warning, data::restore,
     model::facts::replicas, objects::settle::settle_with_new_defaults,
 };
 use crate::{
@@ -66,7 +66,7 @@ pub fn waiting(desired: &Desired) -> Option<String> {
 ///
 /// Members with PVCs keep their data when they run out of disk or memory. Members that store their data in their pods
 /// lose it. Raising a limit requires new pods, and new pods can only copy the data while there is a quorum.
-pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
+pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<String> {
     let stack = &desired.stack;
     let size = stack.storage.size;
     let restart = format!("{}, which replaces one member at a time", Command::restart());
@@ -74,7 +74,7 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
         NewDefault::NodeDisk => {
             Some(format!("the kubelet evicts all members once their write-ahead logs outgrow {size}"))
         }
-        NewDefault::LogSize if stack.storage.is_in_memory() && stack.log_can_fill_the_disk() => {
+        NewDefault::LogSize if stack.storage.is_in_memory() && stack.can_wal_fill_disk() => {
             Some(format!("all members stop once their write-ahead logs have filled {size}"))
         }
         NewDefault::Memory | NewDefault::TinyValues
@@ -92,7 +92,7 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
             causes.join(", and ")
         )
     });
-    let disk_limit_warning = stack.evicting_disk_limit().map(|limit| {
+    let disk_limit_warning = stack.too_low_disk_limit().map(|limit| {
         format!(
             "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: remove \
              `resources.limits.{DISK}`, and run {restart}"
@@ -103,8 +103,10 @@ pub(crate) fn dangers(desired: &Desired) -> Vec<String> {
 
 /// Returns true if the warning depends only on the pod template, so that further reads cannot change it.
 pub(crate) fn is_template_warning(desired: &Desired, warning: &str) -> bool {
-    let mut template_warnings =
-        waiting(desired).into_iter().chain(dangers(desired)).chain(open_peer_port(desired));
+    let mut template_warnings = waiting(desired)
+        .into_iter()
+        .chain(data_loss_warnings(desired))
+        .chain(open_peer_port_warning(desired));
     template_warnings.any(|candidate| candidate == warning)
 }
 

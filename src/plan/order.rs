@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 
 use super::{
     Action, Expects, IssueReason, Precondition, Step,
-    actions::{Inputs, apply, as_between_moves, issue, no_new_foreign_fields},
+    actions::{Inputs, apply, issue, no_new_foreign_fields, with_live_membership_fields},
     members::{
         budget::Schedule,
         peer_urls::PeerUrls,
@@ -67,7 +67,8 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(protect::claims(inputs));
     steps.extend(adopting_cluster::adopt_cluster(inputs));
     // During a `--move-in`, Secrets that applications already use must not change until the source cluster has stopped.
-    let deferred_secrets = match applications::after_the_stop(moves.iter().map(|moved| &moved.step)) {
+    let deferred_secrets = match applications::index_after_source_stops(moves.iter().map(|moved| &moved.step))
+    {
         Some(_) => applications::secrets_in_use(inputs.desired, inputs.live),
         None => Vec::new(),
     };
@@ -82,9 +83,9 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(objects_step(inputs, &budget, is_immediate));
     steps.extend(upgrade.second.clone());
     // Only the peer Service is recreated here. The client Service is handled with the membership steps.
-    steps.extend(recreating::service(inputs, &inputs.desired.peer_service));
+    steps.extend(recreating::recreate_service_step(inputs, &inputs.desired.peer_service));
     steps.extend(membership_steps(inputs, &access.gives, &budget, moves));
-    if let Some(at) = applications::after_the_stop(&steps) {
+    if let Some(at) = applications::index_after_source_stops(&steps) {
         let written = certificates_step(inputs, is_deferred).into_iter().chain(objects_step(
             inputs,
             &budget,
@@ -98,7 +99,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     add_streamer(inputs, &mut steps);
     steps.extend(dating::after(inputs, &steps));
     steps.extend(pruning::prune(inputs));
-    upgrade.prepare(&mut steps, &inputs.desired.names.stateful_set());
+    upgrade.add_preparation(&mut steps, &inputs.desired.names.stateful_set());
     update_expected_objects(&mut steps);
     steps
 }
@@ -180,7 +181,7 @@ fn certificates_step(inputs: &Inputs<'_>, is_selected: impl Fn(&ObjectKey) -> bo
 fn choose_secret_write(inputs: &Inputs<'_>, secret: &SecretRequest, reason: &IssueReason) -> Writes {
     let key = &secret.object.key;
     let is_new = inputs.live.object(key).is_none() || inputs.recreated.contains_key(key);
-    let next = secret.authority.as_ref().and_then(|authority| rotation::next(inputs.live, authority));
+    let next = secret.authority.as_ref().and_then(|authority| rotation::incoming_ca(inputs.live, authority));
     match reason {
         IssueReason::Rotation(_) if secret.authority.is_none() => Writes::Next,
         IssueReason::Missing if secret.authority.is_none() => Writes::First,
@@ -220,8 +221,8 @@ fn objects_step(
     let is_applied_later = |key: &ObjectKey| {
         let made_by_moves = [names.stateful_set(), names.bootstrap()].contains(key)
             || *key == names.client_service() && is_client_service_deferred(inputs);
-        adopting::waits(inputs, key)
-            || dating::dated_rule(inputs).is_some_and(|rule| rule.key == *key)
+        adopting::must_wait_for_bootstrap(inputs, key)
+            || dating::certificate_expiry_rule(inputs).is_some_and(|rule| rule.key == *key)
             || *key == names.streamer(Kind::Deployment)
             || made_by_moves && inputs.live.objects.get(key).is_none_or(Lookup::is_absent)
     };
@@ -234,9 +235,9 @@ fn objects_step(
     };
     let action = |object: &Object| {
         if object.key == names.budget() {
-            budget.first(inputs)
+            budget.initial_action(inputs)
         } else if is_due(&object.key) {
-            Some(apply(inputs, &as_between_moves(inputs, object), Vec::new()))
+            Some(apply(inputs, &with_live_membership_fields(inputs, object), Vec::new()))
         } else {
             None
         }
@@ -287,7 +288,7 @@ fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, mov
     let client = inputs.desired.names.client_service();
     let absent =
         inputs.live.objects.get(&client).is_none_or(Lookup::is_absent) && is_client_service_deferred(inputs);
-    let waits = adopting::waits(inputs, &client);
+    let waits = adopting::must_wait_for_bootstrap(inputs, &client);
     let mut client_missing = absent || waits || inputs.recreated.contains_key(&client);
     let verb = if absent || !waits { "create" } else { "apply" };
     // When adopting another tool's cluster, clients are already connected, so the title does not announce that they can
@@ -305,7 +306,7 @@ fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, mov
         if client_missing && state.recorded && state.window == Some(Window::Sealed) {
             client_missing = false;
             steps.extend(grants.iter().cloned());
-            steps.extend(adopting::adoption(inputs, &inputs.desired.client_service));
+            steps.extend(adopting::adoption_step(inputs, &inputs.desired.client_service));
             steps.push(client_service_step(inputs, &format!("{verb} {client}{tail}")));
         }
     };
@@ -328,7 +329,7 @@ fn membership_steps(inputs: &Inputs<'_>, grants: &[Step], budget: &Schedule, mov
 fn client_service_step(inputs: &Inputs<'_>, title: &str) -> Step {
     let service = &inputs.desired.client_service;
     let create_step = || Step::new(title, vec![apply(inputs, service, Vec::new())]);
-    recreating::service(inputs, service).unwrap_or_else(create_step)
+    recreating::recreate_service_step(inputs, service).unwrap_or_else(create_step)
 }
 
 /// Returns true if the live bootstrap ConfigMap lets no member start without data.

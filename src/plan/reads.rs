@@ -1,6 +1,6 @@
 //! Decides which data to fetch in addition to a stack's objects and members, and when.
 //!
-//! Planning starts with the reads in [`PLAN`]. The caller then fetches whatever [`lacking`] returns and plans
+//! Planning starts with the reads in [`PLAN`]. The caller then fetches whatever [`missing_reads`] returns and plans
 //! again, until nothing is missing. A healthy stack without changes therefore needs no dry runs or node list.
 
 use std::collections::BTreeSet;
@@ -138,7 +138,7 @@ pub(crate) const LOOK: &[Read] = &[Passwords, Kinds, Former, SavedSnapshot, Surr
 pub(crate) const GUARD: &[Read] = &[Passwords, Bindings, Kinds, Revisions, Former, SavedSnapshot, Vitals];
 
 /// Returns the reads in `set` that start at the milestone `reached` and apply to this stack.
-pub(crate) fn due(
+pub(crate) fn reads_due_at(
     set: &[Read],
     reached: Milestone,
     desired: &Desired,
@@ -172,7 +172,7 @@ pub(crate) fn due(
                 && intent.prefix.is_none()
                 && !names.data_in_pods
         }
-        Source => super::move_in::is_about_source(live, intent),
+        Source => super::move_in::needs_source_status(live, intent),
         Evidence => intent.end.is_none() && !desired.stack.hibernate,
         _ => true,
     };
@@ -190,7 +190,7 @@ pub(crate) fn for_changes(live: &Live) -> Reads {
 }
 
 /// Returns the reads that `plan` depends on and that are not in `done`.
-pub(crate) fn lacking(
+pub(crate) fn missing_reads(
     plan: &Plan,
     intent: &Intent,
     desired: &Desired,
@@ -205,7 +205,7 @@ pub(crate) fn lacking(
         return &for_changes(&observed.live) - done;
     }
     let is_unhealthy = matches!(&observed.members, Members::Read(reading)
-        if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::answering(reading).any(|(_, status)| status.leader.0 == 0));
+        if reading.is_anybody_silent() || !reading.alarms.is_empty() || links::responding_voters(reading).any(|(_, status)| status.leader.0 == 0));
     let mut troubles = observed.live.pods.found().into_iter().flatten().flat_map(|pod| &pod.trouble);
     let is_stranded = troubles.any(|trouble| trouble.is_volume_affinity_conflict());
     // A restore might be advised, and it stops all pods. An autoscaler could then remove the emptied nodes, along with
@@ -216,16 +216,16 @@ pub(crate) fn lacking(
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
     ]);
     let has_applications = !desired.application_namespaces().is_empty();
-    if has_applications && applications::are_due(plan, intent) {
+    if has_applications && applications::should_check(plan, intent) {
         reads.insert(Policies);
     }
     if check::ambient::has_policy_in_ambient_mode(desired, &observed.live) {
         reads.insert(Policies);
     }
-    if check::guard::approves_limited_repair(desired, &observed.live) {
+    if check::guard::enables_limited_volume_repair(desired, &observed.live) {
         reads.insert(Volumes);
     }
-    let stops = stops::wanted(desired, observed, plan);
+    let stops = stops::data_to_fetch(desired, observed, plan);
     if stops.links {
         reads.insert(Vitals);
     }

@@ -24,7 +24,7 @@ use serde::Serialize;
 use super::{
     Blocked, Code, Intent, Plan, Restore, Wait,
     data::restore,
-    model::{facts::folder_editors, given::Given},
+    model::{facts::foreign_folder_field_owners, given::Given},
     needed,
     ownership::restored,
     plan,
@@ -59,7 +59,7 @@ mod unexplained;
 pub(crate) use advice::Advice;
 pub use advice::LastResort;
 pub(crate) use caveats::rollback as rollback_caveat;
-pub(crate) use last_resort::last_resort;
+pub(crate) use last_resort::fallback_remedy;
 pub(crate) use template::describe_difference as unhealthy_template_difference;
 
 /// What to do next.
@@ -135,7 +135,7 @@ pub(crate) fn advice(
 ) -> Option<Advice> {
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
-    let is_busy = live.lease.found().is_some_and(|holder| holder.holds_at(now));
+    let is_busy = live.lease.found().is_some_and(|holder| holder.holds_lock_at(now));
     let is_ending = live.journal.found().and_then(|journal| journal.unfinished()?.intended.end).is_some();
     if is_busy
         || is_ending
@@ -152,7 +152,7 @@ pub(crate) fn advice(
         recorded,
         ..Given::new(desired, observed, roster, intended, now)
     };
-    order::first(given, plain_plan)
+    order::first_matching_advice(given, plain_plan)
 }
 
 /// Advises `--adopt-restored` if a backup tool such as Velero has restored the stack's objects or PVCs, and the cluster
@@ -162,14 +162,18 @@ pub(crate) fn advice(
 fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
     let desired = given.desired;
     let live = &given.observed.live;
-    let is_due = restored::has_objects(desired, live) || restored::has_claims(desired, live);
+    let is_due =
+        restored::is_stateful_set_restored(desired, live) || restored::are_all_pvcs_restored(desired, live);
     let purpose = "adopts the objects that a backup tool has restored, and keeps the cluster's current data";
     (is_due && given.roster.has_quorum()).then(|| {
         let replace = given.roster.members().filter(|known| known.is_voter() && known.cannot_start_again());
         let replace = replace.map(|known| known.name.clone()).collect();
-        choices::or_backups(
+        choices::advise_with_backup_choices(
             given,
-            PlannedAdvice::with(given, Intent { adopt_restored: true, replace, ..Intent::default() }),
+            PlannedAdvice::plan_with_needed_flags(
+                given,
+                Intent { adopt_restored: true, replace, ..Intent::default() },
+            ),
             purpose,
         )
     })
@@ -182,7 +186,7 @@ fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
 /// Returns `None` if the cluster has a quorum, appears to be serving, was never bootstrapped, or keeps its data in
 /// pods (see `last_copy`). Also returns `None` if it is too early to give up on the cluster, or if a plain `apply`
 /// can resume a restore or restart the members.
-fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let is_restoring = restore::pending(desired, live, &plain_plan.intended).is_some();
     if roster.has_quorum() || roster.serves_unseen() || !given.bootstrapped || desired.names.data_in_pods {
@@ -191,12 +195,13 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     if is_restoring && plain_plan.is_applicable() {
         return causes::delete_pods_blocking_restore(given, plain_plan).map(Advice::from);
     }
-    let remains = restore::remains(given);
+    let remains = restore::recoverable_data(given);
     let is_blocked_by = |code: Code| remains.as_ref().is_err_and(|reason| reason.is(code));
     if is_blocked_by(Code::CannotRecover) {
         let remedy =
             causes::delete_stranded_pvcs(given).or_else(|| causes::delete_unidentified_pvcs(given))?;
-        return (!PlannedAdvice::with(given, Intent::default()).restarts_members()).then_some(remedy);
+        return (!PlannedAdvice::plan_with_needed_flags(given, Intent::default()).restarts_members())
+            .then_some(remedy);
     }
     // A member with a stranded volume would not get a node after a restore either.
     if let Some(remedy) = causes::delete_stranded_pvcs(given) {
@@ -210,9 +215,12 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         let remedy = match choices::restore_backup(given) {
             Some(remedy) => remedy,
             None if live.snapshots.unread.is_some() => {
-                let newest = if desired.stack.continuous().is_some() { "@end" } else { "latest" };
-                let intent =
-                    Intent { restore: Some(Restore::unread(newest.to_owned())), ..Intent::default() };
+                let newest =
+                    if desired.stack.change_log_retention_seconds().is_some() { "@end" } else { "latest" };
+                let intent = Intent {
+                    restore: Some(Restore::unread_snapshot(newest.to_owned())),
+                    ..Intent::default()
+                };
                 let look = super::Command::plan(intent);
                 let caveats = caveats::unread_volumes(given);
                 let what = match desired.stack.backup {
@@ -229,10 +237,13 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         };
         return Some(remedy.into());
     }
-    let planned =
-        PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
-    let lost = restore::only_in_logs(roster).map(|lost| format!(". {lost}")).unwrap_or_default();
-    Some(choices::or_backups(
+    let planned = PlannedAdvice::plan_with_needed_flags(
+        given,
+        Intent { restore: Some(Restore::Survivors), ..Intent::default() },
+    );
+    let lost =
+        restore::describe_writes_only_in_wal(roster).map(|lost| format!(". {lost}")).unwrap_or_default();
+    Some(choices::advise_with_backup_choices(
         given,
         planned,
         &format!("recovers the cluster from the newest database left on any member or volume{lost}"),
@@ -246,7 +257,7 @@ fn without_quorum(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 /// Returns `None` if no repair is needed. Also returns `None` if the cluster has no quorum and no flag would bring the
 /// members back.
 fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let replace = causes::to_replace(given);
+    let replace = causes::members_to_replace(given);
     let maintain = causes::maintenance_frees_space(given);
     // A pending restore gives every member new data, and cannot be combined with `--replace` or `--maintain`.
     let is_restoring = restore::pending(given.desired, &given.observed.live, given.intended).is_some();
@@ -270,14 +281,15 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     };
     let stranded: Vec<&Known<'_>> =
         given.roster.members().filter(|known| known.is_stranded() && replace.contains(&known.name)).collect();
-    let planned = PlannedAdvice::with(given, Intent { replace, maintain, ..Intent::default() });
+    let planned =
+        PlannedAdvice::plan_with_needed_flags(given, Intent { replace, maintain, ..Intent::default() });
     if planned.plan.is_applicable() {
-        return Some(causes::unless_reachable(&stranded, planned.into_advice(&purpose)));
+        return Some(causes::only_if_volumes_stay_unreachable(&stranded, planned.into_advice(&purpose)));
     }
     if given.roster.has_quorum() {
         // Another fault may be what blocks this repair.
         let other_fault = || {
-            path::between_members(given)
+            path::fix_peer_connection(given)
                 .map(Advice::from)
                 .or_else(|| unexplained::generic_advice(given, plain_plan))
         };
@@ -286,28 +298,31 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
             .blocked
             .iter()
             .any(|reason| reason.is(Code::Unhealthy) || reason.is(Code::MembersCut));
-        return causes::all_pvcs_terminating(given)
+        return causes::advise_on_terminating_pvcs(given)
             .or_else(|| if is_unhealthy { other_fault() } else { None })
             .or_else(|| Some(planned.into_advice(&purpose)));
     }
     // A replacement needs a quorum, so check whether a plan without the repair brings the members back first.
-    let without_repair = PlannedAdvice::with(given, Intent::default());
+    let without_repair = PlannedAdvice::plan_with_needed_flags(given, Intent::default());
     if let Some(reason) = without_repair.plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
-        return Some(unexplained::or_recover(given, Remedy::ByHand { what: describe(reason) }));
+        return Some(unexplained::offer_recovery_without_quorum(
+            given,
+            Remedy::ByHand { what: describe_blocker(reason) },
+        ));
     }
     (without_repair.intent != Intent::default() && without_repair.plan.is_applicable())
         .then(|| without_repair.into_advice("brings the members back"))
 }
 
 /// Joins a blocking reason and its help text.
-fn describe(Blocked { reason, help, .. }: &Blocked) -> String {
+fn describe_blocker(Blocked { reason, help, .. }: &Blocked) -> String {
     format!("{reason}; {}", help.as_deref().unwrap_or_default())
 }
 
 /// Returns true if `--allow-new-certificates` or a `--take` of the replica count resolves this blocking reason. Both
 /// flags work with any operation, so `PlannedAdvice` adds them automatically.
 fn is_resolved_by_flag(reason: &Blocked) -> bool {
-    reason.is(Code::AuthorityLost) || causes::scaled_by(reason).is_some()
+    reason.is(Code::AuthorityLost) || causes::conflicting_replicas_field(reason).is_some()
 }
 
 /// A candidate `apply`: its intent, including any flags that it turned out to need, and the resulting plan. The
@@ -327,12 +342,12 @@ impl PlannedAdvice {
     ///
     /// A restore also gets `--adopt-restored` if a backup tool has restored the StatefulSet. If someone has edited
     /// `data-folder`, the restore gets a `--take` too, because it must change that field.
-    fn with(given: Given<'_>, mut intent: Intent) -> Self {
-        intent.adopt_restored |=
-            intent.restore.is_some() && restored::has_objects(given.desired, &given.observed.live);
+    fn plan_with_needed_flags(given: Given<'_>, mut intent: Intent) -> Self {
+        intent.adopt_restored |= intent.restore.is_some()
+            && restored::is_stateful_set_restored(given.desired, &given.observed.live);
         if intent.restore.is_some() {
             let bootstrap = given.observed.live.object(&given.desired.names.bootstrap());
-            intent.take.extend(bootstrap.into_iter().flat_map(folder_editors));
+            intent.take.extend(bootstrap.into_iter().flat_map(foreign_folder_field_owners));
         }
         loop {
             let before = intent.clone();
@@ -340,7 +355,9 @@ impl PlannedAdvice {
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));
-            intent.take.extend(plan.blocked.iter().filter_map::<Owned, _>(causes::scaled_by));
+            intent
+                .take
+                .extend(plan.blocked.iter().filter_map::<Owned, _>(causes::conflicting_replicas_field));
             if intent == before {
                 let loses_data =
                     |known: &&Known<'_>| intent.restore.is_some() || intent.replace.contains(&known.name);
@@ -374,14 +391,15 @@ impl PlannedAdvice {
     fn into_advice(self, purpose: &str) -> Advice {
         let PlannedAdvice { intent, plan, full_members, rollback } = self;
         if !plan.is_applicable() {
-            let why = plan.blocked.first().map_or("not everything could be read".to_owned(), describe);
+            let why =
+                plan.blocked.first().map_or("not everything could be read".to_owned(), describe_blocker);
             return Remedy::ByHand {
                 what: format!("{} would help, but is blocked: {why}", Command::apply(intent)),
             }
             .into();
         }
         let flags = [intent.flags(), needed(&plan).flags()].concat();
-        let others = caveats::other_losses(&intent, &plan);
+        let others = caveats::other_deletions_caveat(&intent, &plan);
         let authority = caveats::authority(&intent);
         let purpose = format!("{purpose}{rollback}{others}{authority}");
         if full_members.is_empty() {
@@ -391,6 +409,6 @@ impl PlannedAdvice {
             "free space on the volume of {}, so that no data has to be deleted",
             full_members.join(" and of ")
         );
-        Advice::by_hand_or(free_space, "you cannot free space", Remedy::Apply { flags, purpose })
+        Advice::with_manual_last_resort(free_space, "you cannot free space", Remedy::Apply { flags, purpose })
     }
 }

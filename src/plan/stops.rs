@@ -31,7 +31,7 @@ use crate::{
 ///
 /// Pass the rest of the plan as well. The later steps determine whether a member starts again and whether its
 /// PVC is deleted.
-pub(crate) fn stops(names: &Names, steps: &[Step]) -> Vec<Stop> {
+pub(crate) fn stops_of_first_step(names: &Names, steps: &[Step]) -> Vec<Stop> {
     let Some(step) = steps.first() else { return Vec::new() };
     step.actions.iter().flat_map(|action| stops_for_action(names, action, step, steps)).collect()
 }
@@ -108,8 +108,8 @@ fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
 }
 
 /// Returns every stop in the plan, in step order. A member can appear more than once.
-pub(super) fn all(names: &Names, plan: &Plan) -> Vec<Stop> {
-    (0..plan.steps.len()).flat_map(|index| stops(names, &plan.steps[index..])).collect()
+pub(super) fn stops_of_plan(names: &Names, plan: &Plan) -> Vec<Stop> {
+    (0..plan.steps.len()).flat_map(|index| stops_of_first_step(names, &plan.steps[index..])).collect()
 }
 
 /// The extra data that `check` needs from the cluster. It is only fetched for plans that stop members.
@@ -122,18 +122,18 @@ pub(crate) struct Wanted {
 }
 
 /// Returns the data to fetch before this plan's stops can be checked.
-pub(crate) fn wanted(desired: &Desired, observed: &Observed, plan: &Plan) -> Wanted {
-    let stops = all(&desired.names, plan);
+pub(crate) fn data_to_fetch(desired: &Desired, observed: &Observed, plan: &Plan) -> Wanted {
+    let stops = stops_of_plan(&desired.names, plan);
     let has_dry_run = pod_dry_run(desired, observed, &stops).is_some();
     Wanted {
         links: stops.iter().any(|stop| stop.others_serve),
-        pod: if has_dry_run { None } else { first_to_return(observed, &stops) },
+        pod: if has_dry_run { None } else { ordinal_to_dry_run(observed, &stops) },
     }
 }
 
 /// Picks the member whose replacement pod we dry-run: the lowest ordinal whose pod exists and will be
 /// recreated. All members share a pod template, so one dry run stands in for all of them.
-fn first_to_return(observed: &Observed, stops: &[Stop]) -> Option<usize> {
+fn ordinal_to_dry_run(observed: &Observed, stops: &[Stop]) -> Option<usize> {
     stops
         .iter()
         .filter(|stop| stop.needs_a_pod() && observed.live.pod(&stop.name).is_some())
@@ -151,7 +151,7 @@ fn pod_dry_run<'a>(desired: &Desired, observed: &'a Observed, stops: &[Stop]) ->
     {
         return Some(response);
     }
-    let ordinal = first_to_return(observed, stops)?;
+    let ordinal = ordinal_to_dry_run(observed, stops)?;
     observed.proposals.get(&desired.names.pod(ordinal))
 }
 
@@ -164,14 +164,14 @@ pub(super) fn check(
     now: Timestamp,
 ) {
     let names = &desired.names;
-    let stops = all(names, plan);
+    let stops = stops_of_plan(names, plan);
     let dry_run = pod_dry_run(desired, observed, &stops);
     let evidence = shared_evidence(plan, desired, observed, roster, dry_run, now);
     let Assessment { findings, serving } = assess(&stops, roster, evidence);
 
     for Finding { obstacle, stop, is_blocking } in findings {
         if is_blocking {
-            plan.blocked.push(blocked_by(&obstacle, stop, &names.namespace));
+            plan.blocked.push(obstacle_to_blocker(&obstacle, stop, &names.namespace));
         } else {
             plan.warnings.push(warning_about(&obstacle, &names.namespace));
         }
@@ -180,7 +180,7 @@ pub(super) fn check(
         plan.blocked.extend(voters_without_kubelet(&stops, roster));
     }
 
-    if roster.is_out_of_reach() {
+    if roster.seems_healthy_but_unreachable() {
         let detail = "this tool cannot reach enough members".to_owned();
         plan.checks.push(Check { name: Check::QUORUM.to_owned(), outcome: Outcome::Unchecked, detail });
     } else if serving.iter().any(|stop| stop.others_serve) {
@@ -223,7 +223,7 @@ fn shared_evidence<'a>(
         evidence.admission = dry_run;
     }
     if !is_blocked_by(plan, Code::ExistingCertificate) {
-        evidence.misfit = fit::misfit(desired, observed);
+        evidence.misfit = fit::find_trust_mismatch(desired, observed);
         let reissued = secrets_issued_by(plan);
         for key in Side::BOTH.map(|side| desired.names.mounted(side)) {
             // Skip a Secret that the plan overwrites anyway, or that we failed to read.
@@ -279,7 +279,8 @@ fn assess<'s, 'e>(stops: &'s [Stop], roster: &'e Roster<'_>, mut evidence: Evide
             serving.push(stop);
         }
         for obstacle in obstacles(stop, &evidence) {
-            let is_blocking = is_serving && stop.is_binding() && !may_be_fixed_by(&obstacle, &stops[..index]);
+            let is_blocking =
+                is_serving && stop.is_blocked_by_obstacles() && !may_be_fixed_by(&obstacle, &stops[..index]);
             let finding = Finding { obstacle, stop, is_blocking };
             match findings.iter_mut().find(|earlier| earlier.obstacle == finding.obstacle) {
                 Some(earlier) if is_blocking && !earlier.is_blocking => *earlier = finding,
@@ -323,14 +324,14 @@ fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
         .collect()
 }
 
-fn blocked_by(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
+fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blocked {
     let code = match obstacle {
         Obstacle::Cut(_) => Code::MembersCut,
         Obstacle::Refused(_) => Code::PodRefused,
         Obstacle::Held(_) => Code::Finalizer,
         Obstacle::Flawed(..) | Obstacle::Misfit(_) => Code::ExistingCertificate,
     };
-    let reason = format!("{}: {obstacle}", obstacle.consequence(&stop.name));
+    let reason = format!("{}: {obstacle}", obstacle.describe_consequence(&stop.name));
     let command = obstacle.command(namespace).map(|text| Fact::new(Fact::COMMAND, text));
     Blocked::because(code, reason, obstacle.help()).with_facts(command)
 }
@@ -353,7 +354,7 @@ fn peer_connectivity_check(roster: &Roster<'_>) -> Option<Check> {
     if reading.membership.voters() <= 2 {
         return None;
     }
-    let gaps = links::gaps(reading);
+    let gaps = links::reported_failures(reading);
     let (outcome, detail) = if gaps.iter().any(|gap| gap.is_cut) {
         (Outcome::Fail, "links between members".to_owned())
     } else if let Some(reason) = missing_peer_metrics(reading) {
@@ -368,7 +369,7 @@ fn peer_connectivity_check(roster: &Roster<'_>) -> Option<Check> {
 
 /// If we have no connection metrics for one of the responding voters, returns the reason.
 fn missing_peer_metrics(reading: &EtcdReading) -> Option<String> {
-    links::answering(reading).find_map(|(name, _)| match reading.vitals.get(name) {
+    links::responding_voters(reading).find_map(|(name, _)| match reading.vitals.get(name) {
         None => Some(NOBODY_ASKED.to_owned()),
         Some(Err(reason)) => Some(format!("the metrics of {name} cannot be read: {reason}")),
         Some(Ok(vitals)) if vitals.connected.is_none() => {
@@ -384,7 +385,7 @@ fn missing_peer_metrics(reading: &EtcdReading) -> Option<String> {
 /// replacement is created, so we credit its share back.
 fn admission_check(dry_run: Option<&Proposal>, current_pod: Option<&Pod>) -> Check {
     let verdict = match dry_run {
-        Some(response) => admission::of_successor(response, current_pod.map(|pod| &pod.counted)),
+        Some(response) => admission::of_replacement_pod(response, current_pod.map(|pod| &pod.counted)),
         None => Admission::Unknown(NOBODY_ASKED),
     };
     let (outcome, detail) = match verdict {

@@ -12,7 +12,7 @@ use crate::{
     value::{
         field,
         object::{Named, ObjectKey},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::{
         observed::{Live, Observed, journal::Run},
@@ -35,12 +35,16 @@ pub fn by_others(desired: &Desired, observed: &Observed) -> Option<(Drift, usize
     let drift = plan::drift(desired, observed, since);
     // An unapplied edit to the stack file looks like a field that someone removed. If the file has changed, count
     // only the changes that others certainly made.
-    let count = if is_applied(desired, &observed.live, run) { drift.count() } else { drift.by_others() };
+    let count = if has_applied_current_file(desired, &observed.live, run) {
+        drift.count()
+    } else {
+        drift.by_others()
+    };
     Some((drift, count))
 }
 
 /// Returns true if `run` applied the current version of the stack file.
-fn is_applied(wanted: &Desired, live: &Live, run: &Run) -> bool {
+fn has_applied_current_file(wanted: &Desired, live: &Live, run: &Run) -> bool {
     let applied = parse_and_check("applied", &run.stack);
     // Compare as JSON, which omits the location of the stack file.
     let wanted = serde_json::json!(wanted.stack);
@@ -61,7 +65,7 @@ pub fn recent_changes(
     let mut changes = Vec::new();
     for field in drift.iter().flat_map(|drift| &drift.fields) {
         let by = field.by.as_ref();
-        let who = by.map(|by| format!(", by {}", inert(&by.manager))).unwrap_or_default();
+        let who = by.map(|by| format!(", by {}", sanitize_untrusted(&by.manager))).unwrap_or_default();
         let text = format!("{} of {}{who}", backquoted(&field.path), Named::from(&field.object));
         changes.push(Changed { at: by.and_then(|by| by.time.as_ref()?.parse().ok()), text });
     }
@@ -69,7 +73,7 @@ pub fn recent_changes(
     changes.extend(gone.map(|key| Changed { at: None, text: format!("{} was deleted", Named::from(key)) }));
     let policies =
         ["Ingress", "Egress"].into_iter().flat_map(|direction| foreign_policies(desired, live, direction));
-    changes.extend(policies.map(|policy| policy_change(policy, "the members")));
+    changes.extend(policies.map(|policy| describe_policy_change(policy, "the members")));
     changes.extend(
         plan::unhealthy_template_difference(observed, &roster).map(|text| Changed { at: None, text }),
     );
@@ -79,19 +83,22 @@ pub fn recent_changes(
     };
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     changes.extend(run.and_then(|run| {
-        if_recent(run.started_at, format!("the last run began, by {}", inert(short_name(&run.who))))
+        if_recent(
+            run.started_at,
+            format!("the last run began, by {}", sanitize_untrusted(short_name(&run.who))),
+        )
     }));
     let applied_at = run.and_then(|run| run.finished_at);
     // Drift only covers the Secrets that the stack has written.
     let has_drifted =
         |key: &ObjectKey| drift.iter().flat_map(|drift| &drift.fields).any(|field| field.object == *key);
     for secret in live.secrets.keys().filter(|key| !has_drifted(key)).filter_map(|key| live.object(key)) {
-        let writes = field::managers(&secret.body).into_iter().filter(|owner| !owner.is_us());
+        let writes = field::owners_without_fields(&secret.body).into_iter().filter(|owner| !owner.is_us());
         changes.extend(writes.filter_map(|owner| {
             let at = owner.time?.parse().ok().filter(|at| Some(*at) >= applied_at)?;
             Some(Changed {
                 at: Some(at),
-                text: format!("{}, by {}", Named::from(&secret.key), inert(&owner.manager)),
+                text: format!("{}, by {}", Named::from(&secret.key), sanitize_untrusted(&owner.manager)),
             })
         }));
     }
@@ -103,14 +110,15 @@ pub fn recent_changes(
             known.silent_node().map(|node| format!("{node}, the node of {}, is not Ready", known.name));
         changes.extend(not_ready.map(|text| Changed { at: None, text }));
     }
-    latest(changes)
+    keep_newest_changes(changes)
 }
 
 /// Describes the last write to a NetworkPolicy, and which pods the policy selects.
-pub fn policy_change(policy: &Value, selected_pods: &str) -> Changed {
+pub fn describe_policy_change(policy: &Value, selected_pods: &str) -> Changed {
     let metadata = &policy["metadata"];
     let last = field::last_manager(policy);
-    let by = last.as_ref().map(|owner| format!(", by {}", inert(&owner.manager))).unwrap_or_default();
+    let by =
+        last.as_ref().map(|owner| format!(", by {}", sanitize_untrusted(&owner.manager))).unwrap_or_default();
     let [namespace, name] = ["namespace", "name"].map(|part| metadata[part].as_str().unwrap_or_default());
     Changed {
         at: last.and_then(|owner| owner.time?.parse().ok()),
@@ -119,7 +127,7 @@ pub fn policy_change(policy: &Value, selected_pods: &str) -> Changed {
 }
 
 /// Keeps the newest few changes, newest first. Changes without a timestamp are still in effect and sort first.
-pub fn latest(mut changes: Vec<Changed>) -> Vec<Changed> {
+pub fn keep_newest_changes(mut changes: Vec<Changed>) -> Vec<Changed> {
     changes
         .sort_by_key(|change| (std::cmp::Reverse(change.at.unwrap_or(Timestamp::MAX)), change.text.clone()));
     changes.dedup();

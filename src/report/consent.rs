@@ -46,7 +46,7 @@ impl<T: Ord + Clone> Which<T> {
     }
 
     /// Returns the explicitly allowed items that are not in `deleted`.
-    fn not_among(&self, deleted: &BTreeSet<T>) -> Vec<T> {
+    fn allowed_but_not_deleted(&self, deleted: &BTreeSet<T>) -> Vec<T> {
         match self {
             Which::These(named) => named.difference(deleted).cloned().collect(),
             Which::All => Vec::new(),
@@ -71,7 +71,10 @@ impl Allowances {
     /// Returns the PVCs and other objects that the user named but the plan does not delete.
     pub fn beside_the_plan(&self, plan: &Plan) -> (Vec<String>, Vec<Named>) {
         let mut needs = plan.needs();
-        needs.data_loss.extend(plan.on_emptied_nodes());
-        (self.data_loss.not_among(&needs.data_loss), self.delete.not_among(&needs.delete))
+        needs.data_loss.extend(plan.pvcs_on_emptied_nodes());
+        (
+            self.data_loss.allowed_but_not_deleted(&needs.data_loss),
+            self.delete.allowed_but_not_deleted(&needs.delete),
+        )
     }
 }

@@ -100,7 +100,7 @@ impl GuardStatus {
     }
 
     /// Stores the members' latest status after a poll that found no significant change.
-    pub(crate) fn confirm(&mut self, members: Members, now: Timestamp) {
+    pub(crate) fn refresh_members(&mut self, members: Members, now: Timestamp) {
         if let Some(seen) = &mut self.seen {
             seen.observed.members = members;
             seen.confirmed_at = now;
@@ -117,20 +117,24 @@ impl GuardStatus {
     pub fn samples(&self, now: Timestamp) -> Vec<Sample> {
         let sample = |metric: Metric, value: f64| Sample::new(metric, &self.namespace, &self.stack, value);
         let flag = |metric: Metric, is_set: bool| sample(metric, f64::from(u8::from(is_set)));
-        let info = sample(metrics::GUARD_INFO, 1.0).with("version", env!("CARGO_PKG_VERSION"));
-        let mut samples = vec![info.with("mode", self.mode.unwrap_or("unknown"))];
+        let info = sample(metrics::GUARD_INFO, 1.0).with_label("version", env!("CARGO_PKG_VERSION"));
+        let mut samples = vec![info.with_label("mode", self.mode.unwrap_or("unknown"))];
         if self.inactive.is_some() || self.observed_at.is_some() {
             let active = flag(metrics::GUARD_ACTIVE, self.inactive.is_none());
-            samples.push(active.with("reason", self.inactive.map_or("", Inactive::label)));
+            samples.push(active.with_label("reason", self.inactive.map_or("", Inactive::label)));
         }
-        samples.extend(self.observed_at.map(|time| sample(metrics::GUARD_OBSERVED, metrics::seconds(time))));
+        samples.extend(
+            self.observed_at.map(|time| sample(metrics::GUARD_OBSERVED, metrics::to_unix_seconds(time))),
+        );
         // Export every counter from the start, even at zero. Otherwise the first repair would not show as an increase.
         for (repair, result) in
             Repair::ALL.iter().flat_map(|repair| REPAIR_RESULTS.map(|result| (*repair, result)))
         {
             let count = self.repairs.get(&(repair, result)).copied().unwrap_or(0);
             samples.push(
-                sample(metrics::GUARD_REPAIRS, count.into()).with("repair", repair).with("result", result),
+                sample(metrics::GUARD_REPAIRS, count.into())
+                    .with_label("repair", repair)
+                    .with_label("result", result),
             );
         }
         let Some(LastObservation { desired, observed, needed, blocked, confirmed_at, .. }) = &self.seen
@@ -145,11 +149,12 @@ impl GuardStatus {
                 flag(metrics::GUARD_NEEDED, needed.contains(repair)),
                 flag(metrics::GUARD_BLOCKED, blocked.contains(&Some(*repair))),
             ];
-            samples.extend(states.into_iter().chain(is_open).map(|sample| sample.with("repair", repair)));
+            samples
+                .extend(states.into_iter().chain(is_open).map(|sample| sample.with_label("repair", repair)));
         }
-        samples.push(flag(metrics::GUARD_BLOCKED, blocked.contains(&None)).with("repair", "unproven"));
+        samples.push(flag(metrics::GUARD_BLOCKED, blocked.contains(&None)).with_label("repair", "unproven"));
         if now.duration_since(*confirmed_at) < MAX_METRICS_AGE {
-            samples.extend(metrics::of_stack_at(desired, observed, Some(now)));
+            samples.extend(metrics::stack_samples_at(desired, observed, Some(now)));
         }
         samples
     }

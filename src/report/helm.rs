@@ -13,7 +13,7 @@ use crate::{
     value::{
         canonical::sha256,
         object::Named,
-        shell::{inert, quoted},
+        shell::{quoted, sanitize_untrusted},
     },
     world::observed::{Intended, Live, Observed},
 };
@@ -36,7 +36,7 @@ pub fn last_release(live: &Live) -> Option<Release> {
 /// twice.
 pub fn required_helm_allowances(stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let needs = needed(plan);
-    let data_loss = needs.claims();
+    let data_loss = needs.data_loss_pvcs();
     let downtime = !needs.downtime.is_empty();
     let kinds = [
         ("data-loss-", !data_loss.is_empty()),
@@ -57,7 +57,7 @@ pub fn required_helm_allowances(stack: &Stack, plan: &Plan, live: &Live) -> Opti
 
 /// Returns the allowances that the token in `tool.allow.once` grants. A token is valid if it matches this plan. It is
 /// also valid if it approved an unfinished run with the same stack configuration.
-pub fn granted(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
+pub fn allowances_granted_by_token(once: &str, stack: &Stack, plan: &Plan, live: &Live) -> Option<Allow> {
     let resumed = || {
         let run = live.journal.found()?.unfinished().filter(|run| matches_stack_file(stack, &run.stack))?;
         Release::of(&run.stack)?.settings?.granted
@@ -95,10 +95,15 @@ pub(crate) fn expect_flag(text: &str, plan: &Plan) -> Option<String> {
 
 /// Explains why the digest in `tool.expect` does not approve this plan. Returns `None` if the digest approves the plan,
 /// or if there is nothing to approve.
-pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Live) -> Option<String> {
+pub(crate) fn describe_digest_mismatch(
+    expected: &str,
+    text: &str,
+    plan: &Plan,
+    live: &Live,
+) -> Option<String> {
     let flag = expect_flag(text, plan)?;
     let approval = Approval { digest: expected.to_owned(), saved: None };
-    approval.covers(plan, live, &Intent::default()).err()?;
+    approval.require_covers(plan, live, &Intent::default()).err()?;
     let approved = Digest(expected.to_owned()).short();
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let what = if last_run.is_some_and(|run| run.digest.starts_with(expected)) {
@@ -116,9 +121,9 @@ pub(crate) fn unexpected_plan(expected: &str, text: &str, plan: &Plan, live: &Li
 
 /// Explains why a Helm release cannot apply a plan that needs `--allow-rollback`, and what the user can run
 /// instead.
-pub(crate) fn refused_rollback(desired: &Desired, observed: &Observed) -> String {
+pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) -> String {
     let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
-    let restore_advice = served::attention(desired, observed)
+    let restore_advice = served::restore_status_warning(desired, observed)
         .or_else(keys)
         .map(|text| format!(": {text}"))
         .unwrap_or_default();
@@ -140,7 +145,7 @@ pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Strin
         format!(
             "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
              file. To keep them, add them to the release's values",
-            inert(&release.name)
+            sanitize_untrusted(&release.name)
         )
     }))
 }

@@ -98,7 +98,7 @@ fn past_run_entry(run: &PastRun) -> Entry {
 
 /// Describes the guard's latest repair, and counts the guard's other runs since the last apply by a user. Returns
 /// `None` if the latest run was not a repair.
-pub(crate) fn repairs_since_last_apply(journal: &Journal) -> Option<String> {
+pub(crate) fn describe_recent_repairs(journal: &Journal) -> Option<String> {
     let runs = history("", "", journal, None).runs;
     let repair_runs = runs.iter().take_while(|run| !run.repairs.is_empty()).count();
     let newest = runs.first()?;

@@ -4,7 +4,7 @@ use jiff::Timestamp;
 
 use super::{
     changed,
-    status::{ClusterStatus, State, last_backup},
+    status::{ClusterStatus, State, last_backup_time},
 };
 use crate::{
     desired::Desired,
@@ -80,22 +80,24 @@ pub struct Sample {
 
 impl Sample {
     pub(super) fn new(metric: Metric, namespace: &str, stack: &str, value: f64) -> Self {
-        Sample { metric, labels: Vec::new(), value }.with("namespace", namespace).with("stack", stack)
+        Sample { metric, labels: Vec::new(), value }
+            .with_label("namespace", namespace)
+            .with_label("stack", stack)
     }
 
-    pub(super) fn with(mut self, label: &'static str, value: impl ToString) -> Self {
+    pub(super) fn with_label(mut self, label: &'static str, value: impl ToString) -> Self {
         self.labels.push((label, value.to_string()));
         self
     }
 }
 
-pub(super) fn seconds(time: Timestamp) -> f64 {
+pub(super) fn to_unix_seconds(time: Timestamp) -> f64 {
     time.as_second() as f64
 }
 
 /// Returns the samples that `status` prints for a stack file. They say whether the cluster could be read and whether it
 /// exists, and include any metrics collected from the cluster.
-pub(crate) fn of_file(
+pub(crate) fn stack_file_samples(
     file: &str,
     stack: Option<&Stack>,
     collected: Option<(&ClusterStatus, &[Sample])>,
@@ -105,18 +107,18 @@ pub(crate) fn of_file(
         None => Sample { metric, labels: Vec::new(), value: u8::from(is_set).into() },
     };
     let known = collected.map(|(status, _)| status).filter(|status| status.state != State::Unknown);
-    let mut result = vec![flag(READABLE, known.is_some()).with("file", file)];
+    let mut result = vec![flag(READABLE, known.is_some()).with_label("file", file)];
     result.extend(known.map(|status| flag(EXISTS, status.state != State::Absent)));
     result.extend(collected.into_iter().flat_map(|(_, samples)| samples).cloned());
     match stack.and_then(|stack| stack.context.as_ref()) {
-        Some(context) => result.into_iter().map(|sample| sample.with("context", context)).collect(),
+        Some(context) => result.into_iter().map(|sample| sample.with_label("context", context)).collect(),
         None => result,
     }
 }
 
 /// Returns the metrics of the continuous backup streamer.
-pub(crate) fn of_streamer(namespace: &str, stack: &str, health: Health) -> Vec<Sample> {
-    let stored = health.stored.map(|stored| (CHANGES_STORED, seconds(stored)));
+pub(crate) fn streamer_samples(namespace: &str, stack: &str, health: Health) -> Vec<Sample> {
+    let stored = health.stored.map(|stored| (CHANGES_STORED, to_unix_seconds(stored)));
     let result = stored.into_iter().chain([(CHANGES_TIMELINES, health.timelines as f64)]);
     result.map(|(metric, value)| Sample::new(metric, namespace, stack, value)).collect()
 }
@@ -124,11 +126,15 @@ pub(crate) fn of_streamer(namespace: &str, stack: &str, health: Health) -> Vec<S
 /// Returns a stack's metrics. This function does not know the current time, so a member that has loaded an expired
 /// CA counts as healthy.
 pub fn of_stack(desired: &Desired, observed: &Observed) -> Vec<Sample> {
-    of_stack_at(desired, observed, None)
+    stack_samples_at(desired, observed, None)
 }
 
 /// Returns a stack's metrics. If `now` is given, healthy voters are counted exactly as in `status`.
-pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Timestamp>) -> Vec<Sample> {
+pub(crate) fn stack_samples_at(
+    desired: &Desired,
+    observed: &Observed,
+    now: Option<Timestamp>,
+) -> Vec<Sample> {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
     let sample = |metric, value| Sample::new(metric, &desired.names.namespace, &desired.names.stack, value);
@@ -142,7 +148,7 @@ pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Ti
         let healthy = crate::plan::healthy::voters(desired, observed, &roster, now);
         let voters = roster.voters();
         let statuses = || reading.statuses.values().flatten();
-        let can_lose = links::can_lose(&healthy, voters, &links::cuts(reading));
+        let can_lose = links::can_lose(&healthy, voters, &links::confirmed_failures(reading));
         let counts = [(VOTERS, voters), (VOTERS_HEALTHY, healthy.len()), (CAN_LOSE, can_lose)];
         result.extend(counts.map(|(metric, count)| sample(metric, count as f64)));
         let largest =
@@ -153,24 +159,24 @@ pub(crate) fn of_stack_at(desired: &Desired, observed: &Observed, now: Option<Ti
         let quota = statuses().filter_map(|status| running_quota(status, set)).min();
         result.extend(quota.map(|quota| sample(QUOTA, quota as f64)));
         let alarm = |name: &str| {
-            flag(ALARM, reading.alarms.iter().any(|alarm| alarm.name == name)).with("name", name)
+            flag(ALARM, reading.alarms.iter().any(|alarm| alarm.name == name)).with_label("name", name)
         };
         if reading.linearizable {
             result.extend(["NOSPACE", "CORRUPT"].map(alarm));
         }
     }
     for (key, secret) in &live.secrets {
-        let expiry = secret.certificate.iter().flatten().map(|facts| seconds(facts.not_after));
-        result.extend(expiry.map(|expiry| sample(CERTIFICATE, expiry).with("secret", &key.name)));
+        let expiry = secret.certificate.iter().flatten().map(|facts| to_unix_seconds(facts.not_after));
+        result.extend(expiry.map(|expiry| sample(CERTIFICATE, expiry).with_label("secret", &key.name)));
     }
     result.extend(
-        bindings::states(desired, live)
+        bindings::written_secret_states(desired, live)
             .into_iter()
-            .map(|(key, trouble)| flag(BOUND, trouble.is_none()).with("secret", key)),
+            .map(|(key, trouble)| flag(BOUND, trouble.is_none()).with_label("secret", key)),
     );
-    result.extend(last_backup(desired, live).map(|time| sample(BACKUP, seconds(time))));
+    result.extend(last_backup_time(desired, live).map(|time| sample(BACKUP, to_unix_seconds(time))));
     let drift = changed::by_others(desired, observed);
-    result.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.objects() as f64)));
+    result.extend(drift.map(|(drift, _)| sample(DRIFTED, drift.count_changed_objects() as f64)));
     result.extend(live.journal.found().map(|journal| flag(RUN_UNFINISHED, journal.unfinished().is_some())));
     result
 }

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::unfinished::asked_for;
+use super::unfinished::describe_requested_operations;
 use crate::{
     plan::{Change, Check, Digest, FieldChange, Part, Plan, Verb},
     value::{
         member::{Member, Role},
         object::ObjectKey,
-        shell::inert,
+        shell::sanitize_untrusted,
     },
 };
 
@@ -112,7 +112,7 @@ fn diff_target(approved: &Plan, now: &Plan) -> Vec<Differing> {
 }
 
 fn diff_operations(approved: &Plan, now: &Plan) -> Vec<Differing> {
-    let operations = |plan: &Plan| match asked_for(&plan.intended).as_slice() {
+    let operations = |plan: &Plan| match describe_requested_operations(&plan.intended).as_slice() {
         [] => "nothing".to_owned(),
         all => all.join(", "),
     };
@@ -197,7 +197,7 @@ fn diff_foreign_fields(approved: &Plan, now: &Plan) -> Vec<Differing> {
             let value = field.value.as_ref().map(|value| format!("{value}, ")).unwrap_or_default();
             let text = all.entry(format!("{} {}", field.key, field.field)).or_default();
             let separator = if text.is_empty() { "" } else { "; " };
-            text.push_str(&format!("{separator}{value}set by {}", inert(&field.manager)));
+            text.push_str(&format!("{separator}{value}set by {}", sanitize_untrusted(&field.manager)));
         }
         all
     };
@@ -235,7 +235,7 @@ fn diff_dry_runs(approved: &Plan, now: &Plan) -> Vec<Differing> {
         .into_iter()
         .filter_map(|name| {
             diff_value(
-                format!("dry run of a {}", Check::in_words(name)),
+                format!("dry run of a {}", Check::display_name(name)),
                 shown(approved, name),
                 shown(now, name),
             )

@@ -7,7 +7,7 @@
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::value::{certificate::Side, link::Link, shell::inert};
+use crate::value::{certificate::Side, link::Link, shell::sanitize_untrusted};
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -82,7 +82,7 @@ pub struct Checked {
 
 impl Seen {
     pub(crate) fn new(source: impl Into<String>, at: Timestamp, text: impl Into<String>) -> Self {
-        Seen { source: source.into(), at, text: inert(&text.into()) }
+        Seen { source: source.into(), at, text: sanitize_untrusted(&text.into()) }
     }
 }
 
@@ -91,7 +91,7 @@ impl Failure {
         Failure { problem: problem.into(), seen: vec![seen], likely: None }
     }
 
-    pub(crate) fn likely(self, explanation: Option<String>) -> Self {
+    pub(crate) fn with_likely_cause(self, explanation: Option<String>) -> Self {
         Failure { likely: explanation.map(Likely), ..self }
     }
 }
@@ -102,18 +102,18 @@ impl Verdict {
     }
 
     /// Returns `Failed` if there are failures, or else `otherwise`.
-    pub(crate) fn of(failures: Vec<Failure>, otherwise: Verdict) -> Self {
+    pub(crate) fn from_failures_or(failures: Vec<Failure>, otherwise: Verdict) -> Self {
         if failures.is_empty() { otherwise } else { Verdict::Failed { failures } }
     }
 }
 
 impl Checked {
-    pub(crate) fn of_clients(link: Link, verdict: Verdict) -> Self {
+    pub(crate) fn client_stage(link: Link, verdict: Verdict) -> Self {
         Checked { side: Side::Client, link, verdict }
     }
 
     /// Returns `None` if there are no failures, because peer stages are only listed when they fail.
-    pub(crate) fn of_peers(link: Link, failures: Vec<Failure>) -> Option<Self> {
+    pub(crate) fn failed_peer_stage(link: Link, failures: Vec<Failure>) -> Option<Self> {
         (!failures.is_empty()).then_some(Checked {
             side: Side::Peer,
             link,

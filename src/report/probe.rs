@@ -22,7 +22,7 @@ use super::{
 use crate::{
     desired::{Desired, probe::Sender},
     plan::{Plan, Remedy, applications::probes},
-    value::{binding::COPY_OF, crash_log::shortened, link::Link, member::Id},
+    value::{binding::COPY_OF, crash_log::truncate_middle, link::Link, member::Id},
     world::{
         observed::{Journal, Lookup, Observed},
         rules::policies::{Client, isolates, restricts},
@@ -61,7 +61,7 @@ pub struct Probing<'a> {
 
 impl<'a> Probing<'a> {
     /// Returns a client that represents any pod in the probe's namespace, regardless of the pod's labels.
-    fn any_pod(self) -> Client<'a> {
+    fn any_pod_in_namespace(self) -> Client<'a> {
         Client { namespace: self.sender.namespace, namespace_labels: self.namespace_labels, labels: None }
     }
 }
@@ -101,17 +101,17 @@ impl Probed {
 }
 
 /// Explains why the probe would prove nothing. Returns `None` if the probe is worth running.
-pub fn pointless(
+pub fn reason_to_skip_probe(
     probing @ Probing { desired, status, sender, namespace_labels, .. }: Probing<'_>,
 ) -> Option<String> {
     match status.state {
         State::Absent => Some("the stack has not been created".to_owned()),
         State::Hibernating => Some("the stack is hibernating".to_owned()),
         _ if !probes::is_refused(desired, sender, namespace_labels) => None,
-        _ if probes::is_left_out(desired, probing.any_pod()) => Some(format!(
+        _ if probes::is_blocked_by_policy(desired, probing.any_pod_in_namespace()) => Some(format!(
             "`network.allow_clients` keeps the namespace `{}` out{}",
             sender.namespace,
-            alternative(desired)
+            suggest_other_probe(desired)
         )),
         _ => Some(
             "`network.allow_clients` does not admit this pod. Use `--label NAME=VALUE` to give the probe the \
@@ -122,7 +122,7 @@ pub fn pointless(
 }
 
 /// Returns a sentence to append to an error, which suggests another probe to run. Empty if no usable probe is known.
-pub fn alternative(desired: &Desired) -> String {
+pub fn suggest_other_probe(desired: &Desired) -> String {
     probes::command(desired).map(|command| format!(". This probe can run: `{command}`")).unwrap_or_default()
 }
 
@@ -131,7 +131,7 @@ pub fn alternative(desired: &Desired) -> String {
 /// The stack file chooses both the image and the Secret, but the file's author might have no permissions in the
 /// application's namespace. So a Secret in that namespace must be annotated with this stack's name. Only someone with
 /// write access to the Secret can add the annotation.
-pub fn foreign_secret(Probing { desired, observed, sender, .. }: Probing<'_>) -> Option<String> {
+pub fn secret_mount_refusal(Probing { desired, observed, sender, .. }: Probing<'_>) -> Option<String> {
     let names = &desired.names;
     if sender.namespace == names.namespace {
         return None;
@@ -150,7 +150,7 @@ pub fn foreign_secret(Probing { desired, observed, sender, .. }: Probing<'_>) ->
 }
 
 /// Turns the attempts into verdicts and advice. `own_policies` are the NetworkPolicies in the pod's namespace.
-pub fn judge(
+pub fn diagnose_attempts(
     probing: Probing<'_>,
     attempts: &[Attempt],
     own_policies: &Lookup<Vec<Value>>,
@@ -168,7 +168,8 @@ pub fn judge(
         Link::Login => status.auth != Some(false) || checked.has_failed(),
         _ => true,
     };
-    let path = STAGE_ORDER.into_iter().map(|link| Checked::of_clients(link, verdict(link, &outcomes, now)));
+    let path =
+        STAGE_ORDER.into_iter().map(|link| Checked::client_stage(link, stage_verdict(link, &outcomes, now)));
     // A single request usually reaches a member even if some of the Service's endpoints are wrong. The probe can
     // therefore miss routing failures, so include those that `status` found.
     let is_routing_failure =
@@ -199,14 +200,14 @@ pub fn judge(
         }),
         next: None,
     };
-    probed.notes.extend(rejected::notes_from(desired, &observed.live, sender.namespace));
+    probed.notes.extend(rejected::notes_for_namespace(desired, &observed.live, sender.namespace));
     if probed.has_failed() {
         let drift = changed::by_others(desired, observed).map(|(drift, _)| drift);
-        let egress = applying.into_iter().map(|policy| changed::policy_change(policy, "this pod"));
-        probed.changed = changed::latest(
+        let egress = applying.into_iter().map(|policy| changed::describe_policy_change(policy, "this pod"));
+        probed.changed = changed::keep_newest_changes(
             egress.chain(changed::recent_changes(desired, observed, drift.as_ref(), now)).collect(),
         );
-        probed.next = advice::revert_edit(probing, &probed, now).or_else(|| {
+        probed.next = advice::advise_reverting_edit(probing, &probed, now).or_else(|| {
             Some(Remedy::ByHand { what: advice::describe_next_step(probing, &probed, &outcomes, now) })
         });
     } else if probed.has_passed() {
@@ -239,7 +240,7 @@ fn classify_attempt(
     // etcdctl logs the real error for each retry. Its last line only says that it gave up.
     let last_line = attempt.log.lines().next_back().unwrap_or("nothing was printed");
     let mut errors = entries.iter().rev().filter_map(|entry| entry["error"].as_str()).chain([last_line]);
-    match errors.find_map(|error| Some((Link::stopped_at(error)?, error))) {
+    match errors.find_map(|error| Some((Link::failed_stage(error)?, error))) {
         Some((Link::Login, error))
             if error.ends_with("permission denied") && sender.readable_key(desired).is_none() =>
         {
@@ -247,14 +248,14 @@ fn classify_attempt(
         }
         Some((Link::Tls, error)) if entries.is_empty() => AttemptOutcome::Unsent(innermost_error(error)),
         Some((link, error)) => AttemptOutcome::Failed(link, innermost_error(error)),
-        None => AttemptOutcome::Unclassified(shortened(last_line)),
+        None => AttemptOutcome::Unclassified(truncate_middle(last_line)),
     }
 }
 
 /// Strips gRPC's wrapping from an error message.
 fn innermost_error(error: &str) -> String {
     let inner = error.rsplit("desc = ").next().unwrap_or(error).trim_matches('"');
-    shortened(inner.trim_start_matches("transport: ").trim_start_matches("Error while dialing: "))
+    truncate_middle(inner.trim_start_matches("transport: ").trim_start_matches("Error while dialing: "))
 }
 
 /// Checks that a response header comes from the recorded cluster and from the requested member.
@@ -274,7 +275,7 @@ fn check_identity(header: &Value, member: Option<&str>, journal: Option<&Journal
     }
 }
 
-fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> Verdict {
+fn stage_verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> Verdict {
     let position = |link: &Link| STAGE_ORDER.iter().position(|other| other == link);
     let failed = outcomes.iter().filter_map(|(target, outcome)| match outcome {
         AttemptOutcome::Failed(at, text) if *at == link => Some((*target, text.as_str())),
@@ -298,7 +299,7 @@ fn verdict(link: Link, outcomes: &[(&str, AttemptOutcome)], now: Timestamp) -> V
         Link::Login => format!("the user is refused by {target}"),
         _ => format!("the wrong cluster or member answers for {target}"),
     };
-    Verdict::of(
+    Verdict::from_failures_or(
         Vec::from_iter(merge_failures(failed, now, problem)),
         unchecked_reason.map_or(Verdict::Ok, Verdict::not_checked),
     )

@@ -9,7 +9,7 @@ use super::{
     changed, in_numbers,
     path::{Changed, Checked, Likely},
     requested, short_name,
-    unfinished::asked_for,
+    unfinished::describe_requested_operations,
     unread::grouped,
 };
 use crate::{
@@ -20,7 +20,7 @@ use crate::{
         member::{Alarm, Id, Role, quorum},
         object::{Kind, Named, ObjectKey},
         repair::{self, Repair},
-        shell::inert,
+        shell::sanitize_untrusted,
         vitals::Performance,
     },
     world::{
@@ -264,7 +264,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let voters = reading.map(|reading| reading.membership.voters());
     let healthy = plan::healthy::voters(desired, observed, &roster, Some(now));
     let (connection_failures, unconfirmed_failures): (Vec<_>, Vec<_>) =
-        reading.into_iter().flat_map(links::gaps).partition(|gap| gap.is_cut);
+        reading.into_iter().flat_map(links::reported_failures).partition(|gap| gap.is_cut);
     let healthy_voters = healthy.len();
     let can_lose = voters.map(|voters| links::can_lose(&healthy, voters, &connection_failures));
     let alarms = reading.map(|reading| reading.alarms.clone()).unwrap_or_default();
@@ -272,31 +272,34 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     let (drift, changed_by_others) = changed::by_others(desired, observed).unzip();
     let gone = drift.iter().flat_map(|drift| &drift.gone).filter(|key| key.kind != Kind::Service);
     let tls = trust::failures(desired, observed, &roster, &outlived, now);
-    let mut path = way_in::links(desired, live, &roster, drift.as_ref(), tls, now);
-    let mut problems = health::problems(desired, observed, &roster, &members, healthy_voters);
-    problems.extend(within::without_leader(&roster, now).map(|failure| failure.problem));
+    let mut path = way_in::check_client_path(desired, live, &roster, drift.as_ref(), tls, now);
+    let mut problems = health::cluster_wide_problems(desired, observed, &roster, &members, healthy_voters);
+    problems.extend(within::no_leader_failure(&roster, now).map(|failure| failure.problem));
     problems.extend(connection_failures.iter().map(ToString::to_string));
     problems.extend(path.iter().flat_map(Checked::failures).map(|failure| failure.problem.clone()));
     let is_unfinished = live.journal.found().and_then(Journal::unfinished).is_some();
     // During an unfinished restore, the new cluster can be running before its ID is recorded.
     let expected_cluster = if is_unfinished { None } else { recorded };
-    let other_cluster = within::other_cluster(&roster, expected_cluster, now);
+    let other_cluster = within::wrong_cluster_id_failure(&roster, expected_cluster, now);
     problems.extend(other_cluster.iter().map(|failure| failure.problem.clone()));
-    problems.extend(health::unexplained_data(desired, observed));
+    problems.extend(health::describe_unexplained_pvcs(desired, observed));
     let has_fault = !problems.is_empty() || !alarms.is_empty();
     let state = health::state(plan, desired, observed, &roster, has_fault, healthy_voters);
     if matches!(state, State::Absent | State::Hibernating) {
         path.retain(Checked::has_failed);
     } else if !members.is_empty() {
-        path.extend(within::links(&roster, &members, other_cluster, healthy_voters, now));
+        path.extend(within::check_cluster_stages(&roster, &members, other_cluster, healthy_voters, now));
     }
     let has_failed = path.iter().any(Checked::has_failed);
     let changed =
         if has_failed { changed::recent_changes(desired, observed, drift.as_ref(), now) } else { Vec::new() };
     let unread = describe_failed_reads(plan, observed);
     let has_learner = members.iter().any(|member| member.role == Some(Role::Learner));
-    let lock_holder =
-        live.lease.found().filter(|holder| holder.holds_at(now)).map(|holder| inert(&holder.identity));
+    let lock_holder = live
+        .lease
+        .found()
+        .filter(|holder| holder.holds_lock_at(now))
+        .map(|holder| sanitize_untrusted(&holder.identity));
     let lock_holder = lock_holder.as_deref();
     let run = if lock_holder.is_some() {
         RunState::InProgress
@@ -305,7 +308,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     } else {
         RunState::Finished
     };
-    let next = advice::next(plan, state, run);
+    let next = advice::basic_next_step(plan, state, run);
     let advice = advice::remedy(Situation { plan, desired, observed, state, next, lock_holder, now });
     let (remedy, last_resort) =
         advice.map_or((None, None), |advice| (Some(advice.remedy), advice.last_resort));
@@ -314,7 +317,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         attention: interrupted
             .into_iter()
             .chain(gone.map(describe_deletion))
-            .chain(new_defaults::dangers(desired))
+            .chain(new_defaults::data_loss_warnings(desired))
             .collect(),
         stack: plan.stack.clone(),
         namespace: plan.namespace.clone(),
@@ -329,23 +332,23 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
         problems,
         path,
         changed,
-        notes: notes(plan, has_learner, lock_holder, remedy.as_ref())
+        notes: lock_and_outage_notes(plan, has_learner, lock_holder, remedy.as_ref())
             .into_iter()
             .chain(unconfirmed_failures.iter().map(ToString::to_string))
             .chain(trust::restart_note(&roster, &outlived))
             .chain(new_defaults::waiting(desired))
             .collect(),
         alarms,
-        certificates: certificates(live, now),
-        address: live.object(&desired.names.client_service()).map(|_| desired.address()),
+        certificates: certificate_statuses(live, now),
+        address: live.object(&desired.names.client_service()).map(|_| desired.client_service_url()),
         application_secrets: BTreeMap::new(),
-        last_backup: last_backup(desired, live),
+        last_backup: last_backup_time(desired, live),
         continuous_backup: None,
         guard_repairs: live
             .object(&desired.names.guard(Kind::ConfigMap))
-            .map(|mandate| repair::mandated(&mandate.body)),
+            .map(|mandate| repair::repairs_in_mandate(&mandate.body)),
         auth: reading.and_then(|reading| reading.auth.found()).map(|auth| auth.enabled),
-        pending: pending(plan, &unread),
+        pending: summarize_pending_changes(plan, &unread),
         changed_by_others: if unread.is_empty() { changed_by_others } else { None },
         next,
         remedy,
@@ -358,7 +361,7 @@ pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -
     status
 }
 
-pub(super) fn last_backup(desired: &Desired, live: &Live) -> Option<Timestamp> {
+pub(super) fn last_backup_time(desired: &Desired, live: &Live) -> Option<Timestamp> {
     live.object(&desired.names.backup()).and_then(schedule::succeeded)
 }
 
@@ -399,11 +402,16 @@ fn describe_deletion(key: &ObjectKey) -> String {
 
 fn describe_interrupted_run(live: &Live) -> Option<String> {
     let run = live.journal.found()?.unfinished()?;
-    let asked = requested(&asked_for(&run.intended));
-    Some(format!("the last run, by {}, did not finish{asked}", inert(short_name(&run.who))))
+    let asked = requested(&describe_requested_operations(&run.intended));
+    Some(format!("the last run, by {}, did not finish{asked}", sanitize_untrusted(short_name(&run.who))))
 }
 
-fn notes(plan: &Plan, has_learner: bool, lock_holder: Option<&str>, remedy: Option<&Remedy>) -> Vec<String> {
+fn lock_and_outage_notes(
+    plan: &Plan,
+    has_learner: bool,
+    lock_holder: Option<&str>,
+    remedy: Option<&Remedy>,
+) -> Vec<String> {
     let note = match (has_learner, lock_holder) {
         (true, Some(holder)) => Some(format!("a learner is joining: {holder} holds the lock")),
         (true, None) => Some("a learner is left over from an unfinished apply: apply again".to_owned()),
@@ -416,7 +424,7 @@ fn notes(plan: &Plan, has_learner: bool, lock_holder: Option<&str>, remedy: Opti
     note.into_iter().chain(outage.and_then(|blocked| blocked.help.clone())).collect()
 }
 
-fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
+fn certificate_statuses(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
     let held = live
         .secrets
         .iter()
@@ -430,7 +438,7 @@ fn certificates(live: &Live, now: Timestamp) -> Vec<CertificateStatus> {
     .collect()
 }
 
-fn pending(plan: &Plan, unread: &[String]) -> Pending {
+fn summarize_pending_changes(plan: &Plan, unread: &[String]) -> Pending {
     let (state, summary) = if !unread.is_empty() {
         (PendingState::Unknown, "not everything could be read".to_owned())
     } else if let Some(blocked) = plan.blocked.first() {

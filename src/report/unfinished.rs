@@ -38,13 +38,13 @@ pub fn unfinished(plan: &Plan, live: &Live, now: Timestamp) -> Option<Unfinished
     if abandons || !resumes(&run.actions, &action_hashes(&plan.steps)) {
         return None;
     }
-    let holds = |holder: &&LeaseHolder| holder.holds_at(now) && holder.identity == run.who;
+    let holds = |holder: &&LeaseHolder| holder.holds_lock_at(now) && holder.identity == run.who;
     Some(Unfinished {
         who: run.who.clone(),
         started_at: run.started_at,
         digest: run.digest.clone(),
         steps: run.steps,
-        asked_for: asked_for(&run.intended),
+        asked_for: describe_requested_operations(&run.intended),
         holds_lock: live.lease.found().filter(holds).is_some(),
     })
 }
@@ -55,7 +55,7 @@ pub fn requested(asked: &[String]) -> String {
 }
 
 /// Describes each requested one-time operation.
-pub fn asked_for(intended: &Intended) -> Vec<String> {
+pub fn describe_requested_operations(intended: &Intended) -> Vec<String> {
     let end = intended.end.map(|end| match end {
         Ending::Destroy => "destroy the stack".to_owned(),
         Ending::Release => "release the stack".to_owned(),

@@ -22,8 +22,8 @@ mod marker;
 mod request;
 
 pub use approved::{Approval, Unapproved, approved};
-pub(crate) use approved::{is_same_file, marker_about};
-pub(crate) use body::body_with;
+pub(crate) use approved::{find_marker_for_file, is_same_file};
+pub(crate) use body::body_with_snapshots;
 pub use body::{Body, body};
 pub use decide::{Decision, Missing, What, decide, same};
 pub use follow::Followed;

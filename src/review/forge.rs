@@ -44,8 +44,8 @@ impl Forge {
     /// Fails if the user cannot be looked up.
     pub async fn me(&self) -> Result<String, Error> {
         match self {
-            Forge::GitHub(forge) => forge.me().await,
-            Forge::GitLab(forge) => forge.me().await,
+            Forge::GitHub(forge) => forge.fetch_token_user().await,
+            Forge::GitLab(forge) => forge.fetch_token_user().await,
         }
     }
 
@@ -56,8 +56,8 @@ impl Forge {
     /// Fails if any comment cannot be read.
     pub async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
         match self {
-            Forge::GitHub(forge) => forge.notes(me).await,
-            Forge::GitLab(forge) => forge.notes(me).await,
+            Forge::GitHub(forge) => forge.fetch_own_comments(me).await,
+            Forge::GitLab(forge) => forge.fetch_own_comments(me).await,
         }
     }
 
@@ -119,8 +119,8 @@ impl Forge {
     /// Fails if the pull request cannot be read.
     pub async fn request(&self) -> Result<Request, Error> {
         match self {
-            Forge::GitHub(forge) => forge.request().await,
-            Forge::GitLab(forge) => forge.request().await,
+            Forge::GitHub(forge) => forge.fetch_pull_request().await,
+            Forge::GitLab(forge) => forge.fetch_merge_request().await,
         }
     }
 
@@ -144,8 +144,8 @@ impl Forge {
     /// Fails if the commit's pull requests cannot be read.
     pub async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
         match self {
-            Forge::GitHub(forge) => forge.merged(commit, None).await,
-            Forge::GitLab(forge) => forge.merged(commit).await,
+            Forge::GitHub(forge) => forge.find_merged_pull_request(commit, None).await,
+            Forge::GitLab(forge) => forge.find_merge_request_of_commit(commit).await,
         }
     }
 

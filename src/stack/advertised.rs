@@ -41,7 +41,7 @@ impl Advertised {
                 return Err("clients cannot connect to a wildcard address".to_owned());
             }
             Ok(address) => address.to_string(),
-            Err(_) => syntax::dns_subdomain(host).map(|()| host.to_owned())?,
+            Err(_) => syntax::validate_dns_subdomain(host).map(|()| host.to_owned())?,
         };
         Ok(Advertised { host, port })
     }

@@ -85,14 +85,14 @@ impl Backup {
         let prefix = |backup: &Backup| backup.bucket.path.trim_matches('/').to_owned();
         let server =
             |backup: &Backup| backup.endpoint.as_deref().map(|url| url.trim_end_matches('/').to_owned());
-        self.bucket.claim().is_none()
+        self.bucket.pvc_name().is_none()
             && self.bucket.shares_bucket(&other.bucket)
             && (prefix(self), server(self), &self.account) == (prefix(other), server(other), &other.account)
     }
 
     /// Returns the address for a new snapshot, including any suffixes for compression and encryption.
-    pub(crate) fn address_of(&self, name: &str) -> Address {
-        self.bucket.below(&self.encoding().name_for(name))
+    pub(crate) fn new_snapshot_address(&self, name: &str) -> Address {
+        self.bucket.below(&self.encoding().encoded_name(name))
     }
 
     /// Returns the compression and encryption settings for new snapshots.
@@ -140,18 +140,18 @@ impl Stack {
     }
 
     /// Returns the name of the PVC in `backup.claim`.
-    pub(crate) fn backup_claim(&self) -> Option<&str> {
-        self.backup.as_ref()?.bucket.claim()
+    pub(crate) fn backup_pvc_name(&self) -> Option<&str> {
+        self.backup.as_ref()?.bucket.pvc_name()
     }
 
     /// Returns true if the address is on a PVC other than `backup.claim`. Such a PVC is mounted read-only, so
     /// that the kubelet does not change the ownership of its files.
     pub(crate) fn is_read_only_pvc(&self, address: &Address) -> bool {
-        address.claim().is_some_and(|claim| Some(claim) != self.backup_claim())
+        address.pvc_name().is_some_and(|claim| Some(claim) != self.backup_pvc_name())
     }
 
     /// Returns the retention of the change log in seconds, or `None` if continuous backup is off.
-    pub(crate) fn continuous(&self) -> Option<u64> {
+    pub(crate) fn change_log_retention_seconds(&self) -> Option<u64> {
         self.backup.as_ref()?.schedule.as_ref()?.continuous
     }
 
@@ -241,17 +241,17 @@ impl Serialize for Address {
 
 impl Address {
     /// Returns the name of the PVC, or `None` if the address is in a bucket.
-    pub(crate) fn claim(&self) -> Option<&str> {
+    pub(crate) fn pvc_name(&self) -> Option<&str> {
         (self.cloud == Cloud::Claim).then_some(&self.bucket)
     }
 
     /// Returns "the PVC" or "the bucket", for use in messages.
-    pub(crate) fn holder(&self) -> &'static str {
-        if self.claim().is_some() { "the PVC" } else { "the bucket" }
+    pub(crate) fn describe_storage_kind(&self) -> &'static str {
+        if self.pvc_name().is_some() { "the PVC" } else { "the bucket" }
     }
 
     /// Returns the path at which pods mount the PVC.
-    pub(crate) fn mount(&self) -> String {
+    pub(crate) fn pvc_mount_path(&self) -> String {
         format!("/claims/{}", self.bucket)
     }
 

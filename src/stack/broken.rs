@@ -6,7 +6,7 @@ use super::{
     finding::Finder,
     invisible,
     mask::parse_table_header,
-    places::{Lines, Places, join},
+    places::{Lines, Places, join_key_path},
 };
 
 /// A file with syntax errors, and the positions of the keys that could still be parsed.
@@ -60,16 +60,18 @@ impl MalformedFile<'_> {
         // The parser skips a byte order mark at the start of the file.
         let bom_length =
             if line == 0 && self.text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-        let start = self.lines.start(line).unwrap_or_default() + bom_length;
+        let start = self.lines.line_start(line).unwrap_or_default() + bom_length;
         let raw_line = self.text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
-        if invisible::is_fence(raw_line) {
-            f.syntax(start..start + raw_line.len(), "this line is a Markdown code fence, not TOML")
+        if invisible::is_code_fence(raw_line) {
+            f.add_syntax_error(start..start + raw_line.len(), "this line is a Markdown code fence, not TOML")
                 .label("copied along with the file")
                 .help("delete this line");
             return true;
         }
-        let Some(odd) = invisible::in_syntax(raw_line) else { return false };
-        f.syntax(odd.span(start), &format!("this line contains {odd}")).label("here").help(odd.help());
+        let Some(odd) = invisible::find_syntax_breaking_character(raw_line) else { return false };
+        f.add_syntax_error(odd.span(start), &format!("this line contains {odd}"))
+            .label("here")
+            .help(odd.help());
         if parse_table_header(raw_line).is_some() {
             f.misparsed_lines.push(line..self.next_header(line));
         }
@@ -82,20 +84,22 @@ impl MalformedFile<'_> {
             "duplicate key" => self.report_duplicate(span, line, f),
             message if message.starts_with("unclosed table") => {
                 let name = parse_table_header(shown).unwrap_or_default();
-                f.syntax(span.clone(), &format!("the header `{shown}` has no closing bracket"))
+                f.add_syntax_error(span.clone(), &format!("the header `{shown}` has no closing bracket"))
                     .label("`]` is missing")
                     .help(format!("write `[{name}]`"));
             }
             message if message.starts_with("key with no value") => {
                 let key = shown.split_whitespace().next().unwrap_or_default().trim_end_matches(':');
-                f.syntax(span.clone(), message).label("`=` is missing").help(format!("write `{key} = ...`"));
+                f.add_syntax_error(span.clone(), message)
+                    .label("`=` is missing")
+                    .help(format!("write `{key} = ...`"));
             }
             message => match self.split_unquoted_assignment(line) {
                 Some((key, value)) if is_invalid_value_error(message) => {
                     report_unquoted_value(f, span, key, value)
                 }
                 _ => {
-                    f.syntax(span.clone(), message).label("here");
+                    f.add_syntax_error(span.clone(), message).label("here");
                 }
             },
         }
@@ -106,7 +110,7 @@ impl MalformedFile<'_> {
         let table = parse_table_header(self.line(line));
         let path = match &table {
             Some(table) => table.clone(),
-            None => join(
+            None => join_key_path(
                 &self
                     .previous_header(line)
                     .and_then(|at| parse_table_header(self.line(at)))
@@ -121,7 +125,7 @@ impl MalformedFile<'_> {
             None => (format!("`{name}` is defined twice"), "keep one of them"),
         };
         let first = self.places.keys.get(&path).map(|place| place.key.clone());
-        let finding = f.syntax(span.clone(), &message).label("defined again here").help(help);
+        let finding = f.add_syntax_error(span.clone(), &message).label("defined again here").help(help);
         finding.first = first.filter(|first| first.start < span.start);
     }
 
@@ -138,7 +142,7 @@ impl MalformedFile<'_> {
 
     /// Returns the text of a line, with secrets masked.
     fn line(&self, line: usize) -> &str {
-        let start = self.lines.start(line).unwrap_or_default();
+        let start = self.lines.line_start(line).unwrap_or_default();
         self.masked.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default()
     }
 
@@ -169,11 +173,11 @@ fn report_unquoted_value(f: &mut Finder, span: &Range<usize>, key: &str, value: 
     let (first, rest) = value.split_once(char::is_whitespace).unwrap_or((value, ""));
     if !rest.is_empty() && (first.parse::<f64>().is_ok() || first == "true" || first == "false") {
         let rest = rest.trim();
-        f.syntax(span.clone(), &format!("unexpected `{rest}` after the value of `{key}`"))
+        f.add_syntax_error(span.clone(), &format!("unexpected `{rest}` after the value of `{key}`"))
             .label("here")
             .help(format!("write `{key} = {first}`; comments start with `#`"));
     } else {
-        f.syntax(span.clone(), "strings must be in quotes")
+        f.add_syntax_error(span.clone(), "strings must be in quotes")
             .label("not a number or boolean")
             .help(format!("write `{key} = \"{value}\"`"));
     }

@@ -28,7 +28,7 @@ mod shapes;
 mod sizes;
 mod tls;
 
-pub(super) use etcd::volume_for;
+pub(super) use etcd::min_volume_size_for_quota;
 
 use std::collections::BTreeMap;
 
@@ -36,12 +36,12 @@ use super::{
     Budget, Probes, Resources, Stack, cron,
     file::{ProbesSection, StackFile},
     finding::{Finder, Finding},
-    places::join,
+    places::join_key_path,
     syntax::{self, Rule},
 };
 use crate::value::quantity::Quantity;
 
-pub(super) use pod::reserved_folder;
+pub(super) use pod::enclosing_reserved_directory;
 
 type Texts = BTreeMap<String, String>;
 
@@ -58,40 +58,51 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
     let origin = if file.inherited.is_some() { Origin::Adopted } else { Origin::Bootstrapped };
     basics::check_stack_section(&names, origin, f);
     let name = names.name.unwrap_or_default();
-    let inherited = file.inherited.map(|section| inherited::inherited(f, &name, section)).unwrap_or_default();
+    let inherited = file
+        .inherited
+        .map(|section| inherited::validate_inherited_section(f, &name, section))
+        .unwrap_or_default();
     let cluster = file.cluster.unwrap_or_default();
     let image::ResolvedImage { version, version_pinned, image } =
-        image::image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
+        image::resolve_image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
     let folder = cluster.data_folder.clone();
-    let mut cluster = basics::cluster(cluster, f);
+    let mut cluster = basics::validate_cluster_section(cluster, f);
     cluster.members = guard::initial_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
-    let storage = sizes::storage(file.storage.unwrap_or_default(), folder, f);
+    let storage = sizes::check_storage_section(file.storage.unwrap_or_default(), folder, f);
     sizes::check_members_without_pvcs(f, storage.kind, cluster.members);
     sizes::check_hibernation(f, storage.kind, cluster.hibernate);
     let namespace = names.namespace.unwrap_or_default();
-    let mut tls = tls::tls(&name, &namespace, file.tls.unwrap_or_default(), f);
+    let mut tls = tls::check_tls_section(&name, &namespace, file.tls.unwrap_or_default(), f);
     inherited::check_jobs_can_log_in(f, &inherited, tls.clients);
     let data_origin = if inherited.is_nothing() { Origin::Bootstrapped } else { Origin::Adopted };
-    let etcd = etcd::etcd(version, storage.size, data_origin, file.etcd.unwrap_or_default(), f);
-    let ports = service::ports(file.ports.unwrap_or_default(), f);
+    let etcd =
+        etcd::validate_etcd_section(version, storage.size, data_origin, file.etcd.unwrap_or_default(), f);
+    let ports = service::check_ports_section(file.ports.unwrap_or_default(), f);
     let bucket_secret = file.backup.as_ref().and_then(|section| section.secret.clone());
     let mut stack = Stack {
-        resources: sizes::resources(file.resources.unwrap_or_default(), &storage, etcd.quota, f),
+        resources: sizes::check_resources_section(
+            file.resources.unwrap_or_default(),
+            &storage,
+            etcd.quota,
+            f,
+        ),
         ports,
-        service: service::service(file.service.unwrap_or_default(), ports, f),
-        auth: file.auth.map(|section| auth::auth(&name, section, &mut tls, &etcd, f)),
+        service: service::check_service_section(file.service.unwrap_or_default(), ports, f),
+        auth: file.auth.map(|section| auth::validate_auth_section(&name, section, &mut tls, &etcd, f)),
         tls,
-        placement: placement::placement(&name, file.placement.unwrap_or_default(), f),
-        pod: pod::pod(file.pod.unwrap_or_default(), &inherited.claim, f),
+        placement: placement::check_placement_section(&name, file.placement.unwrap_or_default(), f),
+        pod: pod::check_pod_section(file.pod.unwrap_or_default(), &inherited.claim, f),
         probes: probes_with_defaults(file.probes.unwrap_or_default()),
         etcd,
         budget: file.disruption.and_then(|section| section.budget).unwrap_or(Budget::Quorum),
-        network: file.network.and_then(|section| network::network(f, section)),
-        monitoring: monitoring::monitoring(file.monitoring.unwrap_or_default(), f),
-        maintenance: maintenance::maintenance(f, file.maintenance.unwrap_or_default()),
-        backup: file.backup.and_then(|section| backup::backup(f, cluster.token.as_deref(), version, section)),
+        network: file.network.and_then(|section| network::check_network_section(f, section)),
+        monitoring: monitoring::check_monitoring_section(file.monitoring.unwrap_or_default(), f),
+        maintenance: maintenance::check_maintenance_section(f, file.maintenance.unwrap_or_default()),
+        backup: file.backup.and_then(|section| {
+            backup::validate_backup_section(f, cluster.token.as_deref(), version, section)
+        }),
         guard: None,
-        ownership: ownership::ownership(file.ownership.unwrap_or_default(), f),
+        ownership: ownership::check_ownership_section(file.ownership.unwrap_or_default(), f),
         inherited,
         name,
         namespace,
@@ -123,14 +134,21 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
 /// Requires equal requests and limits for resources that Kubernetes never overcommits, such as huge pages and GPUs.
 fn check_extended_resources(f: &mut Finder, resources: &Resources) {
     for (name, request) in &resources.requests {
-        let key = join("resources.requests", name);
-        let limit_key = join("resources.limits", name);
+        let key = join_key_path("resources.requests", name);
+        let limit_key = join_key_path("resources.limits", name);
         let is_extended =
             name.starts_with("hugepages-") || name.contains('/') && !name.contains("kubernetes.io/");
-        if is_extended && resources.limits.get(name) != Some(request) && f.right(&[&key, &limit_key]) {
-            f.unworkable("stack::contradiction", &key, format!("`{key}` needs a limit of the same amount"))
-                .label("Kubernetes does not overcommit this resource")
-                .help(format!("set `{limit_key}` to \"{request}\""));
+        if is_extended
+            && resources.limits.get(name) != Some(request)
+            && f.has_no_errors_at(&[&key, &limit_key])
+        {
+            f.error_unless_stored(
+                "stack::contradiction",
+                &key,
+                format!("`{key}` needs a limit of the same amount"),
+            )
+            .label("Kubernetes does not overcommit this resource")
+            .help(format!("set `{limit_key}` to \"{request}\""));
         }
     }
 }
@@ -148,12 +166,12 @@ fn probes_with_defaults(section: ProbesSection) -> Probes {
 
 impl Finder {
     /// Adds an error about a value that conflicts with another setting.
-    fn contradiction(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
+    fn report_conflicting_value(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
         self.error("stack::contradiction", key, message)
     }
 
     /// Adds an error about a key that is not allowed together with another setting, regardless of its value.
-    fn misplaced(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
+    fn report_disallowed_key(&mut self, key: &str, message: impl Into<String>) -> &mut Finding {
         self.key_error("stack::contradiction", key, message)
     }
 }
@@ -187,12 +205,12 @@ fn check_each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: R
 
 /// Reports a schedule that Kubernetes would refuse, or that never runs.
 fn check_schedule(f: &mut Finder, key: &str, value: &str) {
-    let Err(reason) = cron::schedule(value) else { return };
+    let Err(reason) = cron::validate_schedule(value) else { return };
     let finding = if reason.starts_with(cron::NEVER_RUNS) {
         // Only a warning, because some users pause a CronJob by giving it an impossible date.
         f.warning("stack::never_runs", key, format!("`{key}` never starts a job"))
     } else {
-        f.unworkable("stack::bad_text", key, format!("`{key}` is not a valid cron expression"))
+        f.error_unless_stored("stack::bad_text", key, format!("`{key}` is not a valid cron expression"))
     };
     finding.label(reason);
 }
@@ -202,8 +220,8 @@ fn check_schedule(f: &mut Finder, key: &str, value: &str) {
 /// `pod.labels` may set `app.kubernetes.io/managed-by`, because the tool does not set that label on member pods.
 fn check_labels(f: &mut Finder, table: &str, texts: &Texts, value_rule: Rule) {
     for (name, value) in texts {
-        let key = join(table, name);
-        if let Err(reason) = syntax::label_key(name) {
+        let key = join_key_path(table, name);
+        if let Err(reason) = syntax::validate_label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label or annotation key"))
                 .label(reason);
         } else if is_reserved_label(name)
@@ -272,7 +290,7 @@ fn parse_bytes(f: &mut Finder, key: &str, value: Option<&str>) -> Option<Quantit
 
 /// Parses a duration into milliseconds, and reports an error if it is invalid. Returns `None` if invalid or missing.
 fn parse_duration(f: &mut Finder, key: &str, value: Option<&str>) -> Option<u64> {
-    match syntax::milliseconds(value?) {
+    match syntax::parse_duration_millis(value?) {
         Ok(milliseconds) => Some(milliseconds),
         Err(reason) => {
             f.error("stack::bad_duration", key, format!("`{key}` is not a valid duration"))

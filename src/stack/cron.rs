@@ -49,7 +49,7 @@ struct FieldValues {
 pub(super) const NEVER_RUNS: &str = "it never runs";
 
 /// Fails with the reason if Kubernetes would reject the schedule, or would never start a Job for it.
-pub(super) fn schedule(text: &str) -> Result<(), String> {
+pub(super) fn validate_schedule(text: &str) -> Result<(), String> {
     if text.contains("TZ=") {
         return Err("it cannot have a time zone; write the time in UTC".to_owned());
     }
@@ -179,7 +179,7 @@ mod tests {
             "@every 1h30m",
             "@every 1.5h",
         ];
-        assert_eq!(texts.map(schedule), texts.map(|_| Ok(())));
+        assert_eq!(texts.map(validate_schedule), texts.map(|_| Ok(())));
     }
 
     #[test]
@@ -201,12 +201,12 @@ mod tests {
             (", 0 * * *", "it never runs: a field has nothing but commas"),
         ];
         for (text, reason) in table {
-            assert_eq!(schedule(text), Err(reason.to_owned()), "{text}");
+            assert_eq!(validate_schedule(text), Err(reason.to_owned()), "{text}");
         }
         for text in
             ["@reboot", "@every", "@every 1d", "@every 90", "@every 1h30", "@every h", "@every 9999999h"]
         {
-            assert!(schedule(text).is_err(), "{text}");
+            assert!(validate_schedule(text).is_err(), "{text}");
         }
     }
 }

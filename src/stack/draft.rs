@@ -10,11 +10,11 @@ mod settings;
 use super::{
     finding::{Finding, Severity, path_contains},
     parse_and_check,
-    places::join,
-    schema::{SCHEMA, resolve},
+    places::join_key_path,
+    schema::{SCHEMA, resolve_ref},
 };
 
-pub use settings::{Options, etcd_rows, other_options};
+pub use settings::{Options, convert_remaining_options, take_etcd_rows};
 
 /// One `key = value` line of a generated file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl Draft {
     fn find_row(&self, key: &str) -> Option<(usize, usize)> {
         self.tables.iter().enumerate().find_map(|(index, (table, rows))| {
             let matches_key = |row: &Row| {
-                let path = join(table, &row.key);
+                let path = join_key_path(table, &row.key);
                 path_contains(&path, key) || path_contains(key, &path)
             };
             Some((index, rows.iter().position(matches_key)?))
@@ -131,7 +131,7 @@ fn describe_error(error: &Finding) -> String {
 fn schema_order(path: &str) -> Vec<Option<usize>> {
     let mut table = &*SCHEMA;
     let mut position = |name: &str| {
-        let keys = resolve(table)["properties"].as_object()?;
+        let keys = resolve_ref(table)["properties"].as_object()?;
         table = &keys[name];
         keys.keys().position(|key| key == name)
     };
@@ -170,20 +170,20 @@ pub fn quoted(text: &str) -> String {
 
 /// Formats a TOML key, quoting it if necessary.
 pub fn key(name: &str) -> String {
-    let is_bare = join("", name) == name;
+    let is_bare = join_key_path("", name) == name;
     if is_bare { name.to_owned() } else { quoted(name) }
 }
 
 /// Formats a value as single-line TOML. Null items and fields are dropped, because TOML has no null.
-pub fn inline(value: &Value) -> String {
+pub fn to_inline_toml(value: &Value) -> String {
     match value {
         Value::Array(items) => {
             let items = items.iter().filter(|item| !item.is_null());
-            format!("[{}]", items.map(inline).collect::<Vec<_>>().join(", "))
+            format!("[{}]", items.map(to_inline_toml).collect::<Vec<_>>().join(", "))
         }
         Value::Object(fields) => {
             let fields = fields.iter().filter(|(_, value)| !value.is_null());
-            let fields = fields.map(|(name, value)| format!("{} = {}", key(name), inline(value)));
+            let fields = fields.map(|(name, value)| format!("{} = {}", key(name), to_inline_toml(value)));
             format!("{{ {} }}", fields.collect::<Vec<_>>().join(", "))
         }
         Value::String(text) => quoted(text),

@@ -131,7 +131,7 @@ impl Serialize for Finding {
                 "start": self.file.position(self.span.start),
                 "end": self.file.position(self.span.end),
             },
-            "snippet": self.file.line_of(self.span.start),
+            "snippet": self.file.line_containing(self.span.start),
         });
         object.serialize(serializer)
     }
@@ -201,14 +201,19 @@ impl Finder {
 
     /// Adds an error about the value of a key.
     pub fn error(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
-        let span = self.places.nearest(key).map_or(0..0, |place| place.value.clone());
+        let span = self.places.nearest_place(key).map_or(0..0, |place| place.value.clone());
         self.add(Severity::Error, code, key, span, message.into())
     }
 
     /// Reports a value that can never work. This is an error, except in [`parse_stored`](super::parse_stored), where it
     /// is a warning. Use this method for every new rule, because an earlier release might have stored a file that
     /// breaks the rule.
-    pub fn unworkable(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
+    pub fn error_unless_stored(
+        &mut self,
+        code: &'static str,
+        key: &str,
+        message: impl Into<String>,
+    ) -> &mut Finding {
         let severity = self.unworkable;
         let finding = self.error(code, key, message);
         finding.severity = severity;
@@ -217,18 +222,18 @@ impl Finder {
 
     /// Adds an error that underlines the key instead of its value.
     pub fn key_error(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
-        let span = self.places.nearest(key).map_or(0..0, |place| place.key.clone());
+        let span = self.places.nearest_place(key).map_or(0..0, |place| place.key.clone());
         self.add(Severity::Error, code, key, span, message.into())
     }
 
     /// Adds a warning about the value of a key.
     pub fn warning(&mut self, code: &'static str, key: &str, message: impl Into<String>) -> &mut Finding {
-        let span = self.places.nearest(key).map_or(0..0, |place| place.value.clone());
+        let span = self.places.nearest_place(key).map_or(0..0, |place| place.value.clone());
         self.add(Severity::Warning, code, key, span, message.into())
     }
 
     /// Adds a syntax error, which has an empty `key`.
-    pub fn syntax(&mut self, span: Range<usize>, message: &str) -> &mut Finding {
+    pub fn add_syntax_error(&mut self, span: Range<usize>, message: &str) -> &mut Finding {
         self.add(Severity::Error, "stack::syntax", "", span, message.to_owned())
     }
 
@@ -249,7 +254,7 @@ impl Finder {
 
     /// Returns true if no error has been reported for these keys, their parent tables or their children. Rules that
     /// compare keys call this first, so that one invalid key does not cause a second error.
-    pub fn right(&self, keys: &[&str]) -> bool {
+    pub fn has_no_errors_at(&self, keys: &[&str]) -> bool {
         let errors = || self.found.iter().filter(|finding| finding.severity == Severity::Error);
         !keys
             .iter()
@@ -257,7 +262,7 @@ impl Finder {
     }
 
     /// Returns true if the file sets this key.
-    pub fn given(&self, key: &str) -> bool {
+    pub fn is_key_set(&self, key: &str) -> bool {
         self.places.keys.contains_key(key)
     }
 
@@ -295,7 +300,9 @@ impl Finder {
         for error in errors.filter(|error| error.code != "stack::too_large") {
             let literal =
                 self.file.text.get(error.span.clone()).filter(|literal| literal.starts_with(['"', '\'']));
-            let Some(odd) = literal.and_then(|literal| invisible::all(literal).next()) else { continue };
+            let Some(odd) = literal.and_then(|literal| invisible::find_odd_characters(literal).next()) else {
+                continue;
+            };
             if !error.label.contains(&odd.to_string()) {
                 error.label(format!("contains {odd}"));
             }
@@ -313,7 +320,7 @@ impl Finder {
         let blanks = places.filter_map(|(key, place)| {
             let literal =
                 self.file.text.get(place.value.clone()).filter(|literal| literal.starts_with(['"', '\'']))?;
-            Some((key.clone(), invisible::all(literal).find(|odd| odd.is_blank())?))
+            Some((key.clone(), invisible::find_odd_characters(literal).find(|odd| odd.is_blank())?))
         });
         for (key, odd) in blanks.collect::<Vec<_>>() {
             self.warning("stack::invisible", &key, format!("`{key}` contains {odd}"))

@@ -72,11 +72,11 @@ impl Stack {
 
     /// Returns true if any of the guard's allowed repairs requires a snapshot.
     pub(crate) fn guard_saves_snapshots(&self) -> bool {
-        self.repairs_with_a_snapshot().next().is_some()
+        self.repairs_needing_snapshot().next().is_some()
     }
 
     /// Returns the allowed repairs for which the guard must save a snapshot first.
-    pub(crate) fn repairs_with_a_snapshot(&self) -> impl Iterator<Item = Repair> {
+    pub(crate) fn repairs_needing_snapshot(&self) -> impl Iterator<Item = Repair> {
         let in_pods = self.storage.kind != StorageKind::Volume;
         let allowed = self.guard.iter().filter(|guard| !guard.skip_snapshot).flat_map(Guard::allowed);
         allowed.filter(move |repair| repair.needs_snapshot(in_pods))

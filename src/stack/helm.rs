@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use crate::value::{
     object::{Object, items},
-    shell::{backquoted, in_quotes, inert},
+    shell::{always_quoted, backquoted, sanitize_untrusted},
 };
 
 /// The path of the stack file inside the chart's Jobs.
@@ -151,8 +151,8 @@ impl Release {
                 format!(
                     "{} of Helm release {} also approves later upgrades: withdraw it with `--set-json {}`",
                     backquoted(&key),
-                    inert(&self.name),
-                    in_quotes(&format!("{key}={off}"))
+                    sanitize_untrusted(&self.name),
+                    always_quoted(&format!("{key}={off}"))
                 )
             });
         let ignored = defaults
@@ -163,18 +163,18 @@ impl Release {
                 "the stack keeps its {}, because Helm's `global` values only apply to new \
                  stacks. To change the setting, use `--set-json {}`",
                 backquoted(key),
-                in_quotes(&format!("{values}{key}={global}"))
+                always_quoted(&format!("{values}{key}={global}"))
             )
         });
         lasting_allowances.chain(ignored).collect()
     }
 
     /// Extracts the distinct stack files from the output of `helm template`.
-    pub fn all_in(manifests: &str) -> Vec<String> {
+    pub fn extract_stack_files(manifests: &str) -> Vec<String> {
         // Only parse our own Jobs, because documents from other charts may be invalid.
         let jobs = manifests.split("\n---").filter(|document| document.contains("etcdctl-stack/file"));
         let file = |document: &str| {
-            let job = super::import::from_values::yaml::table(document).ok()?;
+            let job = super::import::from_values::yaml::parse_merged_table(document).ok()?;
             job["spec"]["template"]["metadata"]["annotations"]["etcdctl-stack/file"]
                 .as_str()
                 .map(str::to_owned)
@@ -186,11 +186,11 @@ impl Release {
     }
 
     /// Returns the stack's namespace and name, even if other keys are invalid.
-    pub fn stack(&self) -> Option<(String, String)> {
+    pub fn stack_namespace_and_name(&self) -> Option<(String, String)> {
         let text = |key| {
             lookup_toml_key(&self.body, key)
                 .as_str()
-                .filter(|name| super::syntax::dns_label(name, 63).is_ok())
+                .filter(|name| super::syntax::validate_dns_label(name, 63).is_ok())
                 .map(str::to_owned)
         };
         text("stack.namespace").zip(text("stack.name"))
@@ -199,7 +199,7 @@ impl Release {
 
 /// Returns a StatefulSet's storage class, image repository and pull secrets as TOML. These are the settings that Helm's
 /// `global` values can supply. A recording lacks the last applied stack file, so this text is used instead.
-pub fn as_running(set: &Object) -> String {
+pub fn global_settings_from_stateful_set(set: &Object) -> String {
     let spec = &set.body["spec"];
     let image =
         set.etcd().and_then(|etcd| Some(etcd["image"].as_str()?.split('@').next()?.rsplit_once(':')?.0));
@@ -222,7 +222,7 @@ fn lookup_toml_key(file: &str, key: &str) -> Value {
 mod tests {
     use super::*;
 
-    fn rendered(class: Value, body: &str) -> Release {
+    fn release_with_global_class(class: Value, body: &str) -> Release {
         Release::of(&format!(
             "{CREATED}shop.\n# {}\n{body}",
             json!({ "defaults": { "storage.class": class } })
@@ -235,20 +235,28 @@ mod tests {
         let class =
             |release: &Release| (lookup_toml_key(&release.text(), "storage.class"), release.warnings().len());
         for body in ["[stack]\n", "[storage]\n  size = '1Gi'\n[stack]\n", "[storage]"] {
-            let new = rendered(json!("fast"), body).after(None, false);
+            let new = release_with_global_class(json!("fast"), body).after(None, false);
             assert_eq!(class(&new), (json!("fast"), 0));
             assert_eq!(
-                class(&rendered(json!("slow"), body).after(Some(&new.text()), true)),
+                class(&release_with_global_class(json!("slow"), body).after(Some(&new.text()), true)),
                 (json!("fast"), 1)
             );
             assert_eq!(
-                class(&rendered(Value::Null, body).after(Some(&new.text()), true)),
+                class(&release_with_global_class(Value::Null, body).after(Some(&new.text()), true)),
                 (json!("fast"), 0)
             );
-            assert_eq!(class(&rendered(json!("fast"), body).after(Some(body), true)), (Value::Null, 1));
-            assert_eq!(class(&rendered(json!("fast"), body).after(None, true)), (Value::Null, 1));
             assert_eq!(
-                class(&rendered(Value::Null, body).after(Some("storage.class = 'set'"), true)),
+                class(&release_with_global_class(json!("fast"), body).after(Some(body), true)),
+                (Value::Null, 1)
+            );
+            assert_eq!(
+                class(&release_with_global_class(json!("fast"), body).after(None, true)),
+                (Value::Null, 1)
+            );
+            assert_eq!(
+                class(
+                    &release_with_global_class(Value::Null, body).after(Some("storage.class = 'set'"), true)
+                ),
                 (Value::Null, 0)
             );
         }
@@ -256,15 +264,19 @@ mod tests {
 
     #[test]
     fn rollback_restores_an_overridden_global_value() {
-        let first = rendered(json!("fast"), "").after(None, false);
+        let first = release_with_global_class(json!("fast"), "").after(None, false);
         let second = Release::of(&format!("{CREATED}shop.\n# {{}}\nstorage.class = 'bad'")).unwrap();
         let second = second.after(Some(&first.text()), true);
-        assert_eq!(rendered(json!("fast"), "").after(Some(&second.text()), true).text(), first.text());
+        assert_eq!(
+            release_with_global_class(json!("fast"), "").after(Some(&second.text()), true).text(),
+            first.text()
+        );
     }
 
     #[test]
     fn adopted_stack_stays_marked_as_adopted_after_an_upgrade() {
-        let after = |last: &str, is_running| rendered(Value::Null, "").after(Some(last), is_running);
+        let after =
+            |last: &str, is_running| release_with_global_class(Value::Null, "").after(Some(last), is_running);
         assert!(!after("# Applied by the Helm release shop.\n", true).has_found);
         assert!(after("# Applied by the Helm release other.\n", true).has_found);
         assert!(after(&after("[stack]", true).text(), true).has_found);

@@ -69,7 +69,7 @@ impl fmt::Display for OddCharacter {
 }
 
 /// Returns all invisible and lookalike characters in the text.
-pub(super) fn all(text: &str) -> impl Iterator<Item = OddCharacter> {
+pub(super) fn find_odd_characters(text: &str) -> impl Iterator<Item = OddCharacter> {
     text.char_indices().filter_map(OddCharacter::of)
 }
 
@@ -77,7 +77,7 @@ pub(super) fn all(text: &str) -> impl Iterator<Item = OddCharacter> {
 ///
 /// Such characters are harmless in comments and strings, with two exceptions: ASCII control characters, and a
 /// typographic quote that was meant to close the string.
-pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
+pub(super) fn find_syntax_breaking_character(line: &str) -> Option<OddCharacter> {
     let mut quote = None;
     let mut is_escaped = false;
     let mut closing = None;
@@ -99,7 +99,7 @@ pub(super) fn in_syntax(line: &str) -> Option<OddCharacter> {
         }
         is_escaped = quote == Some('"') && character == '\\' && !is_escaped;
     }
-    closing.or_else(|| all(line).find(|odd| odd.character.is_ascii_control()))
+    closing.or_else(|| find_odd_characters(line).find(|odd| odd.character.is_ascii_control()))
 }
 
 /// Replaces lookalike characters with their ASCII equivalents, and removes invisible characters.
@@ -112,7 +112,7 @@ pub(super) fn normalize(text: &str) -> String {
 }
 
 /// Returns true if the line opens or closes a Markdown code block.
-pub(super) fn is_fence(line: &str) -> bool {
+pub(super) fn is_code_fence(line: &str) -> bool {
     ["```", "~~~"].iter().any(|fence| line.trim_start_matches(['\u{feff}', ' ', '\t']).starts_with(fence))
 }
 

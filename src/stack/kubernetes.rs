@@ -448,6 +448,6 @@ shape! {
 }
 
 /// Converts one of these structs to JSON, omitting unset fields.
-pub(super) fn canonical<T: Serialize>(shape: &T) -> Value {
+pub(super) fn to_canonical_json<T: Serialize>(shape: &T) -> Value {
     serde_json::to_value(shape).expect("a shape holds only strings, numbers, lists and maps")
 }

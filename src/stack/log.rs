@@ -14,7 +14,7 @@
 //! Obsolete WAL files can still pile up, because etcd only purges them every 30 s and no option changes that
 //! (`purgeFileInterval` in `server/etcdserver/server.go`). See `.github/internals/figures.md` for measurements.
 
-use super::{Etcd, Stack, Storage, StorageKind, memory::in_gibibytes};
+use super::{Etcd, Stack, Storage, StorageKind, memory::round_up_to_gib};
 use crate::value::quantity::Quantity;
 
 /// etcd's default for `--snapshot-count` since 3.6.
@@ -36,12 +36,12 @@ fn wal_budget(quota: u64, size: Quantity) -> u64 {
 }
 
 /// Returns the default number of entries between two Raft snapshots.
-pub(super) fn snapshot_count(quota: u64, size: Quantity, max_request: u64) -> u64 {
+pub(super) fn default_snapshot_count(quota: u64, size: Quantity, max_request: u64) -> u64 {
     (wal_budget(quota, size) / max_request.max(1)).clamp(1, USUAL_SNAPSHOT_COUNT)
 }
 
 /// Returns the value for `--max-wals`, or `None` if there is room for etcd's default.
-pub(super) fn files(quota: u64, size: Quantity) -> Option<u64> {
+pub(super) fn max_wal_files(quota: u64, size: Quantity) -> Option<u64> {
     Some(wal_budget(quota, size) / WAL_FILE_BYTES).filter(|files| *files < ETCD_DEFAULT_WAL_FILES)
 }
 
@@ -54,30 +54,35 @@ impl Storage {
 
 impl Etcd {
     /// Returns the bytes of WAL between two Raft snapshots if every entry has the maximum request size.
-    pub(crate) fn largest_log(&self) -> u64 {
+    pub(crate) fn worst_case_wal_bytes(&self) -> u64 {
         self.snapshot_count.saturating_mul(self.max_request)
     }
 }
 
 impl Stack {
     /// Returns true if a full database and the largest WAL together exceed `storage.size`.
-    pub(crate) fn log_can_fill_the_disk(&self) -> bool {
-        self.etcd.largest_log().saturating_add(self.etcd.quota) > self.storage.size.bytes()
+    pub(crate) fn can_wal_fill_disk(&self) -> bool {
+        self.etcd.worst_case_wal_bytes().saturating_add(self.etcd.quota) > self.storage.size.bytes()
     }
 
     /// Returns the configured `ephemeral-storage` limit if a member's data could exceed it and get the pod evicted.
-    pub(crate) fn evicting_disk_limit(&self) -> Option<Quantity> {
+    pub(crate) fn too_low_disk_limit(&self) -> Option<Quantity> {
         let limit = *self.resources.limits.get("ephemeral-storage")?;
-        (self.storage.is_on_node() && limit < self.lowest_disk_limit()).then_some(limit)
+        (self.storage.is_on_node() && limit < self.min_safe_disk_limit()).then_some(limit)
     }
 
     /// Returns the lowest safe `ephemeral-storage` limit, in whole GiB. It covers the database, the copy made
     /// during defragmentation, and the WAL.
-    pub(crate) fn lowest_disk_limit(&self) -> Quantity {
+    pub(crate) fn min_safe_disk_limit(&self) -> Quantity {
         let Etcd { quota, .. } = self.etcd;
-        let parts =
-            [quota, quota, self.etcd.largest_log(), ETCD_DEFAULT_WAL_FILES * WAL_FILE_BYTES, WAL_BURST_BYTES];
+        let parts = [
+            quota,
+            quota,
+            self.etcd.worst_case_wal_bytes(),
+            ETCD_DEFAULT_WAL_FILES * WAL_FILE_BYTES,
+            WAL_BURST_BYTES,
+        ];
         let bytes = parts.into_iter().fold(0, u64::saturating_add).max(self.storage.size.bytes());
-        in_gibibytes(Quantity::from_bytes(bytes))
+        round_up_to_gib(Quantity::from_bytes(bytes))
     }
 }

@@ -17,7 +17,7 @@ pub(super) fn is_secret(path: &str) -> bool {
 
 /// Returns the text with secret values replaced by asterisks. After a syntax error the parser may have missed some
 /// keys, so we also search the text line by line.
-pub(super) fn masked(text: &str, places: &Places, is_valid_toml: bool) -> String {
+pub(super) fn mask_secrets(text: &str, places: &Places, is_valid_toml: bool) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for (path, place) in &places.keys {
         // Skip tables: their span is the header, and only the values inside them are secret.
@@ -112,7 +112,7 @@ mod tests {
 
     /// Masks the text as if the parser had found no keys.
     fn mask_unparsed(text: &str) -> String {
-        masked(text, &Places::default(), false)
+        mask_secrets(text, &Places::default(), false)
     }
 
     #[test]

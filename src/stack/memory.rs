@@ -29,18 +29,18 @@ const HEAP_PERCENT_OF_LIMIT: u64 = 90;
 
 /// Returns the smallest memory limit for a database that fills `quota`, assuming that its values are not tiny.
 /// `in_memory` is the size of the data volume if that is memory-backed, and otherwise zero.
-pub(super) fn needed(quota: u64, in_memory: Quantity) -> Quantity {
+pub(super) fn min_memory_limit(quota: u64, in_memory: Quantity) -> Quantity {
     memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA) + in_memory
 }
 
 /// Returns the smallest memory limit for `quota`, rounded up to whole GiB, plus `in_memory`.
 pub(super) fn rounded_up_limit(quota: u64, in_memory: Quantity) -> Quantity {
-    in_gibibytes(memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA)) + in_memory
+    round_up_to_gib(memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
 /// Returns a memory limit that is enough even for a database full of tiny values.
 pub(super) fn default_limit(quota: u64, in_memory: Quantity) -> Quantity {
-    in_gibibytes(memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA)) + in_memory
+    round_up_to_gib(memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
 /// Returns the memory limit that a heap needs, rounded down to whole MiB. The heap's size is `percent` of the quota,
@@ -52,7 +52,7 @@ fn memory_limit_for(quota: u64, percent: u64) -> Quantity {
 }
 
 /// Rounds up to whole gibibytes.
-pub(super) fn in_gibibytes(amount: Quantity) -> Quantity {
+pub(super) fn round_up_to_gib(amount: Quantity) -> Quantity {
     Quantity::from_bytes(amount.bytes().div_ceil(1 << 30).saturating_mul(1 << 30))
 }
 
@@ -78,7 +78,7 @@ impl Storage {
     }
 
     /// Returns how much of the storage counts against the container's memory limit.
-    pub(super) fn in_memory(&self) -> Quantity {
+    pub(super) fn memory_backed_size(&self) -> Quantity {
         if self.is_in_memory() { self.size } else { Quantity::ZERO }
     }
 }
@@ -86,14 +86,17 @@ impl Storage {
 impl Stack {
     /// Returns the default memory limit of earlier releases, which did not account for tiny values. Returns `None`
     /// if the stack file overrides the default.
-    pub(crate) fn limit_without_tiny_values(&self, quota: u64) -> Option<Quantity> {
-        Some(rounded_up_limit(quota, self.storage.in_memory()).max(self.resources.former_memory_limit?))
+    pub(crate) fn legacy_default_memory_limit(&self, quota: u64) -> Option<Quantity> {
+        Some(
+            rounded_up_limit(quota, self.storage.memory_backed_size())
+                .max(self.resources.former_memory_limit?),
+        )
     }
 
     /// Returns true if the members still have the lower default memory limit of an earlier release. Always false if the
     /// stack file sets a limit.
     pub(crate) fn has_less_than_default_memory(&self) -> bool {
-        let default = default_limit(self.etcd.quota, self.storage.in_memory());
+        let default = default_limit(self.etcd.quota, self.storage.memory_backed_size());
         self.resources.former_memory_limit.is_some()
             && self.resources.limits.get("memory").is_some_and(|limit| *limit < default)
     }
@@ -106,7 +109,7 @@ impl Stack {
     /// limit, so live data can still use the headroom.
     pub fn heap_limit(&self) -> Option<u64> {
         let limit = *self.resources.limits.get("memory")?;
-        let usual = self.limit_without_tiny_values(self.etcd.quota).unwrap_or(limit);
-        Some(heap_budget(limit.min(usual), self.storage.in_memory()))
+        let usual = self.legacy_default_memory_limit(self.etcd.quota).unwrap_or(limit);
+        Some(heap_budget(limit.min(usual), self.storage.memory_backed_size()))
     }
 }

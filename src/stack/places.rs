@@ -31,7 +31,7 @@ impl Lines {
     }
 
     /// Returns the byte offset of a zero-based line, or `None` if there is no such line.
-    pub fn start(&self, line: usize) -> Option<usize> {
+    pub fn line_start(&self, line: usize) -> Option<usize> {
         self.0.get(line).copied()
     }
 
@@ -39,7 +39,7 @@ impl Lines {
     pub fn position(&self, text: &str, byte: usize) -> Position {
         let before = text.get(..byte).unwrap_or(text);
         let line = self.line(before.len());
-        let in_line = self.start(line).and_then(|start| before.get(start..)).unwrap_or_default();
+        let in_line = self.line_start(line).and_then(|start| before.get(start..)).unwrap_or_default();
         Position { line: line + 1, column: in_line.chars().count() + 1, byte: before.len() }
     }
 }
@@ -81,7 +81,7 @@ impl Places {
     }
 
     /// Returns the location of a key or, if the key is not set, of its nearest parent.
-    pub(super) fn nearest(&self, key: &str) -> Option<&Place> {
+    pub(super) fn nearest_place(&self, key: &str) -> Option<&Place> {
         self.keys.get(self.nearest_key(key)?)
     }
 
@@ -108,7 +108,7 @@ impl Places {
 }
 
 /// Appends a key to a table's path, quoting the key if necessary.
-pub(super) fn join(table: &str, key: &str) -> String {
+pub(super) fn join_key_path(table: &str, key: &str) -> String {
     let is_bare = !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_');
     match (table.is_empty(), is_bare) {
         (true, true) => key.to_owned(),

@@ -15,7 +15,7 @@ pub struct Gap {
 }
 
 /// Returns the checklist items that the stack does not meet, most serious first.
-pub fn gaps(stack: &Stack) -> Vec<Gap> {
+pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
     let request = stack.resources.requests.get("memory");
     let limit = stack.resources.limits.get("memory");
     let memory_risk = match request.zip(limit) {
@@ -210,7 +210,7 @@ mod tests {
             let file = starter("orders").replace(PLACEHOLDER, "ours");
             let file = file.replace("[etcd]", &format!("[etcd]\nauto_compaction = '{compaction}'"));
             let stack = crate::stack::parse_and_check("orders.toml", &file).unwrap().stack;
-            assert_eq!((gaps(&stack).len(), warnings(&stack).len()), (0, count));
+            assert_eq!((unmet_checklist_items(&stack).len(), warnings(&stack).len()), (0, count));
         }
     }
 
@@ -229,7 +229,7 @@ mod tests {
             (format!("{file}{nodes}"), &["placement.affinity"]),
         ] {
             let stack = crate::stack::parse_and_check("orders.toml", &text).unwrap().stack;
-            assert_eq!(gaps(&stack).iter().map(|gap| gap.key).collect::<Vec<_>>(), keys);
+            assert_eq!(unmet_checklist_items(&stack).iter().map(|gap| gap.key).collect::<Vec<_>>(), keys);
         }
     }
 }

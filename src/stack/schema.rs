@@ -14,7 +14,7 @@ use super::file::StackFile;
 pub(super) static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 
 /// Follows `$ref` and single-item `allOf` wrappers to the actual definition.
-pub(super) fn resolve(mut schema: &Value) -> &Value {
+pub(super) fn resolve_ref(mut schema: &Value) -> &Value {
     loop {
         let target = match (&schema["$ref"], &schema["allOf"]) {
             (Value::String(name), _) => SCHEMA.pointer(name.trim_start_matches('#')),

@@ -31,7 +31,7 @@ impl Shared {
     /// Returns true if the file sets no keys. An empty `[stack]` table does not count as a key. Returns false if the
     /// file has errors that could hide a key.
     pub(crate) fn is_empty(&self) -> bool {
-        let (_, finder) = walk::walk(&self.name, &self.text);
+        let (_, finder) = walk::parse_against_schema(&self.name, &self.text);
         finder.places.keys.keys().all(|key| key == "stack") && finder.found.iter().all(is_missing_key)
     }
 }
@@ -64,13 +64,13 @@ pub struct Extended {
 impl Extended {
     /// Renders the merged file for display, with the origin of each key and with secrets masked.
     pub fn annotated(&self) -> String {
-        merged::annotated(&self.tree, &self.checked.places)
+        merged::render_with_origins(&self.tree, &self.checked.places)
     }
 }
 
 /// Returns true if a file holds shared defaults: it is named `_*.toml` and does not set `stack.name`.
 pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool {
-    let has_name = |text: String| walk::walk(file_name, &text).1.given("stack.name");
+    let has_name = |text: String| walk::parse_against_schema(file_name, &text).1.is_key_set("stack.name");
     has_shared_name(file_name) && !text().is_some_and(has_name)
 }
 
@@ -78,13 +78,13 @@ pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool
 /// true if in doubt.
 pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>) -> bool {
     let mentions_wave = |text: &str| {
-        let (_, finder) = walk::walk("", text);
+        let (_, finder) = walk::parse_against_schema("", text);
         let mut keys = finder.places.keys.keys().filter_map(|key| key.strip_prefix("stack."));
         // Search the raw lines too, because a syntax error can hide keys from the parser.
         let is_key = |line: &str| ["wave", "stack.wave"].iter().any(|key| line.trim_start().starts_with(key));
-        keys.any(|key| walk::nearest(key, &["wave"]).is_some()) || text.lines().any(is_key)
+        keys.any(|key| walk::most_similar_name(key, &["wave"]).is_some()) || text.lines().any(is_key)
     };
-    let (tree, finder) = walk::walk("", text);
+    let (tree, finder) = walk::parse_against_schema("", text);
     let mut paths = tree["extends"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let may_set_wave = |path: &str| {
         require_shared_file_path(path)
@@ -94,7 +94,7 @@ pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>
     // If no key could be parsed at all, we cannot rule out a wave.
     finder.places.keys.is_empty()
         || mentions_wave(text)
-        || finder.given("extends") && !tree["extends"].is_array()
+        || finder.is_key_set("extends") && !tree["extends"].is_array()
         || paths.any(may_set_wave)
 }
 
@@ -112,8 +112,8 @@ pub fn parse_extended(
     read: impl Fn(&str) -> Result<Shared, Unusable>,
 ) -> Result<Extended, Findings> {
     require_fits_in_journal(name, text)?;
-    let (tree, mut finder) = walk::walk(name, text);
-    if !finder.given("extends") {
+    let (tree, mut finder) = walk::parse_against_schema(name, text);
+    if !finder.is_key_set("extends") {
         let checked = validate_tree(tree.clone(), finder, text)?;
         return Ok(Extended { text: text.to_owned(), checked, tree });
     }
@@ -132,7 +132,7 @@ pub fn parse_extended(
             Err(why) => report_unusable_file(&mut finder, index, path, why),
         }
     }
-    let has_read_all_files = finder.right(&["extends"]);
+    let has_read_all_files = finder.has_no_errors_at(&["extends"]);
     layers.push((tree, finder));
     // Skip the checks for missing and conflicting keys if any file is unreadable or has syntax errors. The broken file
     // might set or override those keys.
@@ -147,7 +147,7 @@ pub fn parse_extended(
 }
 
 fn require_fits_in_journal(name: &str, text: &str) -> Result<(), Findings> {
-    walk::too_large(name, text).map_or(Ok(()), |finding| Err(Findings { all: vec![finding] }))
+    walk::file_too_large_error(name, text).map_or(Ok(()), |finding| Err(Findings { all: vec![finding] }))
 }
 
 /// Requires a relative path to a file named `_*.toml`. If any name were allowed, `extends` could make an error
@@ -170,9 +170,9 @@ fn report_unusable_file(finder: &mut Finder, index: usize, path: &str, Unusable 
 }
 
 fn parse_shared_file(Shared { name, text }: &Shared) -> Layer {
-    let (mut tree, mut finder) = walk::walk(name, text);
+    let (mut tree, mut finder) = walk::parse_against_schema(name, text);
     for (key, help) in UNSHAREABLE_KEYS {
-        if finder.given(key) {
+        if finder.is_key_set(key) {
             finder.found.retain(|finding| !path_contains(key, &finding.key));
             let message = format!("a shared file cannot set `{key}`");
             finder
@@ -198,7 +198,7 @@ fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
     let mut tree = json!({});
     let mut places = Places { file: name.to_owned(), ..Places::default() };
     for (part, finder) in &mut layers {
-        merged::add(&mut tree, part.take());
+        merged::merge_into(&mut tree, part.take());
         places.override_with(&finder.places);
     }
     if let Some(tables) = tree.as_object_mut() {
@@ -222,7 +222,7 @@ fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
         source_layer.expect("each key is from a layer").1.add_from_merged(finding);
     }
     let checked = Checked::from_findings(stack, collect_findings(layers), places)?;
-    Ok(Extended { text: merged::text(&tree), checked, tree })
+    Ok(Extended { text: merged::render_stack_file(&tree), checked, tree })
 }
 
 fn collect_findings(layers: Vec<Layer>) -> Vec<Finding> {

@@ -31,14 +31,14 @@ impl NamedText {
 
     /// Returns true if the lines in and next to `span` are short enough to print.
     pub fn can_show(&self, span: &Range<usize>) -> bool {
-        let start = |line: usize| self.lines.start(line).unwrap_or(self.text.len());
+        let start = |line: usize| self.lines.line_start(line).unwrap_or(self.text.len());
         let mut around = self.lines.line(span.start).saturating_sub(1)..=self.lines.line(span.end) + 1;
         around.all(|line| start(line + 1) - start(line) <= LONGEST_LINE)
     }
 
     /// Returns the line that contains a byte offset, truncated if it is very long.
-    pub fn line_of(&self, byte: usize) -> &str {
-        let start = self.lines.start(self.lines.line(byte)).unwrap_or_default();
+    pub fn line_containing(&self, byte: usize) -> &str {
+        let start = self.lines.line_start(self.lines.line(byte)).unwrap_or_default();
         let end = self.text.floor_char_boundary(start + LONGEST_LINE);
         self.text.get(start..end).and_then(|rest| rest.lines().next()).unwrap_or_default()
     }
@@ -55,8 +55,8 @@ impl SourceCode for NamedText {
     ) -> Result<Box<dyn SpanContents<'a> + 'a>, MietteError> {
         let first = self.lines.line(span.offset()).saturating_sub(before);
         let last = self.lines.line(span.offset() + span.len()) + after + 1;
-        let start = self.lines.start(first).unwrap_or_default();
-        let end = self.lines.start(last + 1).unwrap_or(self.text.len());
+        let start = self.lines.line_start(first).unwrap_or_default();
+        let end = self.lines.line_start(last + 1).unwrap_or(self.text.len());
         let window = self.text.get(start..end).ok_or(MietteError::OutOfBounds)?;
         let inside = SourceSpan::from((span.offset() - start, span.len()));
         let found = window.read_span(&inside, before, after)?;

@@ -15,15 +15,15 @@ use super::{
     file::StackFile,
     finding::{Finder, Finding},
     invisible,
-    mask::{is_secret, masked},
-    places::{Lines, Place, Places, join},
-    schema::{SCHEMA, resolve},
+    mask::{is_secret, mask_secrets},
+    places::{Lines, Place, Places, join_key_path},
+    schema::{SCHEMA, resolve_ref},
     source::NamedText,
 };
 use crate::value::{limit, version::Version};
 
 /// Returns an error if the file is too large to store in the journal. Does not parse the file.
-pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
+pub(super) fn file_too_large_error(name: &str, text: &str) -> Option<Finding> {
     let bytes = Value::from(text).to_string().len() - "\"\"".len();
     let exceeded = limit::STACK_FILE.admit(bytes as u64).err()?;
     let mut finder = Finder::new(Places::default(), NamedText::new(name, String::new(), Lines::of("")));
@@ -34,22 +34,22 @@ pub(super) fn too_large(name: &str, text: &str) -> Option<Finding> {
 }
 
 /// Parses a file and checks it against the schema. Returns the valid keys as JSON, along with the findings.
-pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
+pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
     // Treat a lone CR as a line break. Otherwise the file would be one line, and masking would miss its secrets.
     let lone_return = invisible::lone_carriage_returns(text).next();
-    let text = &*with_line_feeds(text);
+    let text = &*replace_lone_carriage_returns(text);
     let (tree, syntax_errors) = DeTable::parse_recoverable(text);
     if !syntax_errors.is_empty()
         && let Some(finder) = super::yaml::detect_yaml(name, text)
     {
-        return (walk(name, "").0, finder);
+        return (parse_against_schema(name, "").0, finder);
     }
     let mut recorder = PositionRecorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
     recorder.table("", tree.get_ref());
     let PositionRecorder { lines, keys, .. } = recorder;
     let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
     let is_valid_toml = syntax_errors.is_empty();
-    let masked = masked(text, &places, is_valid_toml);
+    let masked = mask_secrets(text, &places, is_valid_toml);
     let mut finder = Finder::new(places.clone(), NamedText::new(name, masked.clone(), lines.clone()));
     let errors: Vec<SyntaxError> = syntax_errors
         .iter()
@@ -58,7 +58,10 @@ pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     MalformedFile { text, masked: &masked, lines: &lines, places: &places }.report(&errors, &mut finder);
     if let Some(at) = lone_return {
         finder
-            .syntax(at..at + 1, "a line ends with only a carriage return (CR), which TOML does not allow")
+            .add_syntax_error(
+                at..at + 1,
+                "a line ends with only a carriage return (CR), which TOML does not allow",
+            )
             .label("the first such line")
             .help("save the file with LF or CRLF line endings");
     }
@@ -67,13 +70,13 @@ pub(super) fn walk(name: &str, text: &str) -> (Value, Finder) {
     (tree, walk.finder)
 }
 
-/// Deserializes a tree that `walk` returned, or a merge of several such trees.
+/// Deserializes a tree that `parse_against_schema` returned, or a merge of several such trees.
 pub(super) fn to_stack_file(tree: Value) -> StackFile {
     serde_json::from_value(tree).expect("the walk left out what the schema refuses")
 }
 
 /// Replaces each lone CR with LF. Byte offsets do not change.
-fn with_line_feeds(text: &str) -> String {
+fn replace_lone_carriage_returns(text: &str) -> String {
     let mut normalized = text.to_owned();
     invisible::lone_carriage_returns(text).for_each(|at| normalized.replace_range(at..=at, "\n"));
     normalized
@@ -98,7 +101,7 @@ struct PositionRecorder<'t> {
 impl PositionRecorder<'_> {
     fn table(&mut self, path: &str, table: &DeTable<'_>) {
         for (key, value) in table {
-            self.value(join(path, key.get_ref()), key.span(), value);
+            self.value(join_key_path(path, key.get_ref()), key.span(), value);
         }
     }
 
@@ -127,7 +130,7 @@ struct SchemaValidator<'a> {
 impl<'a> SchemaValidator<'a> {
     /// Converts a value to JSON. If the value does not match the schema, reports it and returns `None`.
     fn value(&mut self, path: &str, schema: &'a Value, value: &Spanned<DeValue<'_>>) -> Option<Value> {
-        let schema = resolve(schema);
+        let schema = resolve_ref(schema);
         let got = value.get_ref();
         let wanted = schema["type"].as_str().unwrap_or("string");
         if !has_type(got, wanted) {
@@ -187,7 +190,7 @@ impl<'a> SchemaValidator<'a> {
         let mut suggested_keys = Vec::new();
         for (key, value) in table {
             let name = key.get_ref().as_ref();
-            let path = join(path, name);
+            let path = join_key_path(path, name);
             let known = schema["properties"].get(name).or(Some(&schema["additionalProperties"]));
             match known.filter(|schema| schema.is_object()) {
                 Some(schema) => {
@@ -205,7 +208,7 @@ impl<'a> SchemaValidator<'a> {
     /// Reports an unknown key. If it looks like a typo, returns the key that was probably intended.
     fn report_unknown_key(&mut self, path: &str, name: &str, schema: &'a Value) -> Option<&'a str> {
         let known = allowed_keys(schema);
-        let near = if path == "cluster.replicas" { Some("members") } else { nearest(name, &known) };
+        let near = if path == "cluster.replicas" { Some("members") } else { most_similar_name(name, &known) };
         let (label, help) = match near {
             None if name == "extends" => {
                 ("no such key in this table".to_owned(), Some("move it above the first table".to_owned()))
@@ -234,8 +237,8 @@ impl<'a> SchemaValidator<'a> {
     ) {
         for name in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             if !suggested_keys.contains(&name) && table.iter().all(|(key, _)| key.get_ref() != name) {
-                let key = join(path, name);
-                let table = resolve(&schema["properties"][name])["type"] == "object";
+                let key = join_key_path(path, name);
+                let table = resolve_ref(&schema["properties"][name])["type"] == "object";
                 let (message, help) = if table {
                     (format!("`[{key}]` is missing"), format!("add a table `[{key}]`"))
                 } else {
@@ -316,7 +319,7 @@ impl<'a> SchemaValidator<'a> {
         if choices.is_empty() || choices.contains(&text) {
             return Some(json!(text));
         }
-        let near = nearest(text, &choices);
+        let near = most_similar_name(text, &choices);
         let label = near.map_or("not a valid value".to_owned(), |near| format!("did you mean {near:?}?"));
         self.finder
             .error("stack::unknown_choice", path, format!("`{path}` cannot be {text:?}"))
@@ -384,7 +387,7 @@ fn allowed_values(schema: &Value) -> Vec<&str> {
 }
 
 /// Returns the name that is most similar to `word`, or `None` if none is close enough to suggest.
-pub(super) fn nearest<'n>(word: &str, names: &[&'n str]) -> Option<&'n str> {
+pub(super) fn most_similar_name<'n>(word: &str, names: &[&'n str]) -> Option<&'n str> {
     let distance = |name: &str| strsim::damerau_levenshtein(&word.to_lowercase(), &name.to_lowercase());
     let limit = if word.len() <= 4 { 1 } else { 2 };
     let close = names.iter().filter(|name| distance(name) <= limit || strsim::jaro_winkler(word, name) > 0.9);

@@ -90,7 +90,7 @@ impl Binding {
 }
 
 /// Reads the `COPY` annotation of a user's Secret. Returns `None` if the annotation is missing or invalid.
-pub(crate) fn copy_of(original: &Object) -> Option<ObjectKey> {
+pub(crate) fn annotated_copy_key(original: &Object) -> Option<ObjectKey> {
     let (namespace, name) = original.annotation(COPY)?.split_once('/')?;
     let is_name = |text: &str| {
         text.starts_with(|c: char| c.is_ascii_alphanumeric())

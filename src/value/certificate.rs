@@ -200,7 +200,7 @@ pub struct Facts {
 
 impl Facts {
     /// Returns true if the certificate covers `host`, exactly or through a wildcard.
-    pub(crate) fn is_for(&self, host: &str) -> bool {
+    pub(crate) fn covers_host(&self, host: &str) -> bool {
         let wildcard = host.split_once('.').map(|(_, parent)| format!("*.{parent}"));
         self.dns_names.iter().any(|name| name == host || Some(name) == wildcard.as_ref())
     }

@@ -31,7 +31,7 @@ impl ClaimMetadata {
     }
 
     /// Reads the labels and annotations that a stack file has set on a PVC or PVC template.
-    pub(crate) fn of(claim: &Value) -> Self {
+    pub(crate) fn from_pvc(claim: &Value) -> Self {
         let metadata = &claim["metadata"];
         let names: Value = metadata["annotations"][MANAGED_NAMES_ANNOTATION]
             .as_str()
@@ -45,7 +45,7 @@ impl ClaimMetadata {
     }
 
     /// Returns a merge patch for a PVC's `metadata` that replaces `before` with `self`.
-    pub(crate) fn patch(&self, before: &ClaimMetadata) -> Value {
+    pub(crate) fn merge_patch_from(&self, before: &ClaimMetadata) -> Value {
         let table = |before: &BTreeMap<String, String>, after: &BTreeMap<String, String>| {
             let removed = before.keys().map(|name| (name.clone(), Value::Null));
             Value::Object(
@@ -64,8 +64,8 @@ impl ClaimMetadata {
     }
 
     /// Sets these labels and annotations on a PVC or PVC template, replacing those from an earlier stack file.
-    pub(crate) fn put_on(&self, claim: &mut Value) {
-        let patch = self.patch(&ClaimMetadata::of(claim));
+    pub(crate) fn apply_to_pvc(&self, claim: &mut Value) {
+        let patch = self.merge_patch_from(&ClaimMetadata::from_pvc(claim));
         for table in ["labels", "annotations"] {
             for (name, value) in patch[table].as_object().into_iter().flatten() {
                 match claim.pointer_mut(&format!("/metadata/{table}")).and_then(Value::as_object_mut) {
@@ -88,12 +88,12 @@ mod tests {
         let wanted =
             ClaimMetadata { labels: [("ours".into(), "3".into())].into(), ..ClaimMetadata::default() };
         let mut claim = plain.clone();
-        wanted.put_on(&mut claim);
+        wanted.apply_to_pvc(&mut claim);
         assert_eq!(
-            (ClaimMetadata::of(&claim), &claim["metadata"]["labels"]),
+            (ClaimMetadata::from_pvc(&claim), &claim["metadata"]["labels"]),
             (wanted, &json!({ "theirs": "1", "ours": "3" }))
         );
-        ClaimMetadata::default().put_on(&mut claim);
+        ClaimMetadata::default().apply_to_pvc(&mut claim);
         assert_eq!(claim, plain);
     }
 }

@@ -5,7 +5,7 @@
 
 use serde_json::Value;
 
-use crate::value::shell::inert;
+use crate::value::shell::sanitize_untrusted;
 
 mod hindrance;
 
@@ -128,37 +128,39 @@ const COMMON_WARNINGS: &[Pattern] =
 /// Returns the data loss that a crash log proves. Always returns `None` if the log has an operating system error.
 pub fn loss(log: &str) -> Option<Loss> {
     let (_, _, loss) = find_pattern(log)?;
-    if hindrance(log).is_some() { None } else { *loss }
+    if find_os_error(log).is_some() { None } else { *loss }
 }
 
 /// Returns an explanation of a crash log for the user, or `None` if the error is not recognized.
 pub fn meaning(log: &str) -> Option<&'static str> {
-    hindrance(log).map(Hindrance::meaning).or_else(|| find_pattern(log).map(|(_, meaning, _)| *meaning))
+    find_os_error(log)
+        .map(Hindrance::explanation_text)
+        .or_else(|| find_pattern(log).map(|(_, meaning, _)| *meaning))
 }
 
 /// Like `meaning`, but ignores warnings that healthy members also log.
-pub(crate) fn fault(log: &str) -> Option<&'static str> {
-    let is_common = hindrance(log).is_none()
+pub(crate) fn explain_fault(log: &str) -> Option<&'static str> {
+    let is_common = find_os_error(log).is_none()
         && find_pattern(log).is_some_and(|pattern| COMMON_WARNINGS.contains(pattern));
     if is_common { None } else { meaning(log) }
 }
 
 /// Returns true if a running member's log line reports a disk problem, a resource limit or a cluster ID mismatch. These
 /// are root causes, and any network errors in the log are their symptoms.
-pub(crate) fn is_lasting_fault(line: &str) -> bool {
-    Hindrance::lasting(line).is_some() || line.contains(ID_MISMATCH)
+pub(crate) fn is_root_cause(line: &str) -> bool {
+    Hindrance::find_non_fatal(line).is_some() || line.contains(ID_MISMATCH)
 }
 
 /// Finds an operating system error in a crash log. Tries the most informative line, then all warnings and errors.
-pub(crate) fn hindrance(log: &str) -> Option<Hindrance> {
-    let found =
-        Hindrance::in_text(&said(log)).or_else(|| Hindrance::in_text(&warnings_and_errors(log).join("\n")));
+pub(crate) fn find_os_error(log: &str) -> Option<Hindrance> {
+    let found = Hindrance::find_in_text(&said(log))
+        .or_else(|| Hindrance::find_in_text(&warnings_and_errors(log).join("\n")));
     found.map(|(_, hindrance)| hindrance)
 }
 
 /// Returns the message of a known operating system error, such as `no space left on device`, if `text` contains one.
-pub(crate) fn refusal(text: &str) -> Option<&'static str> {
-    Hindrance::in_text(text).map(|(message, _)| message)
+pub(crate) fn find_os_error_message(text: &str) -> Option<&'static str> {
+    Hindrance::find_in_text(text).map(|(message, _)| message)
 }
 
 /// Returns the most informative line of a crash log. A JSON line is reduced to its message and error.
@@ -180,7 +182,7 @@ pub fn said(log: &str) -> String {
         })
         .or_else(|| lines.last().map(|line| line.replace('\t', " ")))
         .unwrap_or_default();
-    shortened(&inert(&text))
+    truncate_middle(&sanitize_untrusted(&text))
 }
 
 /// Finds a known error in a crash log. Tries the most informative line, then all warnings and errors.
@@ -264,7 +266,7 @@ fn line_before<'a>(lines: &[&'a str], prefix: &str) -> Option<&'a str> {
 
 /// Shortens a long text by cutting out the middle. The end matters, because etcd may print a whole member list before
 /// the actual error.
-pub(crate) fn shortened(text: &str) -> String {
+pub(crate) fn truncate_middle(text: &str) -> String {
     const HEAD: usize = 100;
     const TAIL: usize = 120;
     let length = text.chars().count();

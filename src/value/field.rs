@@ -13,7 +13,7 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use serde_json::{Map, Value};
 
-use crate::value::shell::inert;
+use crate::value::shell::sanitize_untrusted;
 
 mod owned;
 
@@ -46,7 +46,7 @@ pub struct Path(Vec<Segment>);
 pub fn who(manager: &str, subresource: Option<&str>, time: Option<&str>) -> String {
     let subresource = subresource.map(|name| format!(" (subresource {name})")).unwrap_or_default();
     let time = time.map(|time| format!(", {time}")).unwrap_or_default();
-    inert(&format!("{manager}{subresource}{time}"))
+    sanitize_untrusted(&format!("{manager}{subresource}{time}"))
 }
 
 /// One entry of `managedFields`: a field manager, its operation and the fields that it owns.
@@ -108,19 +108,19 @@ pub(crate) fn owners_where(body: &Value, is_wanted: impl Fn(&Owner) -> bool) -> 
         if !is_wanted(&owner) {
             return None;
         }
-        Some(Owner { fields: entry.get("fieldsV1").map(fields).unwrap_or_default(), ..owner })
+        Some(Owner { fields: entry.get("fieldsV1").map(flatten_field_set).unwrap_or_default(), ..owner })
     };
     managed_fields_entries(body).filter_map(with_fields).collect()
 }
 
 /// Parses an object's `managedFields`, but leaves each entry's `fields` empty.
-pub(crate) fn managers(body: &Value) -> Vec<Owner> {
+pub(crate) fn owners_without_fields(body: &Value) -> Vec<Owner> {
     managed_fields_entries(body).map(parse_owner_without_fields).collect()
 }
 
 /// Returns the manager that wrote to the object most recently, with `fields` left empty.
 pub(crate) fn last_manager(body: &Value) -> Option<Owner> {
-    managers(body).into_iter().max_by_key(|owner| owner.time.clone())
+    owners_without_fields(body).into_iter().max_by_key(|owner| owner.time.clone())
 }
 
 fn managed_fields_entries(body: &Value) -> impl Iterator<Item = &Value> {
@@ -141,7 +141,7 @@ fn parse_owner_without_fields(entry: &Value) -> Owner {
 }
 
 /// Flattens a `fieldsV1` tree into sorted paths: its leaves, plus the maps and list items that the manager created.
-fn fields(set: &Value) -> Vec<Path> {
+fn flatten_field_set(set: &Value) -> Vec<Path> {
     let mut found = Vec::new();
     collect_paths(set, &mut Path::default(), &mut found);
     found.sort();
@@ -202,12 +202,12 @@ impl Path {
 
     /// Returns the path's segments as strings for matching. A list item becomes its key in brackets, such as `[etcd]`.
     pub fn words(&self) -> Vec<String> {
-        self.0.iter().map(Segment::word).collect()
+        self.0.iter().map(Segment::to_match_string).collect()
     }
 
     /// Returns the last segment, formatted as in [`words`](Path::words).
     pub fn last_word(&self) -> Option<String> {
-        self.0.last().map(Segment::word)
+        self.0.last().map(Segment::to_match_string)
     }
 
     /// Returns the path's segments as JSON. A list item becomes an object with the keys that identify it.
@@ -235,7 +235,7 @@ impl Path {
         for segment in &self.0 {
             let token = match segment {
                 Segment::Field(name) => token(name),
-                _ => segment.position(value.as_array()?)?.to_string(),
+                _ => segment.item_index(value.as_array()?)?.to_string(),
             };
             value = segment.select(value)?;
             pointer.extend(["/", &token]);
@@ -256,9 +256,9 @@ impl Path {
                 || child.as_array().is_some_and(Vec::is_empty)
         };
         if let Value::Array(items) = body {
-            let is_empty = first.position(items).is_some_and(|index| remove_from_child(&mut items[index]));
+            let is_empty = first.item_index(items).is_some_and(|index| remove_from_child(&mut items[index]));
             // If the removed field was one of the item's keys, this second lookup fails and the item is kept.
-            if is_empty && let Some(index) = first.position(items) {
+            if is_empty && let Some(index) = first.item_index(items) {
                 items.remove(index);
             }
         } else if let (Value::Object(fields), Segment::Field(name)) = (body, first)
@@ -270,7 +270,7 @@ impl Path {
 }
 
 impl Segment {
-    fn word(&self) -> String {
+    fn to_match_string(&self) -> String {
         let bare = |value: &str| serde_json::from_str(value).unwrap_or_else(|_| value.to_owned());
         match self {
             Segment::Field(name) => name.to_string(),
@@ -288,12 +288,12 @@ impl Segment {
     fn select<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         match self {
             Segment::Field(name) => value.get(&**name),
-            _ => value.get(self.position(value.as_array()?)?),
+            _ => value.get(self.item_index(value.as_array()?)?),
         }
     }
 
     /// Returns the index of the list item that this segment selects.
-    fn position(&self, items: &[Value]) -> Option<usize> {
+    fn item_index(&self, items: &[Value]) -> Option<usize> {
         match self {
             Segment::Index(index) => (*index < items.len()).then_some(*index),
             _ => items.iter().position(|item| self.identifies_item(item)),

@@ -65,7 +65,7 @@ impl Mark {
     /// Returns true if the given Application, Kustomization or HelmRelease might apply the StatefulSet again.
     ///
     /// A HelmRelease is matched by name alone, because it does not list its objects. Only Helm's manifest does.
-    pub fn is_held_by(&self, resource: &Value, set: &ObjectKey) -> bool {
+    pub fn is_still_managed_by(&self, resource: &Value, set: &ObjectKey) -> bool {
         let status = &resource["status"];
         let namespace = set.namespace.as_deref().unwrap_or_default();
         let own_name = resource["metadata"]["name"].as_str().unwrap_or_default();
@@ -117,7 +117,7 @@ pub(crate) fn is_written_by_argo(object: &Object) -> bool {
 }
 
 /// Returns true for the labels and annotations of Helm, Argo CD and Flux that must not be imported into a stack file.
-pub(crate) fn is_mark(name: &str) -> bool {
+pub(crate) fn is_tracking_metadata(name: &str) -> bool {
     let prefix = name.split_once('/').map_or("", |(prefix, _)| prefix);
     ["meta.helm.sh", "argocd.argoproj.io"].contains(&prefix)
         || prefix.ends_with(".toolkit.fluxcd.io")
@@ -134,7 +134,7 @@ mod tests {
     fn still_manages(applier: Applier, name: Option<&str>, status: Value) -> bool {
         let mark = Mark { applier, name: name.map(str::to_owned), namespace: None };
         let resource = json!({ "metadata": { "name": "shop" }, "status": status });
-        mark.is_held_by(&resource, &ObjectKey::new(Kind::StatefulSet, "ns", "etcd"))
+        mark.is_still_managed_by(&resource, &ObjectKey::new(Kind::StatefulSet, "ns", "etcd"))
     }
 
     #[test]

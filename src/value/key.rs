@@ -12,7 +12,7 @@ pub struct Key(pub Vec<u8>);
 
 impl Key {
     /// Returns the `key` and `range_end` of an etcd request for all keys with this prefix.
-    pub(crate) fn range(&self) -> (Vec<u8>, Vec<u8>) {
+    pub(crate) fn prefix_range(&self) -> (Vec<u8>, Vec<u8>) {
         let end = match self.0.iter().rposition(|byte| *byte < u8::MAX) {
             Some(last) => [&self.0[..last], &[self.0[last] + 1]].concat(),
             None => vec![0],
@@ -22,7 +22,7 @@ impl Key {
     }
 
     /// Returns " under `PREFIX`", to follow the word "keys" in a message. Returns an empty string for an empty prefix.
-    pub(crate) fn under(&self) -> String {
+    pub(crate) fn under_prefix_phrase(&self) -> String {
         if self.0.is_empty() { String::new() } else { format!(" under `{self}`") }
     }
 }
@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     fn a_range_ends_after_the_last_key_with_the_prefix() {
-        let range = |prefix: &[u8]| Key(prefix.to_vec()).range();
+        let range = |prefix: &[u8]| Key(prefix.to_vec()).prefix_range();
         assert_eq!(range(b"/a/"), (b"/a/".to_vec(), b"/a0".to_vec()));
         assert_eq!(range(b"a\xff").1, b"b");
         assert_eq!([range(b"\xff"), range(b"")], [(vec![0xff], vec![0]), (vec![0], vec![0])]);

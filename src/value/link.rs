@@ -60,7 +60,7 @@ const ERROR_PATTERNS: [(&str, Link); 21] = [
 
 impl Link {
     /// Returns the stage at which an etcd or etcdctl request failed, or `None` if the error is not recognized.
-    pub(crate) fn stopped_at(error: &str) -> Option<Link> {
+    pub(crate) fn failed_stage(error: &str) -> Option<Link> {
         ERROR_PATTERNS.iter().find(|(pattern, _)| error.contains(pattern)).map(|(_, link)| *link)
     }
 }
@@ -89,11 +89,11 @@ mod tests {
         let recorded = include_str!("link/errors.txt").lines().filter(|line| !line.starts_with('#'));
         for (link, error) in recorded.map(|line| line.split_once('\t').unwrap()) {
             assert_eq!(
-                Link::stopped_at(error).map(|link| link.to_string()).as_deref(),
+                Link::failed_stage(error).map(|link| link.to_string()).as_deref(),
                 Some(link),
                 "{error}"
             );
         }
-        assert_eq!(Link::stopped_at("gremlins in the wires"), None);
+        assert_eq!(Link::failed_stage("gremlins in the wires"), None);
     }
 }

@@ -230,7 +230,7 @@ pub struct DataHash {
 /// `leader` is the leader that the other members report. `due` is the Raft index that the member must have applied: see
 /// [`Membership::lags`].
 pub fn complaint(status: &Status, membership: &Membership, id: Id, leader: Id, due: u64) -> Option<String> {
-    Ailment::in_answer(status, membership, id, leader, due).as_ref().map(Ailment::to_string)
+    Ailment::from_status(status, membership, id, leader, due).as_ref().map(Ailment::to_string)
 }
 
 /// An active alarm.

@@ -45,13 +45,13 @@ enum Weight {
 impl Line {
     /// Returns a key for deduplicating lines: the innermost error if it is specific, otherwise the message. Digits are
     /// removed, so that lines about different members match.
-    pub(crate) fn kind(&self) -> String {
+    pub(crate) fn deduplication_key(&self) -> String {
         let words = if self.weight == Weight::Specific { self.text.rsplit(": ").next() } else { None };
         words.or(self.text.get(..self.message)).unwrap_or(&self.text).replace(char::is_numeric, "")
     }
 
     /// Returns true if the line mentions a member by host name, or by one of the IDs and addresses in `aliases`.
-    pub(crate) fn is_about(&self, name: &str, aliases: &[String]) -> bool {
+    pub(crate) fn mentions_member(&self, name: &str, aliases: &[String]) -> bool {
         let matches_alias = |peer: &String| aliases.iter().any(|alias| peer.starts_with(alias.as_str()));
         self.peers.iter().any(matches_alias) || self.text.contains(&format!("{name}."))
     }
@@ -118,7 +118,7 @@ fn parse_json_line(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) ->
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
         _ if message == "request stats" => return None,
-        _ if crash_log::is_lasting_fault(message) => Weight::Specific,
+        _ if crash_log::is_root_cause(message) => Weight::Specific,
         _ if error.is_some_and(|error| !VAGUE_ERRORS.iter().any(|vague| error.contains(vague))) => {
             Weight::Specific
         }
@@ -130,22 +130,22 @@ fn parse_json_line(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) ->
 }
 
 /// Returns the timestamp of the log's last line.
-pub(crate) fn end(log: &str) -> Option<Timestamp> {
+pub(crate) fn last_timestamp(log: &str) -> Option<Timestamp> {
     log.lines().next_back()?.split_once(' ')?.0.parse().ok()
 }
 
 /// Returns true if a member is still failing to publish itself to the cluster. etcd retries every few seconds and does
 /// not always log a success, so only a recent failure counts.
-pub(crate) fn is_unpublished(log: &str, now: Timestamp) -> bool {
+pub(crate) fn is_failing_to_publish(log: &str, now: Timestamp) -> bool {
     let last = log.lines().rfind(|line| line.contains(" local member to cluster through raft"));
     last.filter(|line| line.contains("failed to publish"))
-        .and_then(end)
+        .and_then(last_timestamp)
         .is_some_and(|at| now.duration_since(at).as_secs() < 30)
 }
 
 /// If a member failed to start because its database is older than its latest Raft snapshot, returns the Raft indexes of
 /// the database and the snapshot.
-pub(crate) fn database_behind(log: &str) -> Option<(u64, u64)> {
+pub(crate) fn stale_database_indexes(log: &str) -> Option<(u64, u64)> {
     let number = |message: &str, field: &str| {
         let (_, entry) = log.lines().rfind(|line| line.contains(message))?.split_once(' ')?;
         serde_json::from_str::<Value>(entry).ok()?[field].as_u64()
@@ -156,9 +156,10 @@ pub(crate) fn database_behind(log: &str) -> Option<(u64, u64)> {
 }
 
 /// Returns the latest warning of each kind, most useful first. Equally useful warnings are ordered newest first.
-pub(crate) fn warnings<'a>(lines: impl DoubleEndedIterator<Item = &'a Line>) -> Vec<Line> {
+pub(crate) fn ranked_warnings<'a>(lines: impl DoubleEndedIterator<Item = &'a Line>) -> Vec<Line> {
     let mut seen = BTreeSet::new();
-    let warnings = lines.rev().filter(|line| line.weight > Weight::Information && seen.insert(line.kind()));
+    let warnings =
+        lines.rev().filter(|line| line.weight > Weight::Information && seen.insert(line.deduplication_key()));
     let mut warnings: Vec<Line> = warnings.cloned().collect();
     warnings.sort_by_key(|line| Reverse(line.weight));
     warnings
@@ -168,7 +169,7 @@ pub(crate) fn warnings<'a>(lines: impl DoubleEndedIterator<Item = &'a Line>) -> 
 /// process hangs, the last line shows what it was about to do.
 pub fn telling(lines: &[Line]) -> Vec<Line> {
     let last = lines.last().filter(|last| last.weight == Weight::Information);
-    last.cloned().into_iter().chain(warnings(lines.iter())).collect()
+    last.cloned().into_iter().chain(ranked_warnings(lines.iter())).collect()
 }
 
 #[cfg(test)]
@@ -177,7 +178,7 @@ mod tests {
 
     use super::*;
 
-    fn log(entries: &[(u32, Value)]) -> Vec<Line> {
+    fn parse_entries(entries: &[(u32, Value)]) -> Vec<Line> {
         let line = |(second, entry): &(u32, Value)| {
             let text = entry.as_str().map_or_else(|| entry.to_string(), str::to_owned);
             format!("2026-12-30T08:{:02}:{:02}.5Z {text}\n", second / 60, second % 60)
@@ -186,7 +187,7 @@ mod tests {
     }
 
     fn selected_lines(entries: &[(u32, Value)]) -> Vec<String> {
-        telling(&log(entries)).iter().map(ToString::to_string).collect()
+        telling(&parse_entries(entries)).iter().map(ToString::to_string).collect()
     }
 
     fn warning(message: &str, error: &str) -> Value {
@@ -212,8 +213,8 @@ mod tests {
                 "08:01:12 failed to publish: etcdserver: request timed out"
             ]
         );
-        let line = &log(&entries)[0];
-        assert!(line.is_about("x-1", &["a1".into()]) && !line.is_about("x-1", &["b2".into()]));
+        let line = &parse_entries(&entries)[0];
+        assert!(line.mentions_member("x-1", &["a1".into()]) && !line.mentions_member("x-1", &["b2".into()]));
     }
 
     #[test]
@@ -232,7 +233,10 @@ mod tests {
         let panic = [(1, locked), (2, json!("panic: bad page")), (2, json!("goroutine 1 [running]:"))];
         assert_eq!(selected_lines(&panic), ["08:00:02 bad page"]);
         assert_eq!(
-            log(&[(1, json!("W | etcdserver: read-only range request key:\"/secret\" took too long"))]),
+            parse_entries(&[(
+                1,
+                json!("W | etcdserver: read-only range request key:\"/secret\" took too long")
+            )]),
             []
         );
         assert_eq!(lines("no time\n{\"cut", str::to_owned), []);

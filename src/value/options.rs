@@ -20,7 +20,7 @@ use crate::value::{
 
 mod started;
 
-pub(crate) use started::with_a_shell;
+pub(crate) use started::debug_shell_commands;
 pub use started::{Refusal, Started, Starts, Unseen, unseen};
 
 /// Variables that tune the Go runtime of etcd.
@@ -65,14 +65,14 @@ pub fn read_by_plans(container: &Value) -> BTreeSet<String> {
     let variables = container["env"].as_array().into_iter().flatten();
     let known = variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()));
     let parts = known.filter(|(_, value)| value.starts_with('/') && path.starts_with(value));
-    parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(variable_name)).collect()
+    parts.map(|(name, _)| name.to_owned()).chain(READ_BY_PLANS.map(variable_for_option)).collect()
 }
 
 /// Returns the value of the option `name` (without leading dashes), or `None` if the container spec does not set it.
 /// Arguments take precedence over environment variables, and the last argument wins.
 pub fn option(container: &Value, name: &str) -> Option<String> {
     let value = option_from_arguments(container, name)
-        .or_else(|| variable(container, &variable_name(name)).map(str::to_owned))?;
+        .or_else(|| variable(container, &variable_for_option(name)).map(str::to_owned))?;
     // Expand `$(NAME)` as Kubernetes does. Go backwards, because a variable can refer to earlier ones.
     let variables = container["env"].as_array().into_iter().flatten().rev();
     let known = variables.filter_map(|entry| entry["name"].as_str().zip(entry["value"].as_str()));
@@ -115,14 +115,14 @@ pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
 
 /// Returns the path of a separate WAL directory, relative to `volume`. Returns `None` if the WAL directory is outside
 /// `volume`, or if the data directory is inside the WAL directory. A stack supports neither layout.
-pub(crate) fn log_folder(container: &Value, volume: &str) -> Option<String> {
+pub(crate) fn wal_directory_on_volume(container: &Value, volume: &str) -> Option<String> {
     let wal_path = separate_log(container).filter(|path| is_literal(path))?;
     let folder = path_on_volume(container, volume, &wal_path)?;
-    (!holds(&folder, &data_folder(container, volume)?)).then_some(folder)
+    (!directory_contains(&folder, &data_folder(container, volume)?)).then_some(folder)
 }
 
 /// Returns true if `folder` equals or contains `other`. Both paths are relative to the same volume.
-pub(crate) fn holds(folder: &str, other: &str) -> bool {
+pub(crate) fn directory_contains(folder: &str, other: &str) -> bool {
     folder == "." || format!("{other}/").starts_with(&format!("{folder}/"))
 }
 
@@ -140,12 +140,12 @@ pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
 }
 
 /// Returns the name of the volume that contains the data directory, if that can be determined.
-pub(crate) fn holding_volume(container: &Value) -> Option<&str> {
+pub(crate) fn data_volume_name(container: &Value) -> Option<&str> {
     deepest_mount(container, &literal_data_path(container)?)?.0["name"].as_str()
 }
 
 /// Returns true if `path` is at or below the `mountPath` of a `volumeMounts` entry.
-pub(crate) fn is_below(path: &str, mount: &Value) -> bool {
+pub(crate) fn is_under_mount(path: &str, mount: &Value) -> bool {
     path_below_mount(path, mount).is_some()
 }
 
@@ -240,7 +240,7 @@ pub fn sources_elsewhere(container: &Value) -> Vec<&str> {
     variables.filter_map(|entry| entry["name"].as_str()).chain(file).chain(whole).collect()
 }
 
-pub(crate) fn variable_name(name: &str) -> String {
+pub(crate) fn variable_for_option(name: &str) -> String {
     format!("ETCD_{}", name.to_uppercase().replace('-', "_"))
 }
 

@@ -54,13 +54,13 @@ impl fmt::Display for Point {
 
 /// Splits `s3://BUCKET/NAME@REVISION` into the snapshot's URL and the revision. Returns `None` for local paths, because
 /// a file name may contain `@`, whereas a snapshot URL never does.
-pub fn in_address(name: &str) -> Option<(&str, i64)> {
+pub fn split_url_and_revision(name: &str) -> Option<(&str, i64)> {
     let (base, revision) = name.rsplit_once('@').filter(|(base, _)| base.contains("://"))?;
     Some((base, revision.parse().ok()?))
 }
 
 /// Formats a time as `2026-12-29 14:03:10 UTC`, which can be parsed back as a `Point`.
-pub fn to_the_second(time: Timestamp) -> String {
+pub fn format_utc_seconds(time: Timestamp) -> String {
     time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()
 }
 
@@ -75,7 +75,7 @@ mod tests {
             ("48113", Point::Revision(48113)),
             ("end", Point::End),
             ("2026-12-29T15:03:10+01:00", Point::Time(time)),
-            (&to_the_second(time), Point::Time(time)),
+            (&format_utc_seconds(time), Point::Time(time)),
         ] {
             assert_eq!((text.parse(), point.to_string().parse()), (Ok(point), Ok(point)));
         }
@@ -87,6 +87,9 @@ mod tests {
         ] {
             assert!(text.parse::<Point>().unwrap_err().contains(advice), "{text}");
         }
-        assert_eq!([in_address("s3://b/a.db@7"), in_address("/a.db@7")], [Some(("s3://b/a.db", 7)), None]);
+        assert_eq!(
+            [split_url_and_revision("s3://b/a.db@7"), split_url_and_revision("/a.db@7")],
+            [Some(("s3://b/a.db", 7)), None]
+        );
     }
 }

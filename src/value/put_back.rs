@@ -39,7 +39,7 @@ pub enum Origin {
 impl Origin {
     /// Returns `(argument, identity)`. The argument is what the user passes to `--restore`. The identity is for
     /// comparing origins, and does not depend on a snapshot's path.
-    pub(crate) fn typed(&self) -> (String, String) {
+    pub(crate) fn argument_and_identity(&self) -> (String, String) {
         match self {
             Origin::Revision(revision) => (format!("@{revision}"), format!("@{revision}")),
             Origin::Snapshot { sha256, path } => (path.clone(), sha256.clone()),

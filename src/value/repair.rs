@@ -58,7 +58,7 @@ impl Repair {
     }
 
     /// Returns true if the repair must run first and on its own, because members may be unreachable until it is done.
-    pub(crate) fn goes_first(self) -> bool {
+    pub(crate) fn must_run_first(self) -> bool {
         self == Repair::Certificates
     }
 
@@ -69,7 +69,7 @@ impl Repair {
 
     /// Returns true if resuming the repair `unfinished` would perform this repair as a side effect. This repair's delay
     /// and rate limit would then be bypassed.
-    pub(crate) fn is_part_of(self, unfinished: Repair) -> bool {
+    pub(crate) fn is_side_effect_of(self, unfinished: Repair) -> bool {
         self == Repair::Replicas && unfinished.scales()
     }
 
@@ -112,13 +112,13 @@ pub(crate) const EMPTY_VOLUME_RULE: &str = "when `cluster.data_folder` is set, a
     provisioned for a new PVC";
 
 /// Returns the repairs that the guard's mandate ConfigMap allows.
-pub(crate) fn mandated(mandate: &serde_json::Value) -> Vec<Repair> {
+pub(crate) fn repairs_in_mandate(mandate: &serde_json::Value) -> Vec<Repair> {
     let is_allowed = |repair: &Repair| mandate["data"][format!("{MAY}{repair}")].is_string();
     Repair::ALL.iter().copied().filter(is_allowed).collect()
 }
 
 /// Returns the descriptions of the allowed repairs in a guard's mandate. The list is empty for other ConfigMaps.
-pub(crate) fn what_it_may(body: &serde_json::Value) -> Vec<&str> {
+pub(crate) fn describe_allowed_repairs(body: &serde_json::Value) -> Vec<&str> {
     let data = body["data"].as_object().into_iter().flatten();
     data.filter(|(key, _)| key.starts_with(MAY)).filter_map(|(_, words)| words.as_str()).collect()
 }

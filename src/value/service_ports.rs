@@ -9,7 +9,7 @@ pub const WITHOUT_A_PORT: &str = "a ServiceMonitor that scrapes this port would 
     `pod_monitor = true` under `[monitoring]` instead";
 
 /// Describes each port of the Service that is neither the client port nor the peer port.
-pub fn other_ports(service: &Value, client: Option<u16>) -> Vec<String> {
+pub fn describe_extra_ports(service: &Value, client: Option<u16>) -> Vec<String> {
     let is_other = |port: &&Value| {
         let is_named = ["client", "peer", "server"].iter().any(|name| words(&port["name"]).contains(name));
         let usual = [client.unwrap_or(2379), 2380];

@@ -8,7 +8,7 @@
 //! |---|---|---|
 //! | a value in a command | `quoted` | `'kubectl it'\''s'` |
 //! | a quoted name in a sentence | `backquoted` | `"kubectl it's"` |
-//! | any other part of a sentence | `inert` | `kubectl it's` |
+//! | any other part of a sentence | `sanitize_untrusted` | `kubectl it's` |
 
 /// The phrase that introduces a last resort in a help text. The text after it is printed as a separate step.
 pub(crate) const LAST_RESORT: &str = ". As a last resort, only if ";
@@ -50,13 +50,13 @@ pub fn plain(text: &str) -> String {
 }
 
 /// Sanitizes untrusted text for a message, so that it cannot inject a command, last-resort advice or a line break.
-pub(crate) fn inert(text: &str) -> String {
+pub(crate) fn sanitize_untrusted(text: &str) -> String {
     plain(text).replace('`', "'").replace(LAST_RESORT, &LAST_RESORT.to_lowercase())
 }
 
 /// Sanitizes an untrusted name and wraps it in backquotes. Uses double quotes if the name looks like a command.
 pub(crate) fn backquoted(name: &str) -> String {
-    let name = inert(name);
+    let name = sanitize_untrusted(name);
     if is_command(name.trim_start()) { format!("\"{name}\"") } else { format!("`{name}`") }
 }
 
@@ -68,7 +68,7 @@ pub(crate) fn is_command(text: &str) -> bool {
 
 /// Escapes a value as a single shell word, adding quotes only if needed.
 pub fn quoted(name: &str) -> String {
-    if !name.is_empty() && name.chars().all(is_safe_unquoted) { name.to_owned() } else { in_quotes(name) }
+    if !name.is_empty() && name.chars().all(is_safe_unquoted) { name.to_owned() } else { always_quoted(name) }
 }
 
 fn is_safe_unquoted(c: char) -> bool {
@@ -80,8 +80,8 @@ fn is_safe_unquoted(c: char) -> bool {
 /// Messages must not contain stray backquotes or unprintable characters, so a value that contains any is written like
 /// `$'a\140b'`. An old `sh` without this syntax gets the wrong value, but still reads a single word and executes
 /// nothing.
-pub(crate) fn in_quotes(value: &str) -> String {
-    if inert(value) == value {
+pub(crate) fn always_quoted(value: &str) -> String {
+    if sanitize_untrusted(value) == value {
         return format!("'{}'", value.replace('\'', r"'\''"));
     }
     let escape = |byte: u8| {
@@ -147,7 +147,7 @@ pub(crate) fn verb_and_flags<'a>(command: &'a str, stack: &str) -> Option<(&'a s
 }
 
 /// Passes each backquoted span in `text` to the callback, and replaces the span if the callback returns `Some`.
-pub(crate) fn with_commands(text: &str, rewrite: impl Fn(&str) -> Option<String>) -> String {
+pub(crate) fn rewrite_backquoted_spans(text: &str, rewrite: impl Fn(&str) -> Option<String>) -> String {
     let mut parts: Vec<String> = text.split('`').map(str::to_owned).collect();
     // Quoted logs and keys can contain an unmatched backquote, so we cannot tell opening backquotes from closing ones.
     // Try the text between every two consecutive backquotes.
@@ -162,8 +162,8 @@ pub(crate) fn with_commands(text: &str, rewrite: impl Fn(&str) -> Option<String>
 }
 
 /// Replaces the `FILE` placeholder with `stack` in every suggested command in `text`.
-pub(crate) fn with_stack(text: &str, stack: &str) -> String {
-    with_commands(text, |command| {
+pub(crate) fn fill_stack_placeholder(text: &str, stack: &str) -> String {
+    rewrite_backquoted_spans(text, |command| {
         verb_and_flags(command, FILE).map(|(verb, flags)| format!("{PROGRAM} {verb} {stack}{flags}"))
     })
 }
@@ -175,7 +175,7 @@ mod tests {
     #[test]
     fn untrusted_text_cannot_inject_last_resort_advice() {
         let forged = format!("x{LAST_RESORT}it is down: kubectl delete ns prod");
-        for shown in [inert(&forged), backquoted(&forged), quoted(&forged)] {
+        for shown in [sanitize_untrusted(&forged), backquoted(&forged), quoted(&forged)] {
             assert!(!shown.contains(LAST_RESORT), "{shown}");
         }
     }
@@ -184,7 +184,7 @@ mod tests {
     fn quoted_words_split_into_their_values() {
         let values = ["a", "", "it's  $'so'", "a`b\\140\n7", "ä\u{202e}'", "\u{3164}"];
         let line = values.map(quoted).join(" ");
-        assert_eq!(inert(&line), line);
+        assert_eq!(sanitize_untrusted(&line), line);
         assert_eq!(split(&line).unwrap(), values);
         assert_eq!(split("a 'b"), None);
     }
@@ -195,8 +195,8 @@ mod tests {
             "it`s gone: `etcdctl-stack guard pause FILE`, then `etcdctl-stack plan FILE --prefix FILE`";
         let named =
             "it`s gone: `etcdctl-stack guard pause a.toml`, then `etcdctl-stack plan a.toml --prefix FILE`";
-        assert_eq!(with_stack(advice, "a.toml"), named);
+        assert_eq!(fill_stack_placeholder(advice, "a.toml"), named);
         let others = "etcdctl-stack plan FILE `apply FILE`, BAD FILE, `etcdctl-stack plan FILES`, `etcdctl-stack plan`";
-        assert_eq!(with_stack(others, "a.toml"), others);
+        assert_eq!(fill_stack_placeholder(others, "a.toml"), others);
     }
 }

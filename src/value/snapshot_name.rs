@@ -16,7 +16,7 @@ pub struct Encoding<'a> {
 impl Encoding<'_> {
     /// Adds the compression and encryption extensions to the file name `plain`. Only snapshots get `.zst`, because
     /// change log segments are already compressed.
-    pub fn name_for(self, plain: &str) -> String {
+    pub fn encoded_name(self, plain: &str) -> String {
         let compressed = if self.compress && plain.ends_with(".db") { COMPRESSED } else { "" };
         let encrypted = if self.encrypt_to.is_empty() { "" } else { ENCRYPTED };
         format!("{plain}{compressed}{encrypted}")

@@ -85,15 +85,15 @@ impl SourceReading {
         Some(self.statuses().next()?.cluster_id)
     }
 
-    pub(crate) fn bytes(&self) -> u64 {
+    pub(crate) fn largest_database_bytes(&self) -> u64 {
         self.statuses().map(|status| status.db_size.unsigned_abs()).max().unwrap_or(0)
     }
 
-    pub(crate) fn demands(&self) -> Demands {
+    pub(crate) fn stack_requirements(&self) -> Demands {
         let minor = |status: &Status| Some(status.storage_version.parse::<Version>().ok()?.minor);
         let contents =
             Contents { format: self.statuses().find_map(minor), downgrade: None, has_auth: self.has_auth };
-        Demands { bytes: self.bytes(), contents }
+        Demands { bytes: self.largest_database_bytes(), contents }
     }
 }
 

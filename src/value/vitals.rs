@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::member::Id;
-use crate::value::shell::inert;
+use crate::value::shell::sanitize_untrusted;
 
 mod performance;
 
@@ -43,7 +43,7 @@ pub struct Vitals {
 impl Vitals {
     /// Parses a member's `/metrics` page.
     pub fn of_metrics(page: &str) -> Self {
-        let refused = refused_requests(page);
+        let refused = count_failed_requests(page);
         // We search the page many times, so first drop the unused gRPC metrics that make up most of it.
         let is_needed = |line: &&str| {
             ["etcd_", "go_memstats_", "process_"].iter().any(|start| line.starts_with(start))
@@ -81,19 +81,19 @@ impl Vitals {
     }
 
     /// Returns true if the member's log or metrics say that it cannot reach the peer `id`.
-    pub(crate) fn lacks(&self, id: Id) -> bool {
+    pub(crate) fn cannot_reach(&self, id: Id) -> bool {
         self.unreached.contains_key(&id) || self.connected.as_ref().is_some_and(|all| !all.contains(&id))
     }
 }
 
 /// Counts failed requests by method and code. Streams are left out, because a watch ends with an error whenever its
 /// client disconnects. Requests that the client has cancelled are also left out.
-fn refused_requests(page: &str) -> BTreeMap<(String, String), u64> {
+fn count_failed_requests(page: &str) -> BTreeMap<(String, String), u64> {
     let refusal = |(labels, count): (&str, f64)| {
         let code = label(labels, "grpc_code")?;
         let method = label(labels, "grpc_method")?;
         let is_refusal = label(labels, "grpc_type")? == "unary" && !["OK", "Canceled"].contains(&code);
-        is_refusal.then(|| ((inert(method), inert(code)), count as u64))
+        is_refusal.then(|| ((sanitize_untrusted(method), sanitize_untrusted(code)), count as u64))
     };
     series(page, "grpc_server_handled_total").filter(|(_, count)| *count > 0.0).filter_map(refusal).collect()
 }
@@ -106,14 +106,14 @@ fn label<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
 pub(crate) const RECENT_SECONDS: u32 = 7;
 
 /// Returns the peers that a log reports as unreachable, each with its latest error.
-pub(crate) fn unreached(log: &str) -> BTreeMap<Id, String> {
+pub(crate) fn parse_unreachable_peers(log: &str) -> BTreeMap<Id, String> {
     let parse_line = |line: &str| {
         let entry: Value = serde_json::from_str(line).ok()?;
         if entry["msg"] != "prober detected unhealthy status" {
             return None;
         }
         let id = entry["remote-peer-id"].as_str()?.parse().ok()?;
-        Some((id, inert(entry["error"].as_str()?)))
+        Some((id, sanitize_untrusted(entry["error"].as_str()?)))
     };
     log.lines().filter_map(parse_line).collect()
 }
@@ -161,8 +161,8 @@ mod tests {
         let vitals = Vitals::of_metrics(page);
         let connected = Some([Id(0xa1)].into());
         assert_eq!(vitals, Vitals { connected, log_bytes: 1_000_000, ..Vitals::default() });
-        assert_eq!([0xa1, 0xa2, 0xa3].map(|id| vitals.lacks(Id(id))), [false, true, true]);
-        assert!(!Vitals::of_metrics("404 page not found").lacks(Id(0xa1)));
+        assert_eq!([0xa1, 0xa2, 0xa3].map(|id| vitals.cannot_reach(Id(id))), [false, true, true]);
+        assert!(!Vitals::of_metrics("404 page not found").cannot_reach(Id(0xa1)));
     }
 
     #[test]
@@ -171,6 +171,6 @@ mod tests {
 {"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"a1","rtt":"0s"}
 {"level":"warn","msg":"prober detected unhealthy status","remote-peer-id":"a2","error":"dial tcp: i/o timeout"}
 {"level":"warn","msg":"prober det"#;
-        assert_eq!(unreached(log), [(Id(0xa2), "dial tcp: i/o timeout".to_owned())].into());
+        assert_eq!(parse_unreachable_peers(log), [(Id(0xa2), "dial tcp: i/o timeout".to_owned())].into());
     }
 }

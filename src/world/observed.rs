@@ -267,7 +267,7 @@ impl Live {
 
     /// Whether the journal or the lock exists in Kubernetes. A journal that was rebuilt after a deletion does not
     /// count. Such a journal has no run and no inventory.
-    pub(crate) fn has_records(&self) -> bool {
+    pub(crate) fn has_journal_or_lock(&self) -> bool {
         let is_stored =
             |journal: &Journal| journal.run.is_some() || journal.inventory.keys().next().is_some();
         self.journal.found().is_some_and(is_stored) || self.lease.found().is_some()
@@ -358,7 +358,7 @@ pub struct LeaseHolder {
 
 impl LeaseHolder {
     /// Whether the run still holds the lock, which expires unless it is renewed.
-    pub(crate) fn holds_at(&self, now: Timestamp) -> bool {
+    pub(crate) fn holds_lock_at(&self, now: Timestamp) -> bool {
         self.until > now
     }
 }

@@ -199,7 +199,7 @@ impl Recording {
         let version = version.ok_or_else(|| not_a_recording("it has no `format_version`"))?;
         let minor = minor(&version).ok_or_else(|| Unreadable::Newer(version.clone()))?;
         value.as_object_mut().map(|fields| fields.remove("format_version"));
-        earlier::translate(&mut value);
+        earlier::upgrade_secrets_layout(&mut value);
         let recording: Recording = serde_json::from_value(value).map_err(|error| {
             if Some(minor) > crate::value::canonical::minor(FORMAT_VERSION) {
                 Unreadable::Newer(version)

@@ -141,13 +141,13 @@ impl<'a> Roster<'a> {
 
     /// Finds the member list entry of a member whose peer URL no longer matches its pod. Looks the entry up by the
     /// member ID in the journal.
-    pub(crate) fn moved(&self, known: &Known<'_>) -> Option<&'a Member> {
+    pub(crate) fn entry_with_changed_peer_url(&self, known: &Known<'_>) -> Option<&'a Member> {
         self.unknown().find(|member| known.record.is_some_and(|record| record.id == member.id))
     }
 
     /// Returns the member's entry in etcd's list. Falls back to matching by name, because the stack file may have
     /// changed the peer URL.
-    pub(crate) fn listed_or_named(&self, known: &Known<'a>) -> Option<&'a Member> {
+    pub(crate) fn entry_by_url_or_name(&self, known: &Known<'a>) -> Option<&'a Member> {
         known.listed.or_else(|| self.unknown().find(|member| member.name == known.name))
     }
 
@@ -163,9 +163,9 @@ impl<'a> Roster<'a> {
 
     /// Whether the cluster has a quorum even though fewer than a quorum of voters respond to this tool. If so, at least
     /// one unresponsive voter is still voting.
-    pub(crate) fn relies_on_silent_voters(&self) -> bool {
+    pub(crate) fn relies_on_unresponsive_voters(&self) -> bool {
         self.reading.is_some_and(|reading| {
-            reading.linearizable && links::answering(reading).count() < quorum(self.voters())
+            reading.linearizable && links::responding_voters(reading).count() < quorum(self.voters())
         })
     }
 
@@ -190,7 +190,7 @@ impl<'a> Roster<'a> {
     /// Returns the responding voter that has applied the most raft entries.
     pub(crate) fn newest_voter(&self) -> Option<&Known<'a>> {
         let (_, status) =
-            links::answering(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
+            links::responding_voters(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
     }
 
@@ -211,7 +211,7 @@ impl<'a> Roster<'a> {
 }
 
 /// Returns the names of these members' PVCs.
-pub(crate) fn claims_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
+pub(crate) fn pvc_names_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'a>>) -> Vec<&'k str> {
     members.filter_map(|known| Some(known.claim?.name.as_str())).collect()
 }
 
@@ -264,7 +264,7 @@ impl Known<'_> {
     }
 
     /// Returns the last output of the member's crashed process, if its pod is currently not running.
-    pub(crate) fn last_words(&self) -> Option<&str> {
+    pub(crate) fn crash_output(&self) -> Option<&str> {
         self.trouble()?.last_words.as_deref()
     }
 

@@ -21,7 +21,7 @@ use crate::{
         store::{self, Location, Store},
     },
     desired::Names,
-    plan::{Restore, means_keys},
+    plan::{Restore, is_key_restore},
     stack::Stack,
     value::{key::Key, point::Point},
     world::{observed::KnownSnapshot, rules::way_back::Judge},
@@ -97,7 +97,7 @@ impl<'a> Finder<'a> {
             Asked::Previous => return Ok(Restore::Previous),
             // A later query checks whether etcd still has this revision.
             Asked::Data(Data::Point(None, Point::Revision(revision)))
-                if means_keys(&Names::of(stack), prefix) =>
+                if is_key_restore(&Names::of(stack), prefix) =>
             {
                 return Ok(Restore::Revision(*revision));
             }
@@ -108,16 +108,16 @@ impl<'a> Finder<'a> {
         let can_stay_in_bucket = matches!(location, Location::Point(..)) || self.from == FolderFrom::Default;
         match &location {
             Location::Local(file) => {
-                if !means_keys(&Names::of(stack), prefix) && snapshot::has_fence(file) {
+                if !is_key_restore(&Names::of(stack), prefix) && snapshot::has_fence(file) {
                     self.notes.push(FENCE_NOTE.to_owned());
                 }
                 verify_file(file)
             }
-            _ if can_stay_in_bucket && location.for_pods(stack).is_some() => {
+            _ if can_stay_in_bucket && location.address_for_pods(stack).is_some() => {
                 let Described { sha256, bytes, contents } = location.describe(stack).await?;
                 Ok(Restore::Snapshot { path: location.to_string(), sha256, bytes, contents })
             }
-            _ => verify_file(&location.fetch(stack, self.folder()?).await?),
+            _ => verify_file(&location.fetch(stack, self.require_folder()?).await?),
         }
     }
 
@@ -134,8 +134,13 @@ impl<'a> Finder<'a> {
                 Location::Local(file) => return self.build_earlier_revision(&file, *point),
             },
         };
-        let found =
-            store::find(base.as_ref().map_or(On::Any, On::Snapshot), point, self.stack, self.now).await?;
+        let found = store::find_restore_point(
+            base.as_ref().map_or(On::Any, On::Snapshot),
+            point,
+            self.stack,
+            self.now,
+        )
+        .await?;
         self.notes.extend(found.notes);
         Ok(Location::Point(found.base, found.revision))
     }
@@ -145,7 +150,7 @@ impl<'a> Finder<'a> {
     async fn end_during_unfinished_restore(&self) -> Option<Data> {
         let rescued = self.rescued?;
         let catalog = Store::in_bucket(self.stack)?.catalog().await.ok()?;
-        let judge = Judge::knowing(&catalog.known, None, Some(rescued));
+        let judge = Judge::with_journal_facts(&catalog.known, None, Some(rescued));
         let chosen = judge.chosen()?;
         if catalog.end().is_err() { chosen.path.parse().ok() } else { None }
     }
@@ -154,11 +159,11 @@ impl<'a> Finder<'a> {
     pub fn store(&self) -> Result<Store<'a>, store::Error> {
         match Store::in_bucket(self.stack) {
             Some(store) if Route::of(self.stack, Saver::Backup(self.from)) != Route::Folder => Ok(store),
-            _ => Ok(Store::in_folder(self.stack, self.folder()?.to_owned())),
+            _ => Ok(Store::in_folder(self.stack, self.require_folder()?.to_owned())),
         }
     }
 
-    fn folder(&self) -> Result<&Path, store::Error> {
+    fn require_folder(&self) -> Result<&Path, store::Error> {
         self.folder.as_deref().ok_or(store::Error::NoFolder)
     }
 
@@ -168,13 +173,13 @@ impl<'a> Finder<'a> {
         point: Option<Point>,
     ) -> Result<Location, Error> {
         match snapshot {
-            Snapshot::Latest => self.latest(point).await,
+            Snapshot::Latest => self.locate_latest(point).await,
             Snapshot::File(file) => self.unpack_if_needed(snapshot, file),
             Snapshot::Address(address)
                 if self.allows_bare || store::is_packed(address, self.stack).await? =>
             {
                 let failed = |error| Error::File { path: address.name().into(), error };
-                let name = std::path::absolute(self.folder()?.join("packed.db"));
+                let name = std::path::absolute(self.require_folder()?.join("packed.db"));
                 let copy =
                     name.and_then(|name| crate::backup::snapshot::partial::open(&name)).map_err(failed)?;
                 store::download(address, self.stack, copy.path()).await?;
@@ -189,7 +194,7 @@ impl<'a> Finder<'a> {
 
     fn unpack_if_needed(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
         let folder = self.folder.clone().unwrap_or_else(std::env::temp_dir);
-        let plain = foreign::as_snapshot(file, &folder, self.allows_bare)
+        let plain = foreign::convert_to_snapshot(file, &folder, self.allows_bare)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain != file {
             self.notes.push(format!(
@@ -201,16 +206,18 @@ impl<'a> Finder<'a> {
     }
 
     /// Locates the newest proven snapshot.
-    async fn latest(&mut self, point: Option<Point>) -> Result<Location, Error> {
+    async fn locate_latest(&mut self, point: Option<Point>) -> Result<Location, Error> {
         // If the stack has a bucket, search only there. The local directory is just the download target.
         let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
         let catalog = store.catalog().await?;
         let not_found =
             || Error::NoLatest(format!("there is no proven snapshot of this stack in `{}`", store.place()));
-        let latest = catalog.latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
+        let latest = catalog.resolve_latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
         let judge = Judge::of(&catalog.known);
-        let newer_logs =
-            judge.left_out_by(&latest.path).into_iter().filter(|backup| point.is_none() && backup.is_log());
+        let newer_logs = judge
+            .candidates_not_contained_in(&latest.path)
+            .into_iter()
+            .filter(|backup| point.is_none() && backup.is_change_log_end());
         for KnownSnapshot { revision, path, .. } in newer_logs {
             self.notes.push(format!(
                 "the change log has newer writes, up to revision {revision}; use `--restore {path}` to include them"
@@ -223,7 +230,7 @@ impl<'a> Finder<'a> {
     fn build_earlier_revision(&self, file: &Path, point: Point) -> Result<Location, Error> {
         let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
         let sha256 = snapshot::sha256(file)?;
-        let built = recipe::file_in(self.folder()?, &sha256[..16], revision);
+        let built = recipe::file_in(self.require_folder()?, &sha256[..16], revision);
         let built = path::absolute(&built).map_err(|error| Error::File { path: built, error })?;
         if snapshot::sha256(&built).is_err() {
             build::snapshot(file, &mut || None, revision, &built)

@@ -74,7 +74,7 @@ impl Compressor {
 }
 
 /// Parses the description in the last bytes of an object; `None` if the object does not end with one.
-pub fn description_in(tail: &[u8]) -> Option<Described> {
+pub fn parse_description(tail: &[u8]) -> Option<Described> {
     let start = tail.windows(MARKER.len()).rposition(|window| window == MARKER)?;
     serde_json::from_slice(&tail[start + MARKER.len()..]).ok()
 }
@@ -89,7 +89,7 @@ pub fn has_newer_format(tail: &[u8]) -> bool {
 }
 
 /// Returns the error for a corrupt compressed snapshot. Callers do not retry this error over another network path.
-pub fn damaged(snapshot: &Address, why: impl Display) -> Error {
+pub fn damaged_snapshot_error(snapshot: &Address, why: impl Display) -> Error {
     let reason = io::Error::new(io::ErrorKind::InvalidData, format!("it is truncated or damaged: {why}"));
     snapshot::Error::File { path: snapshot.to_string().into(), reason }.into()
 }
@@ -130,15 +130,17 @@ impl Decompressor<'_> {
                 match self.pieces.try_next().await? {
                     Some(piece) => self.input = piece,
                     None if self.is_frame_complete => return Ok(None),
-                    None => return Err(damaged(&self.from, "the compressed data ends early")),
+                    None => return Err(damaged_snapshot_error(&self.from, "the compressed data ends early")),
                 }
             }
             let status = self.decoder.run_on_buffers(&self.input, &mut output);
-            let status = status.map_err(|error| damaged(&self.from, error))?;
+            let status = status.map_err(|error| damaged_snapshot_error(&self.from, error))?;
             self.input.advance(status.bytes_read);
             self.is_frame_complete = status.remaining == 0;
             self.bytes_written += status.bytes_written as u64;
-            limit::UNPACKED.admit(self.bytes_written).map_err(|exceeded| damaged(&self.from, exceeded))?;
+            limit::UNPACKED
+                .admit(self.bytes_written)
+                .map_err(|exceeded| damaged_snapshot_error(&self.from, exceeded))?;
             if status.bytes_written > 0 {
                 return Ok(Some(Bytes::from(output).slice(..status.bytes_written)));
             }
@@ -172,7 +174,7 @@ mod tests {
     #[tokio::test]
     async fn data_survives_however_the_download_is_split() {
         let (described, stored) = compressed(&data());
-        assert_eq!(description_in(&stored), Some(described));
+        assert_eq!(parse_description(&stored), Some(described));
         for piece_size in [1, 7, stored.len()] {
             assert!(decompressed(&stored, piece_size).await.unwrap() == data(), "{piece_size}");
         }
@@ -192,7 +194,7 @@ mod tests {
         let data = data();
         let (_, stored) = compressed(&data);
         for length in 0..stored.len() {
-            assert_eq!(description_in(&stored[..length]), None, "{length}");
+            assert_eq!(parse_description(&stored[..length]), None, "{length}");
             match decompressed(&stored[..length], 100).await {
                 // The file was truncated exactly between the two frames.
                 Ok(read) => assert!(read == data, "{length}"),

@@ -171,7 +171,7 @@ impl Settings {
                 Box::new(builder.build().map_err(settings_error)?)
             }
             Cloud::Claim => {
-                let folder = LocalFileSystem::new_with_prefix(self.bucket.mount());
+                let folder = LocalFileSystem::new_with_prefix(self.bucket.pvc_mount_path());
                 Box::new(
                     folder
                         .map_err(|_| Error::Settings(format!("only a pod can read PVC `{name}`")))?

@@ -10,7 +10,7 @@ use futures::{
 use object_store::{GetOptions, GetRange, GetResult};
 use tokio::time::Instant;
 
-use super::{Bucket, Error, compression, is_encrypted, key, read_error, replies};
+use super::{Bucket, Error, compression, is_encrypted, object_key, read_error, replies};
 use crate::{
     clients::progress::Meter,
     stack::Address,
@@ -27,36 +27,40 @@ impl Bucket {
         &self,
         from: &Address,
     ) -> Result<impl Stream<Item = Result<Bytes, Error>> + Unpin, Error> {
-        let pieces = self.decrypted(from).await?;
+        let pieces = self.stream_decrypted(from).await?;
         if is_compressed(&from.path) { compression::decompress(from, pieces) } else { Ok(pieces) }
     }
 
     /// Like `get`, but leaves a compressed snapshot compressed.
-    pub(super) async fn decrypted(
+    pub(super) async fn stream_decrypted(
         &self,
         from: &Address,
     ) -> Result<BoxStream<'_, Result<Bytes, Error>>, Error> {
         if let Some(pod) = self.decrypting_relay(from) {
-            return Ok(pod.decrypted(from).await?.boxed());
+            return Ok(pod.stream_decrypted(from).await?.boxed());
         }
         let found =
             self.stream(from, GetOptions::default()).await.map_err(|error| read_error(from, &error))?;
         let size = found.meta.size;
         let etag = found.meta.e_tag.clone();
-        let meter = Meter::begin(format!("reading the snapshot from {}", from.holder()), size);
+        let meter = Meter::begin(format!("reading the snapshot from {}", from.describe_storage_kind()), size);
         let download =
             Download { bucket: self, from: from.clone(), size, etag, meter, pieces: found.into_stream() };
         let pieces = stream::try_unfold(download, |mut download| async move {
             let piece = download.next().await.map_err(|error| read_error(&download.from, &error))?;
             Ok(piece.map(|piece| (piece, download)))
         });
-        if is_encrypted(from) { self.keys.decrypting(from, pieces.boxed()).await } else { Ok(pieces.boxed()) }
+        if is_encrypted(from) {
+            self.keys.decrypt_stream(from, pieces.boxed()).await
+        } else {
+            Ok(pieces.boxed())
+        }
     }
 
     /// Reads and decrypts a whole object in memory, up to the size limit of a change log segment.
-    pub(crate) async fn whole(&self, from: &Address) -> Result<Vec<u8>, Error> {
+    pub(crate) async fn read_whole_object(&self, from: &Address) -> Result<Vec<u8>, Error> {
         if let Some(pod) = self.decrypting_relay(from) {
-            let mut pieces = pod.decrypted(from).await?;
+            let mut pieces = pod.stream_decrypted(from).await?;
             let mut all = Vec::new();
             while let Some(piece) = pieces.try_next().await? {
                 all.extend(piece);
@@ -86,7 +90,7 @@ impl Bucket {
         mut options: GetOptions,
     ) -> object_store::Result<GetResult> {
         options.extensions.insert(replies::Streamed);
-        self.store.get_opts(&key(from), options).await
+        self.store.get_opts(&object_key(from), options).await
     }
 }
 

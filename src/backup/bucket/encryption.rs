@@ -42,7 +42,7 @@ pub fn is_encrypted(address: &Address) -> bool {
 
 impl Keys {
     /// Returns an upload buffer for a new object. The buffer encrypts if the object's name ends with `.age`.
-    pub fn outgoing(&self, to: &Address) -> Result<UploadBuffer, Error> {
+    pub fn upload_buffer(&self, to: &Address) -> Result<UploadBuffer, Error> {
         let ready = SharedBuffer::default();
         if !is_encrypted(to) {
             return Ok(UploadBuffer { encrypting: None, ready });
@@ -65,7 +65,7 @@ impl Keys {
     }
 
     /// Decrypts an object piece by piece.
-    pub async fn decrypting<'a>(
+    pub async fn decrypt_stream<'a>(
         &self,
         from: &Address,
         pieces: BoxStream<'a, Result<Bytes, Error>>,
@@ -108,16 +108,16 @@ fn header_error(from: &Address, error: DecryptError) -> Error {
             Error::Key(format!("{from} was not encrypted to any of the keys in {VARIABLE}"))
         }
         DecryptError::Io(error) => read_error(from, error),
-        _ => damaged(from),
+        _ => damaged_object_error(from),
     }
 }
 
 /// Unwraps a download error that `age` reported as an I/O error. Any other I/O error means that the object is corrupt.
 fn read_error(from: &Address, error: io::Error) -> Error {
-    error.downcast().unwrap_or_else(|_| damaged(from))
+    error.downcast().unwrap_or_else(|_| damaged_object_error(from))
 }
 
-fn damaged(from: &Address) -> Error {
+fn damaged_object_error(from: &Address) -> Error {
     Error::Unusable(from.clone(), "it is damaged or truncated, and cannot be decrypted".to_owned())
 }
 

@@ -43,15 +43,15 @@ impl Parts {
         let file = File::open(path).await.map_err(in_file)?;
         let size = file.metadata().await.map_err(in_file)?.len();
         let compressor = if is_compressed(&to.path) {
-            Some(Compressor::new(&Described::of(path)?).map_err(in_file)?)
+            Some(Compressor::new(&Described::from_file(path)?).map_err(in_file)?)
         } else {
             None
         };
-        Ok(Parts { size, file, unread: Some(size), compressor, outgoing: keys.outgoing(to)? })
+        Ok(Parts { size, file, unread: Some(size), compressor, outgoing: keys.upload_buffer(to)? })
     }
 
     /// Whether the upload is certain to fit in one part, even if encryption or compression makes it slightly larger.
-    pub fn is_single(&self) -> bool {
+    pub fn fits_in_one_part(&self) -> bool {
         self.size <= (PART_SIZE - READ_SIZE) as u64
     }
 

@@ -90,7 +90,7 @@ fn object_meta((path, size): (String, u64)) -> ObjectMeta {
 }
 
 impl Relay {
-    async fn ask(&self, ask: Ask, path: &str) -> Result<(Reply, BoxStream<'static, Result<Bytes>>)> {
+    async fn send_request(&self, ask: Ask, path: &str) -> Result<(Reply, BoxStream<'static, Result<Bytes>>)> {
         let (reply, pod) = with_timeout(async {
             let mut pod = (self.dial)().await?;
             send(&mut pod, &serde_json::to_vec(&(&self.token, ask, path))?).await?;
@@ -110,23 +110,24 @@ impl Relay {
     }
 
     /// Whether the pod responds. The request also resets the pod's idle timeout.
-    pub async fn answers(&self) -> bool {
-        self.ask(Ask::Hello, "").await.is_ok()
+    pub async fn is_responsive(&self) -> bool {
+        self.send_request(Ask::Hello, "").await.is_ok()
     }
 
     pub(super) async fn describe(&self, snapshot: &Address) -> Result<Described, Error> {
-        let reply = self.ask(Ask::Describe, &snapshot.path).await;
+        let reply = self.send_request(Ask::Describe, &snapshot.path).await;
         reply
             .and_then(|(reply, _)| reply.described.ok_or_else(|| relay_error("no answer")))
             .map_err(|why| read_error(snapshot, &why))
     }
 
     /// Streams an object that the pod decrypts.
-    pub(super) async fn decrypted(
+    pub(super) async fn stream_decrypted(
         &self,
         from: &Address,
     ) -> Result<BoxStream<'static, Result<Bytes, Error>>, Error> {
-        let pieces = self.ask(Ask::Decrypt, &from.path).await.map_err(|why| read_error(from, &why))?.1;
+        let pieces =
+            self.send_request(Ask::Decrypt, &from.path).await.map_err(|why| read_error(from, &why))?.1;
         let from = from.clone();
         Ok(pieces.map_err(move |why| read_error(&from, &why)).boxed())
     }
@@ -146,8 +147,9 @@ impl ObjectStore for Relay {
             Some(GetRange::Bounded(range)) => (range.start, Some(range.end)),
             Some(GetRange::Suffix(_)) => return Err(relay_error(NOT_RELAYED)),
         };
-        let (mut reply, pieces) =
-            self.ask(if options.head { Ask::Size } else { Ask::Read(start, end) }, key.as_ref()).await?;
+        let (mut reply, pieces) = self
+            .send_request(if options.head { Ask::Size } else { Ask::Read(start, end) }, key.as_ref())
+            .await?;
         let meta = object_meta(reply.objects.pop().ok_or_else(|| relay_error("no answer"))?);
         let range = start..end.unwrap_or(meta.size);
         let payload = GetResultPayload::Stream(pieces);
@@ -157,7 +159,7 @@ impl ObjectStore for Relay {
     fn list(&self, below: Option<&Key>) -> BoxStream<'static, Result<ObjectMeta>> {
         let relay = self.clone();
         let below = below.cloned().unwrap_or_default();
-        let all = async move { relay.ask(Ask::List, below.as_ref()).await };
+        let all = async move { relay.send_request(Ask::List, below.as_ref()).await };
         stream::once(all)
             .map_ok(|(reply, _)| stream::iter(reply.objects).map(object_meta).map(Ok))
             .try_flatten()
@@ -165,7 +167,8 @@ impl ObjectStore for Relay {
     }
 
     async fn list_with_delimiter(&self, below: Option<&Key>) -> Result<ListResult> {
-        let (Reply { objects, folders, .. }, _) = self.ask(Ask::Level, below.map_or("", Key::as_ref)).await?;
+        let (Reply { objects, folders, .. }, _) =
+            self.send_request(Ask::Level, below.map_or("", Key::as_ref)).await?;
         let objects = objects.into_iter().map(object_meta).collect();
         let common_prefixes = folders.into_iter().map(Key::from).collect();
         Ok(ListResult { common_prefixes, objects, extensions: Default::default() })
@@ -173,7 +176,7 @@ impl ObjectStore for Relay {
 
     async fn put_opts(&self, key: &Key, payload: PutPayload, _: PutOptions) -> Result<PutResult> {
         let text = String::from_utf8(Bytes::from(payload).into()).map_err(|_| relay_error(NOT_RELAYED))?;
-        drop(self.ask(Ask::Write(text), key.as_ref()).await?);
+        drop(self.send_request(Ask::Write(text), key.as_ref()).await?);
         Ok(PutResult { e_tag: None, version: None, extensions: Default::default() })
     }
 

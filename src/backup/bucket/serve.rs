@@ -87,7 +87,7 @@ impl Bucket {
                 reply.objects.push((address.path.clone(), found.meta.size));
                 pieces = found.into_stream().map_err(|error| read_error(address, &error)).boxed_local();
             }
-            Ask::Decrypt => pieces = self.decrypted(address).await.map_err(to_message)?.boxed_local(),
+            Ask::Decrypt => pieces = self.stream_decrypted(address).await.map_err(to_message)?.boxed_local(),
             Ask::Describe => reply.described = Some(self.describe(address).await.map_err(to_message)?),
             Ask::List => reply.objects.extend(
                 self.list(address)
@@ -96,7 +96,9 @@ impl Bucket {
                     .into_iter()
                     .map(|(object, size)| (object.path, size)),
             ),
-            Ask::Level => (reply.folders, reply.objects) = self.level(address).await.map_err(to_message)?,
+            Ask::Level => {
+                (reply.folders, reply.objects) = self.list_one_level(address).await.map_err(to_message)?
+            }
             Ask::Write(text) => self.write(text.as_bytes(), address).await.map_err(to_message)?,
         }
         Ok((reply, pieces))

@@ -43,7 +43,7 @@ pub struct Described {
 
 impl Described {
     /// Describes a local snapshot file.
-    pub(crate) fn of(file: &Path) -> Result<Self, snapshot::Error> {
+    pub(crate) fn from_file(file: &Path) -> Result<Self, snapshot::Error> {
         let in_file = |reason| snapshot::Error::File { path: file.to_owned(), reason };
         let tail = snapshot::tail(file).map_err(in_file)?;
         let found = file.metadata().map_err(in_file)?;
@@ -64,14 +64,18 @@ impl Bucket {
         let bytes = self.head(snapshot).await?.size;
         if is_encrypted(snapshot) {
             // Check the key now, so that a restore never starts with a snapshot that it cannot decrypt.
-            self.keys.decrypt(snapshot, &self.range(snapshot, 0..bytes.min(4 * BLOCK_SIZE)).await?, 1)?;
+            self.keys.decrypt(
+                snapshot,
+                &self.read_range(snapshot, 0..bytes.min(4 * BLOCK_SIZE)).await?,
+                1,
+            )?;
             return self.read_description(snapshot).await;
         }
         if is_compressed(&snapshot.path) {
             let why = "the metadata at the end of the file is missing. If another tool compressed the snapshot, \
                  download it and pass the local file instead";
             let described = self.description_at_end(snapshot, bytes).await?;
-            return described.ok_or_else(|| compression::damaged(snapshot, why));
+            return described.ok_or_else(|| compression::damaged_snapshot_error(snapshot, why));
         }
         snapshot::require_trailer(bytes)?;
         let sha256 = hex(&self.read_suffix(snapshot, bytes, TRAILER).await?);
@@ -96,7 +100,7 @@ impl Bucket {
             };
             blocks.insert(
                 block,
-                self.range(snapshot, block * BLOCK_SIZE..bytes.min((block + 1) * BLOCK_SIZE)).await?,
+                self.read_range(snapshot, block * BLOCK_SIZE..bytes.min((block + 1) * BLOCK_SIZE)).await?,
             );
         }
     }
@@ -120,7 +124,7 @@ impl Bucket {
                 "the snapshot was written by a later release of etcdctl-stack; upgrade to read it".to_owned();
             return Err(Error::Refused { what: format!("reading {snapshot}"), reason });
         }
-        Ok(compression::description_in(&tail))
+        Ok(compression::parse_description(&tail))
     }
 
     /// Returns a snapshot's SHA-256 without verifying it. If an unencrypted snapshot is truncated, the result
@@ -149,12 +153,13 @@ impl Bucket {
     }
 
     /// Uploads a snapshot to `to`. An encrypted snapshot's description is uploaded first.
-    pub(crate) async fn store_as(&self, file: &Path, to: &Address) -> Result<(), Error> {
+    pub(crate) async fn upload_snapshot_to(&self, file: &Path, to: &Address) -> Result<(), Error> {
         if !is_encrypted(to) {
             return self.put(file, to).await;
         }
         let description = metadata_address(to, DESCRIPTION_EXTENSION);
-        self.write(serde_json::json!(Described::of(file)?).to_string().as_bytes(), &description).await?;
+        self.write(serde_json::json!(Described::from_file(file)?).to_string().as_bytes(), &description)
+            .await?;
         let stored = self.put(file, to).await;
         // After a failed upload, delete the description only on a PVC. A server might still complete the upload, and
         // the snapshot would then need its description.
@@ -170,8 +175,9 @@ impl Bucket {
     ///
     /// Fails if either upload fails.
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
-        let to = below.below(&self.name_for(&file.file_name().unwrap_or_default().to_string_lossy()));
-        self.store_as(file, &to).await?;
+        let to =
+            below.below(&self.name_with_suffixes(&file.file_name().unwrap_or_default().to_string_lossy()));
+        self.upload_snapshot_to(file, &to).await?;
         if snapshot::proof_of(file).exists() {
             self.store_proof(&to, file).await?;
         }
@@ -193,18 +199,18 @@ impl Bucket {
     ///
     /// If the server refuses to list them.
     pub async fn kept(&self, below: &Address, namespace: &str, stack: &str) -> Result<Vec<Kept>, Error> {
-        let snapshots = self.listed(below, namespace, stack).await?;
-        let with_proof = async |(kept, address): (Kept, Address)| match self.proof(&address, kept.bytes).await
-        {
-            Ok(proof) => kept.with(proof),
-            // The snapshot may have moved to archive storage. That should not hide the other snapshots.
-            Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
-        };
+        let snapshots = self.list_without_proofs(below, namespace, stack).await?;
+        let with_proof =
+            async |(kept, address): (Kept, Address)| match self.read_proof(&address, kept.bytes).await {
+                Ok(proof) => kept.with_proof(proof),
+                // The snapshot may have moved to archive storage. That should not hide the other snapshots.
+                Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
+            };
         Ok(stream::iter(snapshots).map(with_proof).buffered(CONCURRENT_PROOF_READS).collect().await)
     }
 
     /// Like [`Self::kept`], but does not read the proofs.
-    pub(crate) async fn listed(
+    pub(crate) async fn list_without_proofs(
         &self,
         below: &Address,
         namespace: &str,
@@ -216,13 +222,13 @@ impl Bucket {
             Some((Kept { path: PathBuf::from(address.to_string()), bytes, ..kept }, address))
         };
         let mut all: Vec<(Kept, Address)> =
-            self.level(below).await?.1.into_iter().filter_map(snapshot).collect();
+            self.list_one_level(below).await?.1.into_iter().filter_map(snapshot).collect();
         all.sort_by_key(|(kept, _)| std::cmp::Reverse((kept.saved_at, kept.revision)));
         Ok(all)
     }
 
     /// Reads a snapshot's proof. Returns `None` if it is missing or was written for a different SHA-256.
-    async fn proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
+    async fn read_proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
         let Some(proof) = self.read(&metadata_address(address, PROOF)).await? else { return Ok(None) };
         Ok(Proof::of(&proof, &self.sha256(address, size).await?))
     }

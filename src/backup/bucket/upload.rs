@@ -8,9 +8,9 @@ use object_store::{MultipartUpload, ObjectStoreExt as _, PutPayload};
 use tokio::runtime::{Handle, RuntimeFlavor};
 
 use super::{
-    Bucket, Error, Purpose, key,
+    Bucket, Error, Purpose, object_key,
     parts::{Part, Parts},
-    refused,
+    request_error,
 };
 use crate::{
     clients::progress::Meter,
@@ -30,22 +30,22 @@ impl Bucket {
     /// If the file cannot be read, or the server refuses it.
     pub async fn put(&self, file: &Path, to: &Address) -> Result<(), Error> {
         if to.cloud == Cloud::Claim
-            && let Some(folder) = Path::new(&to.mount()).join(&to.path).parent()
+            && let Some(folder) = Path::new(&to.pvc_mount_path()).join(&to.path).parent()
         {
-            delete_abandoned(folder);
+            delete_abandoned_uploads(folder);
         }
-        match self.put_with(Purpose::Upload, file, to).await {
+        match self.upload_file(Purpose::Upload, file, to).await {
             Err(Error::Refused { reason, .. })
                 if self.settings.cloud() == Cloud::S3 && asks_for_checksum(&reason) =>
             {
-                self.put_with(Purpose::UploadWithChecksums, file, to).await
+                self.upload_file(Purpose::UploadWithChecksums, file, to).await
             }
             done => done.map_err(|error| explain_full_pvc(to, error)),
         }
     }
 
     /// Uploads a tiny test object through the same code as a snapshot, using a temporary file in `folder`.
-    pub(crate) async fn put_sample(&self, folder: &Path, to: &Address) -> Result<(), Error> {
+    pub(crate) async fn upload_test_object(&self, folder: &Path, to: &Address) -> Result<(), Error> {
         let in_folder = |reason| Error::File { path: folder.to_owned(), reason };
         let sample = tempfile::NamedTempFile::new_in(folder).map_err(in_folder)?;
         std::fs::write(&sample, "{}").map_err(in_folder)?;
@@ -61,12 +61,12 @@ impl Bucket {
         let payload = PutPayload::from(self.encrypt_if_needed(to, bytes)?);
         loop {
             let store = self.with_checksums.get();
-            let put = store.unwrap_or(&self.store).put(&key(to), payload.clone()).await;
-            match put.map_err(|error| refused(format!("writing {to}"), &error)) {
+            let put = store.unwrap_or(&self.store).put(&object_key(to), payload.clone()).await;
+            match put.map_err(|error| request_error(format!("writing {to}"), &error)) {
                 Err(Error::Refused { reason, .. }) if store.is_none() && asks_for_checksum(&reason) => {
                     drop(self.with_checksums.set(self.settings.connect(Purpose::UploadWithChecksums)?));
                 }
-                Err(_) if self.store.head(&key(to)).await.is_ok() => return Ok(()),
+                Err(_) if self.store.head(&object_key(to)).await.is_ok() => return Ok(()),
                 done => return done.map(drop).map_err(|error| explain_full_pvc(to, error)),
             }
         }
@@ -74,34 +74,35 @@ impl Bucket {
 
     /// Encrypts a small object if its name requires that.
     pub(super) fn encrypt_if_needed(&self, to: &Address, bytes: &[u8]) -> Result<Vec<u8>, Error> {
-        let mut outgoing = self.keys.outgoing(to)?;
+        let mut outgoing = self.keys.upload_buffer(to)?;
         outgoing
             .add(bytes, true)
             .map_err(|error| Error::Key(format!("{to} cannot be encrypted: {error}")))?;
         Ok(outgoing.take(usize::MAX))
     }
 
-    async fn put_with(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
+    async fn upload_file(&self, purpose: Purpose, file: &Path, to: &Address) -> Result<(), Error> {
         let in_file = |reason| Error::File { path: file.to_owned(), reason };
-        let refused = |error: object_store::Error| refused(format!("writing {to}"), &error);
+        let refused = |error: object_store::Error| request_error(format!("writing {to}"), &error);
         let mut source = Parts::open(file, to, &self.keys).await?;
         // Probe the server first. The upload client would retry for minutes before reporting it unreachable.
-        if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&key(to)).await
+        if let Err(error @ object_store::Error::Generic { .. }) = self.store.head(&object_key(to)).await
             && !error.to_string().contains("status code")
         {
             return Err(refused(error));
         }
         let store = self.settings.connect(purpose)?;
         let is_snapshot = file.extension().is_some_and(|extension| extension == "db");
-        let meter = is_snapshot
-            .then(|| Meter::begin(format!("writing the snapshot to {}", to.holder()), source.size));
+        let meter = is_snapshot.then(|| {
+            Meter::begin(format!("writing the snapshot to {}", to.describe_storage_kind()), source.size)
+        });
         let count = |bytes: usize| meter.iter().for_each(|meter| meter.add(bytes));
-        if source.is_single() {
+        if source.fits_in_one_part() {
             let Part { bytes, bytes_read } = source.next().await.map_err(in_file)?;
-            store.put(&key(to), bytes.into()).await.map_err(refused)?;
+            store.put(&object_key(to), bytes.into()).await.map_err(refused)?;
             count(bytes_read);
         } else {
-            let mut upload = AbortOnDrop(Some(store.put_multipart(&key(to)).await.map_err(refused)?));
+            let mut upload = AbortOnDrop(Some(store.put_multipart(&object_key(to)).await.map_err(refused)?));
             let mut sending = FuturesUnordered::new();
             let mut is_read = false;
             while let Some(parts) = upload.0.as_mut() {
@@ -136,7 +137,7 @@ fn explain_full_pvc(to: &Address, error: Error) -> Error {
 
 /// Deletes temporary `NAME#1` files that are over an hour old. Killed uploads leave these files on a PVC, and bucket
 /// listings do not show them.
-fn delete_abandoned(folder: &Path) {
+fn delete_abandoned_uploads(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         let age =
@@ -191,7 +192,7 @@ mod tests {
             fs::File::create(file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
         }
         fs::write(&files[3], "half").unwrap();
-        delete_abandoned(folder.path());
+        delete_abandoned_uploads(folder.path());
         assert_eq!(files.map(|file| file.exists()), [false, true, true, true]);
     }
 }

@@ -27,8 +27,8 @@ const NAME_SERVICES: (&str, &str) = ("/etc/nsswitch.conf", "hosts: files dns\n")
 /// # Errors
 ///
 /// Fails if the loader cannot list the libraries, or a library cannot be read.
-pub fn needed_by(path: &Path, program: &[u8]) -> io::Result<Files> {
-    let Some(loader) = loader(program) else { return Ok(Files::new()) };
+pub fn files_needed_by(path: &Path, program: &[u8]) -> io::Result<Files> {
+    let Some(loader) = loader_path(program) else { return Ok(Files::new()) };
     let listed = list_libraries(loader, path)?;
     let mut files = Files::new();
     for (in_image, local_path) in image_layout(loader, &listed) {
@@ -39,7 +39,7 @@ pub fn needed_by(path: &Path, program: &[u8]) -> io::Result<Files> {
 }
 
 /// The path in the `PT_INTERP` header of a 64-bit, little-endian ELF file; see `man 5 elf`.
-fn loader(program: &[u8]) -> Option<&Path> {
+fn loader_path(program: &[u8]) -> Option<&Path> {
     const PT_INTERP: usize = 3;
     let number = |at: usize, size: usize| {
         let bytes = program.get(at..)?.get(..size)?;
@@ -111,7 +111,7 @@ mod tests {
         fs::write(folder.path().join("a.c"), source).unwrap();
         assert!(Command::new("cc").arg("a.c").args(flags).current_dir(&folder).status().unwrap().success());
         let program = folder.path().join("a.out");
-        needed_by(&program, &fs::read(&program).unwrap()).unwrap()
+        files_needed_by(&program, &fs::read(&program).unwrap()).unwrap()
     }
 
     #[test]

@@ -38,11 +38,11 @@ pub type Segments<'a> = &'a mut dyn FnMut() -> Option<Result<Segment, Error>>;
 /// Writes a snapshot at revision `to`, compacted up to that revision. Returns the hash that `HashKV` would report.
 pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<DataHash, Error> {
     let mut history = History { base: Records::open(base)?, log, to, leases: HashMap::new() };
-    let mut others = history.base.others().ok_or(snapshot::Error::Unreadable)?;
+    let mut others = history.base.read_other_buckets().ok_or(snapshot::Error::Unreadable)?;
     let write_error = |reason| {
         Error::from(snapshot::Error::Folder { folder: path.parent().unwrap_or(path).to_owned(), reason })
     };
-    snapshot::make(path, |file| {
+    snapshot::write_atomically(path, |file| {
         let mut writer = Writer::new(file).map_err(write_error)?;
         let mut leased = BTreeSet::new();
         let hash = history.compact(to, |key, change| {
@@ -157,7 +157,7 @@ impl History<'_> {
         let to = self.to;
         let mut reached = self.base.compacted.max(1);
         let mut last = Vec::new();
-        self.base.each(|place, change| {
+        self.base.for_each_change(|place, change| {
             if place.0 > reached {
                 reached = place.0;
                 last = Vec::new();

@@ -7,13 +7,13 @@ use jiff::Timestamp;
 use super::{Error, notes::Note, timeline::Timeline};
 use crate::{
     backup::snapshot::Kept,
-    value::point::{Point, to_the_second},
+    value::point::{Point, format_utc_seconds},
     world::{
         observed::{
             Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
             ancestry::{Choice, KnownTimeline, Moment},
         },
-        rules::way_back::{Judge, Lineage, name_of},
+        rules::way_back::{Judge, Lineage, snapshot_base_name},
     },
 };
 
@@ -29,7 +29,7 @@ pub struct Catalog {
 
 /// Returns the snapshot's name without its folder or extensions.
 pub fn name(snapshot: &Kept) -> &str {
-    name_of(snapshot.path.to_str().unwrap_or_default())
+    snapshot_base_name(snapshot.path.to_str().unwrap_or_default())
 }
 
 impl Catalog {
@@ -73,7 +73,9 @@ impl Catalog {
         };
         self.known.unread = Judge::of(&self.known).choices.iter().find_map(unreadable_reason);
         self.known.found.retain(|backup| unreadable_reason(backup).is_none());
-        let Some(chosen) = Judge::of(&self.known).chosen().filter(|backup| backup.is_log()).cloned() else {
+        let Some(chosen) =
+            Judge::of(&self.known).chosen().filter(|backup| backup.is_change_log_end()).cloned()
+        else {
             return;
         };
         let Snapshots { found, ancestry, .. } = &mut self.known;
@@ -94,7 +96,7 @@ impl Catalog {
         };
         judge.chosen().and_then(|backup| Some((base(backup)?, backup.clone()))).ok_or_else(|| {
             Error::Undecided {
-                what: format!("`@end` is not clear: {}", judge.question().unwrap_or_default()),
+                what: format!("`@end` is not clear: {}", judge.why_user_must_choose().unwrap_or_default()),
                 choices: judge
                     .choices
                     .iter()
@@ -108,7 +110,7 @@ impl Catalog {
     ///
     /// Fails if the user has to choose. This happens if no verified snapshot contains the writes of all the others, if
     /// all verified snapshots were abandoned, or if a newer snapshot is unreadable.
-    pub fn latest(&self) -> Result<Option<KnownSnapshot>, Error> {
+    pub fn resolve_latest(&self) -> Result<Option<KnownSnapshot>, Error> {
         let judge = Judge::of(&self.known);
         let all = &self.snapshots;
         let is_proven = |snapshot: &KnownSnapshot| {
@@ -121,11 +123,10 @@ impl Catalog {
         }
         // If the history has branched, the newest snapshot's branch can be unknown. That snapshot is then missing from
         // `heads`, but must still be offered to the user.
-        let newest = self
-            .known
-            .found
-            .iter()
-            .find(|snapshot| is_proven(snapshot) && (is_given_up || !judge.is_given_up(snapshot)));
+        let newest =
+            self.known.found.iter().find(|snapshot| {
+                is_proven(snapshot) && (is_given_up || !judge.is_backup_abandoned(snapshot))
+            });
         if let Some(snapshot) = newest
             && snapshot.revision > EMPTY_REVISION
             && heads.iter().all(|head| head.saved_at < snapshot.saved_at)
@@ -157,7 +158,7 @@ impl Catalog {
     }
 
     /// Returns the timelines that can be replayed on the snapshot at path `base`.
-    pub fn continuing(&self, base: &str) -> Vec<&Timeline> {
+    pub fn timelines_with_base(&self, base: &str) -> Vec<&Timeline> {
         self.timelines
             .iter()
             .filter(|timeline| timeline.bases.iter().any(|kept| kept.path == Path::new(base)))
@@ -166,36 +167,43 @@ impl Catalog {
 
     /// Picks the timeline in `among` that covers `point`. Fails if there is no such timeline, or if there are several
     /// whose data could differ.
-    pub fn choose<'a>(
+    pub fn choose_timeline<'a>(
         &self,
         among: &[&'a Timeline],
         point: Point,
         now: Timestamp,
     ) -> Result<&'a Timeline, Error> {
-        let rivals = self.rivals(among, point);
+        let rivals = self.distinct_timelines_covering(among, point);
         match rivals[..] {
             [] => Err(self.not_covered_error(among, point, now)),
             [only] => Ok(only),
             _ => Err(Error::Undecided {
                 what: format!("{} timelines have `@{point}`, and their data may differ", rivals.len()),
-                choices: rivals.iter().map(|timeline| self.choice_of(timeline, point)).collect(),
+                choices: rivals
+                    .iter()
+                    .map(|timeline| self.describe_restore_option(timeline, point))
+                    .collect(),
             }),
         }
     }
 
     /// Returns the `--restore` argument for `point` on a timeline, and a description of the timeline.
-    pub(super) fn choice_of(&self, timeline: &Timeline, point: Point) -> (String, String) {
+    pub(super) fn describe_restore_option(&self, timeline: &Timeline, point: Point) -> (String, String) {
         let (last, ended) = timeline.end();
         let cluster = timeline.name.cluster_id;
         let what = format!(
             "the timeline of cluster {cluster} that ends with revision {last}, at {}",
-            to_the_second(ended)
+            format_utc_seconds(ended)
         );
         (self.qualified_point(timeline, point), what)
     }
 
     /// Returns the timelines that cover `point`. If one of them contains another, the contained timeline is omitted.
-    pub(super) fn rivals<'a>(&self, among: &[&'a Timeline], point: Point) -> Vec<&'a Timeline> {
+    pub(super) fn distinct_timelines_covering<'a>(
+        &self,
+        among: &[&'a Timeline],
+        point: Point,
+    ) -> Vec<&'a Timeline> {
         let covering = |index: usize| {
             let name = self.timelines.get(index)?.name;
             among.iter().copied().find(|timeline| timeline.name == name && timeline.covers(point))
@@ -221,7 +229,7 @@ impl Catalog {
         let is_shared = |base: &Kept| {
             let cluster = timeline.name.cluster_id;
             Lineage::of(&self.known, None).heads(|_, copy| copy.cluster_id == cluster).len() > 1
-                && timeline.broken().iter().all(|(_, to)| *to <= base.revision)
+                && timeline.failed_ranges().iter().all(|(_, to)| *to <= base.revision)
         };
         let own = before.clone().find(|base| timeline.notes.contains(&Note::Saved(name(base).to_owned())));
         let proven = before.clone().find(|base| base.proven_at.is_some());
@@ -236,13 +244,13 @@ impl Catalog {
         // If a longer timeline has the same base, `@end` would select that timeline. Use the revision number in that
         // case.
         let is_overtaken =
-            point == Point::End && self.continuing(&base).iter().any(|other| other.end().0 > last);
+            point == Point::End && self.timelines_with_base(&base).iter().any(|other| other.end().0 > last);
         format!("{base}@{}", if is_overtaken { Point::Revision(last) } else { point })
     }
 
     /// Formats `point` as `@POINT` if that is unambiguous, and otherwise as `SNAPSHOT@POINT`.
     fn shortest_point_name(&self, among: &[&Timeline], timeline: &Timeline, point: Point) -> String {
-        if self.rivals(among, point).len() == 1 {
+        if self.distinct_timelines_covering(among, point).len() == 1 {
             format!("@{point}")
         } else {
             self.qualified_point(timeline, point)
@@ -253,7 +261,7 @@ impl Catalog {
     fn not_covered_error(&self, among: &[&Timeline], point: Point, now: Timestamp) -> Error {
         let ends = among.iter().copied().flat_map(|timeline| {
             timeline
-                .beginning()
+                .earliest_restorable()
                 .into_iter()
                 .flat_map(move |from| [(timeline, from), (timeline, timeline.end())])
         });
@@ -268,7 +276,7 @@ impl Catalog {
             format!(
                 "`{}`, from {}",
                 self.shortest_point_name(among, timeline, Point::Revision(revision)),
-                to_the_second(time)
+                format_utc_seconds(time)
             )
         };
         let what = match point {

@@ -5,10 +5,10 @@ use super::{Log, notes::Note, recipe::read, timeline::Timeline};
 impl Log<'_> {
     /// Compares each timeline with the others at its end and, for a branch, at its start. Records each match as a
     /// `Note::Same`, in memory only. An unreadable segment counts as no match.
-    pub(super) async fn compare(&self, all: &mut [Timeline]) {
+    pub(super) async fn note_shared_histories(&self, all: &mut [Timeline]) {
         for index in 0..all.len() {
             let name = all[index].name;
-            let revisions = all[index].telling_revisions();
+            let revisions = all[index].revisions_to_compare();
             for other in 0..all.len() {
                 for &revision in &revisions {
                     let longer = &all[other];
@@ -33,7 +33,7 @@ impl Log<'_> {
         let mut segment = timeline.newest.clone();
         while !segment.name.has(revision) {
             let (before, rest) = hours.split_at(hours.len() / 2);
-            let listed = self.hour(&timeline.name, rest.first()?).await.ok()?;
+            let listed = self.list_segments_in_hour(&timeline.name, rest.first()?).await.ok()?;
             segment = listed.into_iter().max_by_key(|candidate| candidate.name.has(revision))?;
             hours = if segment.name.last < revision { &rest[1..] } else { before };
         }

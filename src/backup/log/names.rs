@@ -85,7 +85,7 @@ impl SegmentName {
         (self.first.min(self.last)..=self.last).contains(&revision)
     }
 
-    pub fn is_of_a_known_format(&self) -> bool {
+    pub fn has_known_format(&self) -> bool {
         self.version == VERSION
     }
 }
@@ -98,7 +98,7 @@ impl fmt::Display for SegmentName {
 }
 
 /// Returns the folder name for segments closed at `time`. These names sort chronologically.
-pub fn hour(time: Timestamp) -> String {
+pub fn hour_folder_name(time: Timestamp) -> String {
     time.strftime("%Y%m%dT%H").to_string()
 }
 

@@ -22,7 +22,7 @@ use crate::{
     value::{
         canonical::sha256_of_text,
         member::{DataHash, Id},
-        point::{Point, to_the_second},
+        point::{Point, format_utc_seconds},
     },
     world::rules::way_back::Judge,
 };
@@ -58,14 +58,14 @@ impl Log<'_> {
         let address =
             |base: &Kept| base.path.to_string_lossy().parse().map_err(|_| snapshot::Error::Unreadable);
         let describe_end =
-            |(last, at)| format!("the change log ends with revision {last}, at {}", to_the_second(at));
+            |(last, at)| format!("the change log ends with revision {last}, at {}", format_utc_seconds(at));
         let mut among: Vec<&Timeline> = catalog.timelines.iter().collect();
         match on {
-            On::Snapshot(base) => among = catalog.continuing(&base.to_string()),
+            On::Snapshot(base) => among = catalog.timelines_with_base(&base.to_string()),
             _ if point == Point::End => {
                 let (base, end) = catalog.end()?;
                 let judge = Judge::of(&catalog.known);
-                let what = if end.is_log() {
+                let what = if end.is_change_log_end() {
                     describe_end((end.revision, end.saved_at))
                 } else {
                     format!(
@@ -73,7 +73,7 @@ impl Log<'_> {
                         judge.describe(&end)
                     )
                 };
-                let notes = [what].into_iter().chain(judge.gaps()).collect();
+                let notes = [what].into_iter().chain(judge.describe_unrestorable_timelines()).collect();
                 return Ok(Found { base: address(base)?, revision: end.revision, notes });
             }
             On::Cluster(id)
@@ -83,13 +83,14 @@ impl Log<'_> {
             }
             On::Cluster(_) | On::Any => {}
         }
-        let timeline = catalog.choose(&among, point, now)?;
+        let timeline = catalog.choose_timeline(&among, point, now)?;
         let (revision, mut notes) = match point {
             Point::Revision(revision) => (revision, Vec::new()),
             Point::Time(time) => self.revision_at(timeline, time).await?,
             Point::End => (timeline.end().0, vec![describe_end(timeline.end())]),
         };
-        let broken = timeline.broken().into_iter().filter(|(from, to)| (from + 1..*to).contains(&revision));
+        let broken =
+            timeline.failed_ranges().into_iter().filter(|(from, to)| (from + 1..*to).contains(&revision));
         notes.extend(broken.map(|(from, to)| {
             format!("the change log failed verification between revisions {from} and {to}")
         }));
@@ -108,7 +109,7 @@ impl Log<'_> {
         timeline: &Timeline,
         time: Timestamp,
     ) -> Result<(i64, Vec<String>), Error> {
-        let around = self.segments(timeline, time, i64::MAX, |name| name.closed >= time).await?;
+        let around = self.list_segments(timeline, time, i64::MAX, |name| name.closed >= time).await?;
         let first = around
             .iter()
             .filter(|segment| segment.name.closed >= time)
@@ -123,14 +124,14 @@ impl Log<'_> {
         )];
         if time.duration_since(at(known)) > LAG_WARNING_THRESHOLD {
             let until =
-                next.map(|next| format!(" and {}", to_the_second(at(next.arrived)))).unwrap_or_default();
+                next.map(|next| format!(" and {}", format_utc_seconds(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
             notes.push(format!(
                 "the streamer was behind at that time, so earlier writes may be missing. The first \
                  excluded revision is {}, written {when} {}{until}. \
                  `etcdctl-stack changes FILE --since {revision}` lists the excluded changes",
                 revision + 1,
-                to_the_second(at(known))
+                format_utc_seconds(at(known))
             ));
         }
         Ok((revision, notes))
@@ -154,11 +155,12 @@ impl Recipe {
     /// Damaged segments are only detected later.
     pub async fn of(bucket: &Bucket, base: &Address, revision: i64) -> Result<Recipe, Error> {
         let base_only = Recipe { base: base.clone(), revision, timeline: None, segments: Vec::new() };
-        let Some((log, kept)) = Log::beside(bucket, base).filter(|(_, kept)| kept.revision < revision) else {
+        let Some((log, kept)) = Log::for_snapshot(bucket, base).filter(|(_, kept)| kept.revision < revision)
+        else {
             return Ok(base_only);
         };
-        let catalog = log.outline().await?;
-        let all = catalog.continuing(&base.to_string());
+        let catalog = log.catalog_without_proofs().await?;
+        let all = catalog.timelines_with_base(&base.to_string());
         // Pick the oldest timeline, so that the recipe does not change when another streamer starts.
         let Some(timeline) =
             all.iter().filter(|timeline| timeline.end().0 >= revision).min_by_key(|timeline| timeline.name)
@@ -172,8 +174,8 @@ impl Recipe {
             });
         };
         let listed =
-            log.segments(timeline, kept.saved_at, kept.revision, |name| name.last >= revision).await?;
-        let segments = timeline::chain(listed, kept.revision, revision)?;
+            log.list_segments(timeline, kept.saved_at, kept.revision, |name| name.last >= revision).await?;
+        let segments = timeline::select_segment_chain(listed, kept.revision, revision)?;
         Ok(Recipe { timeline: Some(timeline.name), segments, ..base_only })
     }
 
@@ -265,10 +267,10 @@ pub async fn read(bucket: &Bucket, segment: &Listed) -> Result<Segment, Error> {
 }
 
 async fn download(bucket: &Bucket, Listed { name, address, .. }: &Listed) -> Result<Vec<u8>, Error> {
-    if !name.is_of_a_known_format() {
+    if !name.has_known_format() {
         return Err(Error::Segment(format!("{address} was written by a newer release of this tool")));
     }
-    bucket.whole(address).await.map_err(|error| match error {
+    bucket.read_whole_object(address).await.map_err(|error| match error {
         bucket::Error::Unusable(..) => Error::Segment(error.to_string()),
         other => other.into(),
     })

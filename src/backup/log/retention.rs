@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::catalog::{Catalog, name};
 use crate::{
     backup::snapshot::{self, Kept},
-    world::rules::way_back::{Lineage, name_of},
+    world::rules::way_back::{Lineage, snapshot_base_name},
 };
 
 /// What the stack file asks to keep.
@@ -50,9 +50,14 @@ impl Retention {
 
     /// Returns the reasons to keep each snapshot, in the order of the catalog.
     pub fn reasons(self, catalog: &Catalog, newest: &str) -> Vec<Vec<Reason>> {
-        let history = history_of(catalog, newest);
-        let Some(newest) = history.iter().find(|snapshot| name(snapshot) == name_of(newest)) else {
-            return catalog.snapshots.iter().map(|snapshot| vec![outside_history(snapshot)]).collect();
+        let history = snapshot_and_ancestors(catalog, newest);
+        let Some(newest) = history.iter().find(|snapshot| name(snapshot) == snapshot_base_name(newest))
+        else {
+            return catalog
+                .snapshots
+                .iter()
+                .map(|snapshot| vec![reason_to_keep_non_ancestor(snapshot)])
+                .collect();
         };
         let mut beyond_keep = snapshot::outdated(&history, &newest.cluster_id, self.keep.unwrap_or(0));
         // If the clock was set back, the newest snapshot looks older than others, but must still be kept.
@@ -63,7 +68,7 @@ impl Retention {
         });
         let reasons = |snapshot: &Kept| {
             if !history.contains(snapshot) {
-                return vec![outside_history(snapshot)];
+                return vec![reason_to_keep_non_ancestor(snapshot)];
             }
             let rules = [
                 (Reason::Keep, !beyond_keep.contains(&snapshot)),
@@ -76,15 +81,15 @@ impl Retention {
     }
 }
 
-fn outside_history(snapshot: &Kept) -> Reason {
+fn reason_to_keep_non_ancestor(snapshot: &Kept) -> Reason {
     if snapshot.unreadable.is_some() { Reason::Unreadable } else { Reason::OtherHistory }
 }
 
 /// Returns `newest` and its ancestors. Retention only ever deletes snapshots from this list.
-fn history_of(catalog: &Catalog, newest: &str) -> Vec<Kept> {
+fn snapshot_and_ancestors(catalog: &Catalog, newest: &str) -> Vec<Kept> {
     let lineage = Lineage::of(&catalog.known, None);
-    let Some(newest) = lineage.named(name_of(newest)) else { return Vec::new() };
-    let within = lineage.within(newest, i64::MAX);
+    let Some(newest) = lineage.named(snapshot_base_name(newest)) else { return Vec::new() };
+    let within = lineage.copies_contained_in(newest, i64::MAX);
     let newest = &lineage.copies[newest];
     // Keep any snapshot that another branch uses as a base, even if it was saved before the branches diverged.
     let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);

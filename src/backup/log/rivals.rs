@@ -12,10 +12,10 @@ use crate::{
 impl Catalog {
     /// Checks that no cluster other than `cluster` has used the number `revision`. The error lists the alternatives. If
     /// the user has abandoned the other cluster, returns a remark instead of failing.
-    pub fn only_of(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
+    pub fn require_unambiguous_revision(&self, cluster: Id, revision: i64) -> Result<Option<String>, Error> {
         let point = Point::Revision(revision);
-        let judge = Judge::knowing(&self.known, Some(cluster), None);
-        let all = self.rivals(&Vec::from_iter(&self.timelines), point);
+        let judge = Judge::with_journal_facts(&self.known, Some(cluster), None);
+        let all = self.distinct_timelines_covering(&Vec::from_iter(&self.timelines), point);
         let is_given_up = |timeline: &&Timeline| {
             judge.lineage.named(&timeline.name.to_string()).is_some_and(|index| judge.abandoned[index])
         };
@@ -27,12 +27,16 @@ impl Catalog {
             .map(|index| open.remove(index));
         if open.is_empty() {
             let is_other = |timeline: &&Timeline| own.is_some() || timeline.name.cluster_id != cluster;
-            let other = given_up.into_iter().find(is_other).map(|timeline| self.choice_of(timeline, point));
+            let other = given_up
+                .into_iter()
+                .find(is_other)
+                .map(|timeline| self.describe_restore_option(timeline, point));
             return Ok(other.map(|(typed, what)| {
                 format!("this revision also exists in an abandoned history: use `{typed}` for {what}")
             }));
         }
-        let mut choices: Vec<_> = all.iter().map(|timeline| self.choice_of(timeline, point)).collect();
+        let mut choices: Vec<_> =
+            all.iter().map(|timeline| self.describe_restore_option(timeline, point)).collect();
         if all.iter().all(|timeline| timeline.name.cluster_id != cluster) {
             let what = format!(
                 "the running cluster {cluster} (take a new backup first, and use its path as SNAPSHOT)"

@@ -38,7 +38,7 @@ pub struct Timeline {
 
 impl Timeline {
     /// Returns the earliest restorable revision and its time, or `None` if the timeline has no base snapshot.
-    pub fn beginning(&self) -> Option<Moment> {
+    pub fn earliest_restorable(&self) -> Option<Moment> {
         self.bases.last().map(|base| (base.revision, base.saved_at))
     }
 
@@ -48,7 +48,7 @@ impl Timeline {
     }
 
     pub fn covers(&self, point: Point) -> bool {
-        let Some(from) = self.beginning() else { return false };
+        let Some(from) = self.earliest_restorable() else { return false };
         let to = self.end();
         match point {
             Point::Revision(revision) => (from.0..=to.0).contains(&revision),
@@ -59,14 +59,14 @@ impl Timeline {
 
     /// Returns the revisions at which to compare this timeline with others. The last revision is always included. A
     /// branch also includes its start revision, unless that revision has been pruned.
-    pub fn telling_revisions(&self) -> Vec<i64> {
+    pub fn revisions_to_compare(&self) -> Vec<i64> {
         let has_start =
             self.notes.contains(&Note::Began(Origin::Branch)) && self.first - 1 <= self.name.start;
         if has_start { vec![self.name.start, self.end().0] } else { vec![self.end().0] }
     }
 
     /// Returns the revision ranges that were checked against a member's hash, as sorted `(from, to, passed)`.
-    pub fn proofs(&self) -> Vec<(i64, i64, bool)> {
+    pub fn checked_ranges(&self) -> Vec<(i64, i64, bool)> {
         let noted = self.notes.iter().filter_map(|note| match *note {
             Note::Proven(from, to) => Some((from, to, true)),
             Note::Broken(from, to) => Some((from, to, false)),
@@ -83,10 +83,10 @@ impl Timeline {
 
     /// Follows the verified ranges from the oldest base until the first gap. Returns the revision and time of the
     /// newest base reached.
-    pub fn proven(&self) -> Option<Moment> {
-        let first = self.beginning()?.0;
+    pub fn proven_up_to(&self) -> Option<Moment> {
+        let first = self.earliest_restorable()?.0;
         let mut reach: Option<i64> = None;
-        for (from, to, is_same) in self.proofs() {
+        for (from, to, is_same) in self.checked_ranges() {
             if is_same && to >= first && from <= reach.unwrap_or(first) {
                 reach = reach.max(Some(to));
             }
@@ -96,9 +96,9 @@ impl Timeline {
     }
 
     /// Returns the revision ranges that failed verification and end after the oldest base.
-    pub fn broken(&self) -> Vec<(i64, i64)> {
-        let first = self.beginning().map_or(i64::MAX, |(first, _)| first);
-        self.proofs()
+    pub fn failed_ranges(&self) -> Vec<(i64, i64)> {
+        let first = self.earliest_restorable().map_or(i64::MAX, |(first, _)| first);
+        self.checked_ranges()
             .into_iter()
             .filter_map(|(from, to, is_same)| (!is_same && to > first).then_some((from, to)))
             .collect()
@@ -108,7 +108,7 @@ impl Timeline {
 /// Selects the fewest segments that lead from a snapshot's revision, `from`, to revision `to`.
 ///
 /// If a segment contains `from` itself, it comes first, so that the log can be checked against the snapshot.
-pub fn chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<Vec<Listed>, Error> {
+pub fn select_segment_chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<Vec<Listed>, Error> {
     all.sort_by_key(|segment| std::cmp::Reverse((segment.name.first, segment.name.closed)));
     let overlap = all.iter().find(|segment| segment.name.has(from));
     let mut chain: Vec<Listed> = overlap.into_iter().cloned().collect();

@@ -6,7 +6,7 @@ use futures::{TryStreamExt as _, stream};
 use jiff::{SignedDuration, Timestamp};
 
 use super::{
-    Error, Log, catalog::Catalog, names::hour, notes::Note, recipe::Recipe,
+    Error, Log, catalog::Catalog, names::hour_folder_name, notes::Note, recipe::Recipe,
     retention::oldest_needed_snapshot, timeline::Timeline,
 };
 use crate::{
@@ -43,7 +43,7 @@ impl Log<'_> {
             let catalog = self.catalog().await?;
             let path = new.to_string();
             let kept = catalog.snapshots.iter().find(|snapshot| snapshot.path == Path::new(&path));
-            if let Some((kept, timeline)) = kept.zip(catalog.continuing(&path).first()) {
+            if let Some((kept, timeline)) = kept.zip(catalog.timelines_with_base(&path).first()) {
                 return self.verify_timeline(timeline, kept, member, folder).await;
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
@@ -61,7 +61,7 @@ impl Log<'_> {
         member: DataHash,
         folder: &Path,
     ) -> Result<Verdict, Error> {
-        let compared = timeline.proofs().iter().map(|(_, to, _)| *to).max();
+        let compared = timeline.checked_ranges().iter().map(|(_, to, _)| *to).max();
         let mut earlier = timeline
             .bases
             .iter()
@@ -95,7 +95,7 @@ impl Log<'_> {
             }
             _ => Note::Broken,
         };
-        self.note(&timeline.name, &note(from, new.revision)).await?;
+        self.upload_note(&timeline.name, &note(from, new.revision)).await?;
         verdict
     }
 
@@ -105,20 +105,20 @@ impl Log<'_> {
         // A snapshot may be unreadable only temporarily, so keep its log too.
         let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
         let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
-        let catalog = self.catalog_with(snapshots).await?;
+        let catalog = self.catalog_from_snapshots(snapshots).await?;
         let mut deleted = 0;
         // `Same` notes are derived from segments, so upload the notes before deleting any segments.
         for Timeline { name, notes, .. } in &catalog.timelines {
             for note in notes.iter().filter(|note| matches!(note, Note::Same(..))) {
                 if self.bucket.size(&self.address_of_note(name, note)).await?.is_none() {
-                    self.note(name, note).await?;
+                    self.upload_note(name, note).await?;
                 }
             }
         }
         for timeline in &catalog.timelines {
             let hours = outdated_hours(&catalog, timeline, since);
             for hour in hours {
-                let all = self.hour(&timeline.name, hour).await?;
+                let all = self.list_segments_in_hour(&timeline.name, hour).await?;
                 deleted += all.len();
                 let all = stream::iter(all.into_iter().map(Ok));
                 all.try_for_each_concurrent(CONCURRENT_DELETES, async |segment| {
@@ -144,7 +144,7 @@ impl Log<'_> {
 pub fn outdated_hours<'a>(catalog: &Catalog, timeline: &'a Timeline, since: Timestamp) -> &'a [String] {
     let first = oldest_needed_snapshot(&timeline.bases, since)
         .and_then(|oldest_needed| oldest_needed.saved_at.checked_sub(MAX_CLOCK_SKEW).ok());
-    match first.map(hour) {
+    match first.map(hour_folder_name) {
         Some(first) => &timeline.hours[..timeline.hours.partition_point(|hour| *hour < first)],
         None if timeline.bases.is_empty() && timeline.end().1 < since => {
             // If the history has branched, keep the last hour. We need this timeline to tell which branch later

@@ -27,14 +27,14 @@ pub struct Detour {
 impl Detour {
     /// Starts with every possible carrier. Only a pod can write to a PVC.
     pub fn new(stack: &Stack, fallback: Fallback) -> Self {
-        let machine = stack.backup_claim().is_none().then_some(Carrier::Machine);
+        let machine = stack.backup_pvc_name().is_none().then_some(Carrier::Machine);
         let carriers = [Carrier::Pod].into_iter().chain(machine).collect();
         Detour { carriers, fallback, reasons: Vec::new(), local_only: Vec::new() }
     }
 
     /// Records that a pod could not get the snapshot from a member. An upload pod could fail too, and only after a long
     /// wait. This machine therefore tries the upload first if it has credentials.
-    pub fn without_member(mut self, why: &str, has_credentials: bool) -> Self {
+    pub fn after_download_failure(mut self, why: &str, has_credentials: bool) -> Self {
         self.reasons.push(format!("a pod could not download the snapshot from a member: {why}"));
         if has_credentials {
             self.carriers.reverse();
@@ -44,19 +44,19 @@ impl Detour {
 
     /// Records that a pod ran but could not store the snapshot. If this is the first failure, it disables the fallback
     /// to the local directory: a run should stop if the bucket rejects backups.
-    pub fn pod_failed(&mut self, why: &str) {
+    pub fn record_pod_upload_failure(&mut self, why: &str) {
         if self.reasons.is_empty() && self.fallback == Fallback::Folder {
             self.fallback = Fallback::Stop;
         }
-        self.failed(Carrier::Pod, why);
+        self.record_failure(Carrier::Pod, why);
     }
 
     /// The carrier to try.
-    pub fn next(&self) -> Option<Carrier> {
+    pub fn next_carrier(&self) -> Option<Carrier> {
         self.carriers.first().copied()
     }
 
-    pub fn failed(&mut self, carrier: Carrier, why: &str) {
+    pub fn record_failure(&mut self, carrier: Carrier, why: &str) {
         self.carriers.retain(|remaining| *remaining != carrier);
         self.reasons.push(match carrier {
             Carrier::Pod => format!("no pod can store it: {why}"),
@@ -65,9 +65,9 @@ impl Detour {
     }
 
     /// Returns the error that stops the run, if every carrier has failed and a local snapshot is not enough.
-    pub fn refusal(&self) -> Option<String> {
+    pub fn fatal_error(&self) -> Option<String> {
         let allowance = match self.fallback {
-            _ if self.next().is_some() => return None,
+            _ if self.next_carrier().is_some() => return None,
             Fallback::Folder | Fallback::Upload => return None,
             Fallback::Stop => "",
             Fallback::StopAtRisk => {
@@ -78,11 +78,11 @@ impl Detour {
         Some(format!(
             "the snapshot cannot be uploaded to the bucket: {}. Fix one of these problems, or save the \
              snapshot on this machine with `--snapshot-dir`{allowance}",
-            self.reasons()
+            self.describe_failures()
         ))
     }
 
-    pub fn leave_here(&mut self, path: &str) {
+    pub fn record_local_only(&mut self, path: &str) {
         self.local_only.push(format!("`{path}`"));
     }
 
@@ -94,13 +94,13 @@ impl Detour {
                  failed: {}. Copy the snapshot elsewhere if this machine is temporary. With \
                  `--strict-snapshot`, a failed upload stops the run before any data is deleted or replaced",
                 self.local_only.join(" and "),
-                self.reasons()
+                self.describe_failures()
             )
         })
     }
 
     /// Lists the failures so far. Empty if the detour was planned and nothing has failed.
-    pub fn reasons(&self) -> String {
+    pub fn describe_failures(&self) -> String {
         Vec::from_iter(self.reasons.iter().map(|why| why.trim_end_matches('.'))).join("; ")
     }
 }
@@ -121,10 +121,16 @@ mod tests {
     #[test]
     fn machine_goes_first_only_after_a_pod_failure_and_with_credentials() {
         assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
-        assert_eq!(to_bucket(Fallback::Folder).without_member("refused", false).carriers, [Pod, Machine]);
-        assert_eq!(to_bucket(Fallback::Folder).without_member("refused", true).carriers, [Machine, Pod]);
         assert_eq!(
-            detour("claim = 'backups'", Fallback::Folder).without_member("refused", true).carriers,
+            to_bucket(Fallback::Folder).after_download_failure("refused", false).carriers,
+            [Pod, Machine]
+        );
+        assert_eq!(
+            to_bucket(Fallback::Folder).after_download_failure("refused", true).carriers,
+            [Machine, Pod]
+        );
+        assert_eq!(
+            detour("claim = 'backups'", Fallback::Folder).after_download_failure("refused", true).carriers,
             [Pod]
         );
     }
@@ -132,28 +138,30 @@ mod tests {
     #[test]
     fn failed_upload_by_the_planned_pod_disables_the_local_fallback() {
         let stops = |mut detour: Detour| {
-            detour.pod_failed("denied");
-            assert_eq!((detour.next(), detour.refusal()), (Some(Machine), None));
-            detour.failed(Machine, "no keys");
-            detour.refusal().is_some()
+            detour.record_pod_upload_failure("denied");
+            assert_eq!((detour.next_carrier(), detour.fatal_error()), (Some(Machine), None));
+            detour.record_failure(Machine, "no keys");
+            detour.fatal_error().is_some()
         };
         assert!(stops(to_bucket(Fallback::Folder)));
-        assert!(!stops(to_bucket(Fallback::Folder).without_member("refused", false)));
+        assert!(!stops(to_bucket(Fallback::Folder).after_download_failure("refused", false)));
     }
 
     #[test]
     fn a_run_stops_only_once_every_carrier_has_failed_and_then_gives_every_reason() {
         let [mut lenient, mut strict] = [Fallback::Folder, Fallback::Stop]
-            .map(|fallback| to_bucket(fallback).without_member("refused", false));
+            .map(|fallback| to_bucket(fallback).after_download_failure("refused", false));
         for carrier in [Pod, Machine] {
-            assert_eq!(strict.refusal(), None);
-            [&mut lenient, &mut strict].into_iter().for_each(|detour| detour.failed(carrier, "denied."));
+            assert_eq!(strict.fatal_error(), None);
+            [&mut lenient, &mut strict]
+                .into_iter()
+                .for_each(|detour| detour.record_failure(carrier, "denied."));
         }
         let reasons = "a pod could not download the snapshot from a member: refused; no pod can store it: denied; \
              this machine cannot store it: denied. ";
-        assert!(strict.refusal().unwrap().contains(reasons));
-        assert_eq!((lenient.refusal(), lenient.warning()), (None, None));
-        lenient.leave_here("/a.db");
+        assert!(strict.fatal_error().unwrap().contains(reasons));
+        assert_eq!((lenient.fatal_error(), lenient.warning()), (None, None));
+        lenient.record_local_only("/a.db");
         assert!(lenient.warning().unwrap().contains(&format!("only on this machine, in `/a.db`: {reasons}")));
     }
 }

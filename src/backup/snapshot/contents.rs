@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::bolt::{Database, Read};
 use crate::{
-    clients::etcd::{stored_alarm, stored_role, stored_user},
+    clients::etcd::{decode_stored_alarm, decode_stored_role, decode_stored_user},
     value::{
         access::Auth,
         member::{Contents, Id},
@@ -51,11 +51,11 @@ pub(crate) fn has_fence(path: &Path) -> bool {
         ["members", "members_removed"].iter().any(|list| database.get(list, &id.to_string()).is_some())
     };
     let alarms = database.entries(Some("alarm"), size).flatten();
-    alarms.filter_map(|(key, _)| stored_alarm(&key)).any(|alarm| alarm.is_fence(is_member))
+    alarms.filter_map(|(key, _)| decode_stored_alarm(&key)).any(|alarm| alarm.is_fence(is_member))
 }
 
 /// Returns the snapshot's users and roles, or `None` if they cannot be read.
-pub(crate) fn auth(path: &Path) -> Option<Auth> {
+pub(crate) fn read_auth(path: &Path) -> Option<Auth> {
     let file = File::open(path).ok()?;
     let size = file.metadata().ok()?.len();
     let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
@@ -63,8 +63,8 @@ pub(crate) fn auth(path: &Path) -> Option<Auth> {
     let values = |bucket: &str| database.entries(Some(bucket), size).map(|entry| Some(entry?.1));
     Some(Auth {
         enabled: contents_of(&read).has_auth,
-        roles: values("authRoles").map(|value| stored_role(&value?)).collect::<Option<_>>()?,
-        users: values("authUsers").map(|value| stored_user(&value?)).collect::<Option<_>>()?,
+        roles: values("authRoles").map(|value| decode_stored_role(&value?)).collect::<Option<_>>()?,
+        users: values("authUsers").map(|value| decode_stored_user(&value?)).collect::<Option<_>>()?,
     })
 }
 
@@ -72,7 +72,7 @@ pub(crate) fn auth(path: &Path) -> Option<Auth> {
 pub fn marked_removed(file: File, among: &[Id]) -> Option<Vec<Id>> {
     let read = |at: u64, into: &mut [u8]| file.read_exact_at(into, at).ok();
     let database = Database::open(&read)?;
-    database.top("members_removed")?;
+    database.top_page_offset("members_removed")?;
     let is_marked = |id: &Id| database.get("members_removed", &id.to_string()).is_some();
     Some(among.iter().copied().filter(is_marked).collect())
 }

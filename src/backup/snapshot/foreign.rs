@@ -57,7 +57,7 @@ pub(crate) fn is_packed(start: &[u8]) -> bool {
 
 /// Converts a file to a plain snapshot in `folder`, and returns the new path. Returns `path` unchanged if the file
 /// needs no conversion or is not recognised.
-pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
+pub fn convert_to_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
     // An unreadable file is reported later, when it is verified.
     let Some(file) = path.is_file().then(|| File::open(path).ok()).flatten() else {
         return Ok(path.to_owned());
@@ -67,7 +67,7 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
         Ok(GZIP) => save(flate2::read::MultiGzDecoder::new(file), folder, allows_bare),
         Ok(ZSTD) => save(zstd::Decoder::new(file)?, folder, allows_bare),
         Ok(ZIP) => {
-            let mut archive = zip::ZipArchive::new(file).map_err(broken)?;
+            let mut archive = zip::ZipArchive::new(file).map_err(unpack_error)?;
             // RKE adds its cluster state to the archive, and macOS adds metadata files.
             let is_extra = |name: &str| {
                 name.ends_with('/') || name.ends_with(".rkestate") || name.starts_with("__MACOSX/")
@@ -78,7 +78,7 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
                     .is_ok_and(|entry| is_extra(&String::from_utf8_lossy(entry.name_raw())))
             });
             match files.collect::<Vec<_>>()[..] {
-                [only] => save(archive.by_index(only).map_err(broken)?, folder, allows_bare),
+                [only] => save(archive.by_index(only).map_err(unpack_error)?, folder, allows_bare),
                 ref several => Err(Unfit::Files(several.len())),
             }
         }
@@ -90,7 +90,7 @@ pub fn as_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<Path
     }
 }
 
-fn broken(why: impl ToString) -> Unfit {
+fn unpack_error(why: impl ToString) -> Unfit {
     Unfit::Broken(why.to_string())
 }
 
@@ -103,7 +103,7 @@ fn check_length(file: &File) -> Result<(), Unfit> {
         _ if has < size.saturating_add(TRAILER as u64) => {
             Err(Unfit::Cut { has, needs: size.saturating_add(TRAILER as u64) })
         }
-        _ => require_trailer(has).map_err(broken),
+        _ => require_trailer(has).map_err(unpack_error),
     }
 }
 
@@ -113,7 +113,7 @@ fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf
     let mut file = partial::open(&folder.join("unpacked.db"))?;
     let mut piece = vec![0; BUFFER];
     let mut hash = Sha256::new();
-    while let length @ 1.. = from.read(&mut piece).map_err(broken)? {
+    while let length @ 1.. = from.read(&mut piece).map_err(unpack_error)? {
         if file.stream_position()? == 0 {
             partial::require_free_space(file.as_file(), &piece[..length])?;
         }
@@ -164,7 +164,8 @@ mod tests {
         let bare = &whole[..whole.len() - TRAILER];
         let read = |bytes: &[u8], allows_bare| {
             fs::write(&path, bytes).unwrap();
-            as_snapshot(&path, folder.path(), allows_bare).map(|made| fs::read(made).unwrap() == whole)
+            convert_to_snapshot(&path, folder.path(), allows_bare)
+                .map(|made| fs::read(made).unwrap() == whole)
         };
         let zstd = zstd::encode_all(&whole[..], 1).unwrap();
         for good in [whole.clone(), gzip(&whole), zstd.clone(), zip(&["backup/x", "x.rkestate"], &whole)] {

@@ -44,7 +44,7 @@ pub struct Kept {
 
 impl Kept {
     /// Fills in the fields that come from the snapshot's proof.
-    pub(crate) fn with(self, proof: Option<Proof>) -> Self {
+    pub(crate) fn with_proof(self, proof: Option<Proof>) -> Self {
         let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
         Kept { proven_at: proof.map(|proof| proof.proven_at), proves_log, ..self }
     }
@@ -126,14 +126,14 @@ pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
 
 /// Returns the file name prefix of a stack's snapshots. The separator is an underscore, because namespaces and
 /// stack names can contain hyphens but not underscores.
-pub(super) fn prefix(namespace: &str, stack: &str) -> String {
+pub(super) fn file_name_prefix(namespace: &str, stack: &str) -> String {
     format!("{namespace}_{stack}-")
 }
 
 /// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name has another format or
 /// belongs to another stack.
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
-    let rest = name.strip_suffix(".db")?.strip_prefix(&prefix(namespace, stack))?;
+    let rest = name.strip_suffix(".db")?.strip_prefix(&file_name_prefix(namespace, stack))?;
     let [cluster_id, revision, time] = rest.split('-').collect::<Vec<_>>().try_into().ok()?;
     let time = DateTime::strptime(TIME, time).ok()?;
     Some(Kept {
@@ -231,7 +231,7 @@ mod tests {
 
     #[test]
     fn a_hyphen_in_a_name_does_not_mix_up_two_stacks() {
-        let name = format!("{}9f1e-812-20261220T030000Z.db", prefix("shop", "eu-orders"));
+        let name = format!("{}9f1e-812-20261220T030000Z.db", file_name_prefix("shop", "eu-orders"));
         assert!(named("shop", "eu-orders", &name).is_some() && named("shop-eu", "orders", &name).is_none());
     }
 

@@ -16,11 +16,11 @@ const SUFFIX: &str = ".partial";
 
 /// Creates a temporary file next to `path`, and any missing directories. The file is locked while it is open.
 pub fn open(path: &Path) -> io::Result<NamedTempFile> {
-    let folder = folder(path);
+    let folder = parent_folder(path);
     let missing: Vec<&Path> = folder.ancestors().take_while(|folder| !folder.exists()).collect();
     DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
     for created in missing {
-        sync_folder(self::folder(created))?;
+        sync_folder(self::parent_folder(created))?;
     }
     delete_abandoned(folder);
     let name = path.file_name().unwrap_or_default().to_string_lossy();
@@ -71,20 +71,20 @@ fn delete_abandoned(folder: &Path) {
 }
 
 /// Renames the temporary file to `path` and syncs the directory. Never overwrites an existing file.
-pub fn keep(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
-    let in_folder = |reason| Error::Folder { folder: folder(path).to_owned(), reason };
+pub fn rename_and_sync(partial: NamedTempFile, path: &Path) -> Result<(), Error> {
+    let in_folder = |reason| Error::Folder { folder: parent_folder(path).to_owned(), reason };
     partial.persist_noclobber(path).map_err(|failed| match failed.error {
         error if error.kind() == io::ErrorKind::AlreadyExists => Error::Exists(path.to_owned()),
         error => in_folder(error),
     })?;
-    sync_folder(folder(path)).map_err(|error| {
+    sync_folder(parent_folder(path)).map_err(|error| {
         drop(fs::remove_file(path));
         in_folder(error)
     })
 }
 
 /// Returns the parent of an absolute path, or the path itself if it is the root.
-pub fn folder(path: &Path) -> &Path {
+pub fn parent_folder(path: &Path) -> &Path {
     path.parent().unwrap_or(path)
 }
 

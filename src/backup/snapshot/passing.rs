@@ -7,7 +7,7 @@ use tokio::{
     sync::oneshot,
 };
 
-use super::{BUFFER, Error, Place, Saved, Verified, create, write_and_persist};
+use super::{BUFFER, Error, Place, Saved, Verified, create_partial_file, write_and_persist};
 use crate::{
     clients::etcd::{self, Client},
     value::member::Status,
@@ -22,8 +22,8 @@ pub(crate) async fn save_and_send(
     receiver: &etcd::Dial,
 ) -> Result<(Saved, bool), Error> {
     let Status { cluster_id, revision, .. } = member.status().await?;
-    let (file, path) = create(cluster_id, revision, place, now)?;
-    let (size, snapshot) = member.sized_snapshot().await?;
+    let (file, path) = create_partial_file(cluster_id, revision, place, now)?;
+    let (size, snapshot) = member.snapshot_with_size().await?;
     let (pipe, pipe_reader) = tokio::io::duplex(4 * BUFFER);
     let (sending_guard, sending_ended) = oneshot::channel();
     let send = async {

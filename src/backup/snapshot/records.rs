@@ -41,7 +41,7 @@ impl Records {
     }
 
     /// Calls `each` for every change, in revision order.
-    pub fn each<E: From<Error>>(
+    pub fn for_each_change<E: From<Error>>(
         &self,
         mut each: impl FnMut(Place, &Written) -> Result<(), E>,
     ) -> Result<(), E> {
@@ -58,7 +58,7 @@ impl Records {
     }
 
     /// Reads every bucket except [`KEYS`]: leases, members, users and so on. Returns `None` if the file is corrupt.
-    pub fn others(&self) -> Option<BTreeMap<String, BTreeMap<Bytes, Bytes>>> {
+    pub fn read_other_buckets(&self) -> Option<BTreeMap<String, BTreeMap<Bytes, Bytes>>> {
         let read = |at: u64, into: &mut [u8]| self.file.read_exact_at(into, at).ok();
         let database = Database::open(&read)?;
         let mut all = BTreeMap::new();

@@ -83,13 +83,13 @@ pub async fn end() {
 }
 
 /// Whether this command has read the stack's store through a pod.
-pub(super) async fn was_needed() -> bool {
+pub(super) async fn has_used_relay() -> bool {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return false };
     allowed.1.lock().await.is_direct == Some(false)
 }
 
 /// Returns a relay for `address`, starting its pod if necessary, or `None` if this machine should connect directly.
-pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Error> {
+pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, bucket::Error> {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return Ok(None) };
     let pods = &allowed.0;
     let mut state = allowed.1.lock().await;
@@ -101,12 +101,12 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
     }
     let backup = match own {
         Some(own) if state.is_direct == Some(false) => own,
-        None if address.claim().is_some() => pods.settings_for_pvc(address),
+        None if address.pvc_name().is_some() => pods.settings_for_pvc(address),
         _ => return Ok(None),
     };
     if let Some(RelayPod { bucket, relay, .. }) = &state.running
         && bucket.shares_bucket(address)
-        && relay.answers().await
+        && relay.is_responsive().await
     {
         return Ok(Some(relay.clone()));
     }
@@ -116,7 +116,7 @@ pub(super) async fn relay(address: &Address) -> Result<Option<Relay>, bucket::Er
         Err(why) => why,
     };
     pods.end(&mut state).await;
-    if let Some(claim) = address.claim() {
+    if let Some(claim) = address.pvc_name() {
         return Err(bucket::Error::Refused {
             what: format!("starting a pod with PVC `{claim}`"),
             reason: why,
@@ -193,7 +193,7 @@ impl Pods {
     }
 
     async fn start(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {
-        let token = hex(&pki::password().ok_or("cannot generate a random token")?);
+        let token = hex(&pki::generate_password().ok_or("cannot generate a random token")?);
         let pod = self.create(backup, &sha256(&token.as_str().into())).await?;
         let relay = Relay { dial: tunnel::dial(&self.reader, pod.key.clone(), PROGRESS_PORT), token };
         state.running = Some(RelayPod {
@@ -209,7 +209,7 @@ impl Pods {
         let began = tokio::time::Instant::now();
         loop {
             let wait_reason = match self.reader.object(&pod.key).await.found().map(progress) {
-                Some(Progress::Moves) if relay.answers().await => return Ok(relay),
+                Some(Progress::Moves) if relay.is_responsive().await => return Ok(relay),
                 Some(Progress::NeedsHelp(why) | Progress::Failed(why) | Progress::Evicted(why)) => {
                     return Err(why);
                 }

@@ -12,7 +12,7 @@ use crate::{
         snapshot::{self, Confirmed, Place},
     },
     value::member::Id,
-    world::rules::way_back::name_of,
+    world::rules::way_back::snapshot_base_name,
 };
 
 /// The maximum number of snapshots per `RATE_LIMIT_WINDOW`. Repeated gaps could otherwise keep starting new timelines,
@@ -34,7 +34,7 @@ impl Streamer<'_> {
             };
             recent
                 .retain(|(cluster, at)| *cluster == timeline.cluster_id && at.elapsed() < RATE_LIMIT_WINDOW);
-            let outcome = match self.log.outline().await {
+            let outcome = match self.log.catalog_without_proofs().await {
                 Ok(catalog)
                     if catalog
                         .timelines
@@ -80,13 +80,13 @@ impl Streamer<'_> {
         // A new timeline may have started in the meantime, or the snapshot may have come from another cluster.
         let belongs_to_timeline = self.spool.borrow().timeline() == Some(timeline)
             && file.contains(&timeline.cluster_id.to_string());
-        let address = self.below.below(&bucket.name_for(&file));
+        let address = self.below.below(&bucket.name_with_suffixes(&file));
         let store = async || {
             if belongs_to_timeline {
-                self.log.note(&timeline, &Note::Saved(name_of(&file).to_owned())).await?;
+                self.log.upload_note(&timeline, &Note::Saved(snapshot_base_name(&file).to_owned())).await?;
             }
             if !matches!(bucket.size(&address).await, Ok(Some(_))) {
-                bucket.store_as(&path, &address).await?;
+                bucket.upload_snapshot_to(&path, &address).await?;
             }
             Ok::<_, bucket::Error>(())
         };

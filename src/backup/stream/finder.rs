@@ -10,7 +10,7 @@ use tokio::{
 };
 
 use crate::{
-    backup::scheduled::{Members, certificate_in},
+    backup::scheduled::{Members, read_certificate},
     clients::etcd::Client,
     value::member::{Role, Status},
 };
@@ -69,7 +69,7 @@ impl Finder<'_> {
     }
 
     async fn clients(&self) -> Result<Vec<(String, Client)>, String> {
-        let credentials = self.certificate.map(certificate_in).transpose()?;
+        let credentials = self.certificate.map(read_certificate).transpose()?;
         let members = Members { urls: self.urls, credentials: credentials.as_ref() };
         let all: Result<_, _> = match self.service.zip(self.urls.first()) {
             Some((service, url)) => {
@@ -85,7 +85,7 @@ impl Finder<'_> {
             None => self
                 .urls
                 .iter()
-                .map(|url| members.member(url).map(|client| (url.to_string(), client)))
+                .map(|url| members.member_client(url).map(|client| (url.to_string(), client)))
                 .collect(),
         };
         all.map_err(|error| error.to_string())

@@ -78,7 +78,7 @@ impl Streamer<'_> {
                 Err(why) => Err(Interruption::Member(why)),
             };
             // Close the segment now, so that the last writes are uploaded even if the cluster never comes back.
-            if self.spool.borrow().has_open()
+            if self.spool.borrow().has_open_segment()
                 && let Err(error) = self.close_segment(&[])
             {
                 return error;
@@ -108,7 +108,8 @@ impl Streamer<'_> {
         client: &Client,
         pending_break: &mut Option<Break>,
     ) -> Result<(), Interruption> {
-        let (cluster_id, Begun { mut watch, later, .. }) = self.join(client, pending_break).await?;
+        let (cluster_id, Begun { mut watch, later, .. }) =
+            self.join_or_start_timeline(client, pending_break).await?;
         (self.say)(&format!("Watching {address} from revision {}", self.last_spooled_revision()));
         let next_read = async || {
             sleep(SECOND / 2).await;
@@ -147,7 +148,7 @@ impl Streamer<'_> {
             if last_progress.elapsed() > STALL_TIMEOUT {
                 return Err(Interruption::Member(format!("the watch on {address} makes no progress")));
             }
-            if self.spool.borrow().is_due() {
+            if self.spool.borrow().should_close_segment() {
                 self.close_segment(&self.fetch_leases_and_size(client).await)?;
                 if self.spool.borrow().is_full() {
                     return Ok(());
@@ -158,7 +159,7 @@ impl Streamer<'_> {
 
     async fn read_revision(&self, client: &Client) -> Result<RevisionRead, Interruption> {
         let sent_at = self.clock.now().as_millisecond();
-        let (cluster_id, revision) = client.revision().await?;
+        let (cluster_id, revision) = client.cluster_id_and_revision().await?;
         Ok(RevisionRead { sent_at, cluster_id, revision })
     }
 
@@ -192,7 +193,7 @@ impl Streamer<'_> {
         let mut granted = Vec::new();
         let leases = self.leases.borrow().clone();
         let fetch_leases = async {
-            let lookups = stream::iter(leases).map(async |id| (id, client.granted(id).await));
+            let lookups = stream::iter(leases).map(async |id| (id, client.granted_lease_ttl(id).await));
             let mut answers = pin!(lookups.buffer_unordered(CONCURRENT_LEASE_LOOKUPS));
             while let Some((id, answer)) = answers.next().await {
                 let Ok(seconds) = answer else { continue };

@@ -141,7 +141,7 @@ impl Spool {
     }
 
     /// Whether it is time to close a segment.
-    pub fn is_due(&self) -> bool {
+    pub fn should_close_segment(&self) -> bool {
         match &self.open {
             Some((encoder, since)) => {
                 encoder.bytes >= MAX_SEGMENT_BYTES || since.elapsed() >= MAX_SEGMENT_AGE
@@ -150,7 +150,7 @@ impl Spool {
         }
     }
 
-    pub fn has_open(&self) -> bool {
+    pub fn has_open_segment(&self) -> bool {
         self.open.is_some()
     }
 
@@ -180,12 +180,12 @@ impl Spool {
     }
 
     /// Queues a note for upload.
-    pub fn note(&self, timeline: &TimelineName, note: &Note) -> io::Result<()> {
+    pub fn queue_note(&self, timeline: &TimelineName, note: &Note) -> io::Result<()> {
         fs::write(self.folder.join(NOTES_DIRECTORY).join(format!("{timeline}+{note}")), "")
     }
 
     /// Returns an arbitrary queued note, with its timeline and the path of its file.
-    pub fn any_note(&self) -> Option<(TimelineName, Note, PathBuf)> {
+    pub fn any_queued_note(&self) -> Option<(TimelineName, Note, PathBuf)> {
         fs::read_dir(self.folder.join(NOTES_DIRECTORY)).ok()?.flatten().find_map(|entry| {
             let file = entry.file_name();
             let (timeline, note) = file.to_str()?.split_once('+')?;
@@ -193,12 +193,12 @@ impl Spool {
         })
     }
 
-    pub fn oldest(&self) -> Option<Waiting> {
+    pub fn oldest_segment(&self) -> Option<Waiting> {
         self.waiting.front().cloned()
     }
 
     /// Deletes the oldest segment after its upload. Errors are ignored: at worst, the file is uploaded again.
-    pub fn forget_oldest(&mut self) {
+    pub fn delete_oldest_segment(&mut self) {
         drop(self.waiting.pop_front().map(|segment| fs::remove_file(segment.path)));
     }
 
@@ -212,7 +212,7 @@ impl Spool {
             .waiting
             .front()
             .map(|segment| segment.previous_complete)
-            .or(self.has_open().then_some(self.closed_complete));
+            .or(self.has_open_segment().then_some(self.closed_complete));
         unstored.or(Some(self.position.as_ref()?.end.complete))
     }
 }

@@ -12,7 +12,7 @@ use crate::plan::OPERATIONS;
 
 /// Adds our tip, if we have one, to an error about an unknown flag or command. The tip replaces clap's spelling
 /// suggestions.
-pub fn advise(error: &mut Error, mut command: Command) {
+pub fn add_usage_tip(error: &mut Error, mut command: Command) {
     command.build();
     // Find the subcommand, so that we can print its normal usage line. The usage line in clap's error makes the typed
     // and suggested flags look required.
@@ -86,7 +86,7 @@ const TERRAFORM_FLAGS: [&str; 27] = [
 ];
 
 /// Returns an error for the first Terraform-style flag with a single dash, such as `-auto-approve`.
-pub fn with_one_dash(typed: impl Iterator<Item = OsString>, command: &Command) -> Option<Error> {
+pub fn single_dash_flag_error(typed: impl Iterator<Item = OsString>, command: &Command) -> Option<Error> {
     let typed: Vec<OsString> = typed.skip(1).take_while(|argument| argument != "--").collect();
     let subcommand = typed.iter().find_map(|argument| command.find_subcommand(argument));
     let (argument, name) = typed.into_iter().find_map(|argument| {

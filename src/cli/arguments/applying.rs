@@ -74,13 +74,13 @@ fn reject_stdout(path: PathBuf) -> Result<PathBuf, &'static str> {
 
 impl Applies {
     /// Converts these arguments into those for applying a single file.
-    pub fn of(self, file: PathBuf) -> Apply {
+    pub fn into_single_apply(self, file: PathBuf) -> Apply {
         let Applies { how, record, stop_source, intents, .. } = self;
         Apply { file, how, record, stop_source, intents }
     }
 
     /// Returns the flags to pass on to the child process that applies each stack.
-    pub fn for_each_run(&self) -> Vec<OsString> {
+    pub fn child_process_flags(&self) -> Vec<OsString> {
         // Destructure without `..`, so that whoever adds a flag has to decide whether to pass it on.
         let Applies {
             how,
@@ -280,6 +280,6 @@ mod tests {
     fn child_process_flags_are_not_shell_quoted() {
         let typed = ["etcdctl-stack", "apply", "--restore", "my file.db", "--prefix", "it's"];
         let Command::Apply(arguments) = Arguments::parse_from(typed).command else { panic!("it is `apply`") };
-        assert_eq!(arguments.for_each_run()[2..], ["--restore=my file.db", "--prefix=it's"]);
+        assert_eq!(arguments.child_process_flags()[2..], ["--restore=my file.db", "--prefix=it's"]);
     }
 }

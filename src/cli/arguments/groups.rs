@@ -14,7 +14,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
 ];
 
 /// Returns the clap command, with a help template that lists the subcommands in groups.
-pub fn grouped() -> Command {
+pub fn command_with_grouped_help() -> Command {
     let command = Arguments::command();
     let header = *command.get_styles().get_header();
     let literal = *command.get_styles().get_literal();

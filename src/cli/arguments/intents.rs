@@ -151,7 +151,7 @@ pub struct End {
 
 impl End {
     /// Returns a copy of `intents` with `--destroy`, `--release` and `--delete` filled in.
-    pub fn of(&self, intents: &Intents) -> Intents {
+    pub fn merged_into(&self, intents: &Intents) -> Intents {
         let end = match (self.destroy, self.release) {
             (true, _) => Some(Ending::Destroy),
             (_, true) => Some(Ending::Release),
@@ -163,8 +163,8 @@ impl End {
 
 impl Intents {
     /// Builds the `Intent` without looking up the backup that `--restore` refers to.
-    pub fn assumed(&self) -> Intent {
-        self.intent(self.restore.as_ref().map(Asked::assumed))
+    pub fn unresolved_intent(&self) -> Intent {
+        self.intent(self.restore.as_ref().map(Asked::placeholder_restore))
     }
 
     /// Builds the `Intent`. `found` is the backup that `--restore` was resolved to.
@@ -229,9 +229,10 @@ impl Intents {
             ("--destroy", self.end == Some(Ending::Destroy)),
             ("--release", self.end == Some(Ending::Release)),
         ];
-        let intent = self.assumed();
-        let operation =
-            OPERATIONS.iter().find(|operation| operation.is_for_one_stack && operation.is_in(&intent));
+        let intent = self.unresolved_intent();
+        let operation = OPERATIONS
+            .iter()
+            .find(|operation| operation.is_for_one_stack && operation.is_requested_by(&intent));
         let other = || table.iter().find(|(_, given)| *given).map(|(flag, _)| (*flag).to_owned());
         operation.map(|operation| operation.flag()).or_else(other)
     }
@@ -239,7 +240,7 @@ impl Intents {
     /// Formats the requested operations as flags for a suggested command. Leaves out allowances, because the plan
     /// determines which ones are needed.
     pub fn flags(&self) -> Vec<String> {
-        self.assumed().flags()
+        self.unresolved_intent().flags()
     }
 }
 

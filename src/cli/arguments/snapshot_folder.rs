@@ -20,7 +20,7 @@ pub fn folder(given: Option<&Path>) -> Option<PathBuf> {
 }
 
 /// Returns whether the snapshot folder comes from the flag, the environment or the default.
-pub fn folder_from(given: Option<&Path>) -> FolderFrom {
+pub fn folder_origin(given: Option<&Path>) -> FolderFrom {
     match (given, folder_in_environment()) {
         (Some(_), _) => FolderFrom::Argument,
         (None, Some(_)) => FolderFrom::Variable,

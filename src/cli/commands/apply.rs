@@ -43,7 +43,7 @@ mod several;
 use running::{Applying, RunResult};
 
 /// Runs `apply` on stack files, saved plans, folders, or a stack selected with `--namespace`.
-pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
+pub async fn dispatch_apply(mut arguments: Applies, global: &Global, output: &Output) -> Result<Exit, Exit> {
     if let Some(namespace) = &global.namespace {
         if arguments.approved {
             return Err(output.error(
@@ -51,19 +51,22 @@ pub async fn applies(mut arguments: Applies, global: &Global, output: &Output) -
                 Some("pass the stack files instead of `--namespace`"),
             ));
         }
-        let loaded = applied::one(&arguments.files, namespace, global, output).await?;
-        return apply_loaded(loaded, None, &arguments.of(PathBuf::new()), global, output).await;
+        let loaded = applied::require_stack(&arguments.files, namespace, global, output).await?;
+        return apply_loaded(loaded, None, &arguments.into_single_apply(PathBuf::new()), global, output)
+            .await;
     }
-    arguments.files = stacks::named(arguments.files, output)?;
+    arguments.files = stacks::paths_or_default(arguments.files, output)?;
     match arguments.files.as_slice() {
-        [file] if !folders::means_folder(file) && !arguments.approved => {
+        [file] if !folders::is_folder_path(file) && !arguments.approved => {
             let file = file.clone();
-            match chart::release_in(&file) {
-                Some(release) => Box::pin(chart::apply(release, arguments.of(file), global, output)).await,
-                None => apply(&arguments.of(file), global, output).await,
+            match chart::read_helm_release(&file) {
+                Some(release) => {
+                    Box::pin(chart::apply(release, arguments.into_single_apply(file), global, output)).await
+                }
+                None => apply(&arguments.into_single_apply(file), global, output).await,
             }
         }
-        _ => several::several(&arguments, global, output).await,
+        _ => several::apply_rollout(&arguments, global, output).await,
     }
 }
 
@@ -78,10 +81,11 @@ pub async fn destroy(arguments: Destroy, global: &Global, output: &Output) -> Re
 /// Plans and applies a single stack.
 pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let (loaded, saved) = match &global.namespace {
-        Some(namespace) => {
-            (applied::one(std::slice::from_ref(&arguments.file), namespace, global, output).await?, None)
-        }
-        None => plan_file::stack_or_plan(&arguments.file, arguments.how.warned, output)?,
+        Some(namespace) => (
+            applied::require_stack(std::slice::from_ref(&arguments.file), namespace, global, output).await?,
+            None,
+        ),
+        None => plan_file::read_stack_or_plan(&arguments.file, arguments.how.warned, output)?,
     };
     apply_loaded(loaded, saved, arguments, global, output).await
 }
@@ -93,7 +97,7 @@ async fn apply_loaded(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    snapshots::with_pod(
+    snapshots::with_reader_pod(
         &loaded,
         global,
         snapshots::Reads::Data,
@@ -109,24 +113,24 @@ async fn plan_and_apply(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let parent = arguments.how.child.then(Parent::follow).unwrap_or_default();
+    let parent = arguments.how.child.then(Parent::watch_stdin).unwrap_or_default();
     if arguments.how.child {
-        process::take_name();
+        process::set_process_name();
     }
-    output.is_about(Commands::of(&loaded, global));
+    output.set_commands(Commands::of(&loaded, global));
     let approving = Approving { arguments, saved: saved.as_ref() };
-    let approval = approving.given(output)?;
+    let approval = approving.approval_from_arguments(output)?;
     let events = Events::of(arguments, output);
-    events.line(&render::version_json(output.now()));
+    events.print_event(&render::version_json(output.now()));
     let how = &arguments.how;
     let folder = arguments.how.snapshot_dir.as_deref();
     let (intent, notes) = match &saved {
         Some(made) => (made.intent.clone(), Vec::new()),
-        None => snapshots::resolved(&arguments.intents, &loaded, folder, Some(global), output)
+        None => snapshots::resolve_restore(&arguments.intents, &loaded, folder, Some(global), output)
             .await
-            .map_err(|error| snapshots::not_found(&error, output))?,
+            .map_err(|error| snapshots::report_backup_not_found(&error, output))?,
     };
-    let cluster = global.cluster_for(&loaded).await.map_err(|error| events.failed(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| events.report_cluster_error(&error))?;
     let cluster = &cluster.with_snapshots_in(snapshot_folder::folder(folder));
     let started = Instant::now();
     let mut proposal = loop {
@@ -134,7 +138,7 @@ async fn plan_and_apply(
         let proposal = proposal.map_err(|why| report_not_ready(&why, None, approving, output))?;
         let Planned { plan, observed, .. } = &proposal.planned;
         // Another run's unfinished work can make this plan look blocked, so retry until that run finishes.
-        let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
+        let is_busy = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if plan.is_applicable() || !is_busy || started.elapsed() >= how.lock_timeout {
             break proposal;
         }
@@ -145,7 +149,7 @@ async fn plan_and_apply(
         return Ok(Exit::Success);
     };
     let settings = Settings {
-        allowances: approving.allowances(&ready.planned().plan, output)?,
+        allowances: approving.obtain_allowances(&ready.planned().plan, output)?,
         step_timeout: how.step_timeout,
         lock_timeout: how.lock_timeout.saturating_sub(started.elapsed()),
         snapshots: snapshot_folder::folder(folder),
@@ -153,7 +157,7 @@ async fn plan_and_apply(
     let applying = Applying { cluster, loaded: &loaded, approving, global, settings, output };
     let RunResult { report, signal } = applying.run(&ready, &parent).await?;
     if report.outcome == Outcome::Completed {
-        recording::after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
+        recording::record_after_apply(&loaded, cluster, arguments.record.as_deref(), output).await;
     }
     Ok(match &report.outcome {
         Outcome::Completed if report.left.is_empty() => Exit::Success,
@@ -183,10 +187,10 @@ fn show_and_check<'a>(
 ) -> Result<Option<Ready<'a>>, Exit> {
     let folder = approving.arguments.how.snapshot_dir.as_deref();
     let is_strict = approving.arguments.how.strict_snapshot;
-    snapshots::announce(&mut proposal.planned.plan, &loaded.checked.stack, folder, is_strict);
-    snapshots::check_folder(&mut proposal.planned.plan, &loaded.checked.stack, folder);
+    snapshots::warn_about_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder, is_strict);
+    snapshots::check_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     snapshots::check_resumed(&mut proposal.planned, folder, is_strict);
-    Commands::of(loaded, global).in_planned(&mut proposal.planned, output.now());
+    Commands::of(loaded, global).complete_in_plan(&mut proposal.planned, output.now());
     show(&proposal, round, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
@@ -217,12 +221,12 @@ fn show(
     if has_unseen_plan && round == PlanRound::First {
         output.say("The plan of this stack is now:");
     }
-    let mut text = render::plan(plan, view(about, global.verbose), style);
+    let mut text = render::plan(plan, view_without_hints(about, global.verbose), style);
     if (!plan.is_applicable() || plan.is_empty())
-        && let Some(advice) = planned.advice(&arguments.intents.assumed(), now)
+        && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
     {
-        let advice = Commands::of(loaded, global).in_advice(advice, Found(planned, now));
-        text.push_str(&render::advice(&advice, &stacks::target(loaded, global), style));
+        let advice = Commands::of(loaded, global).complete_in_advice(advice, Found(planned, now));
+        text.push_str(&render::advice(&advice, &stacks::target_arguments(loaded, global), style));
     }
     if arguments.how.json || has_unseen_plan {
         output.say(&text);
@@ -231,13 +235,13 @@ fn show(
         let lines = render::planned_json(plan, about, now).into_iter();
         text = lines.map(|line| format!("{line}\n")).collect();
     }
-    if output.answer(&text) == Exit::Error {
+    if output.print_result(&text) == Exit::Error {
         return Err(Exit::Error);
     }
     proposal.digest().map_err(|why| report_not_ready(&why, Some(planned), approving, output))?;
-    approving.check_subject(loaded, plan, output)?;
+    approving.require_same_stack_and_cluster(loaded, plan, output)?;
     let refuse = |what: &str, help: Option<&str>| {
-        Events::of(arguments, output).stop("apply::not_in_the_plan", what, help)
+        Events::of(arguments, output).report_stop("apply::not_in_the_plan", what, help)
     };
     consent::check_named_deletions(&given, plan, &loaded.names(), unfinished.as_ref(), refuse)
 }
@@ -251,10 +255,12 @@ fn report_not_ready(
 ) -> Exit {
     let events = Events::of(approving.arguments, output);
     match (why, shown) {
-        (NotReady::Cluster(error), _) => events.failed(error),
-        (NotReady::Clock(what), _) => {
-            events.stop("apply::clock", what, Some("nothing was changed; correct the clock and try again"))
-        }
+        (NotReady::Cluster(error), _) => events.report_cluster_error(error),
+        (NotReady::Clock(what), _) => events.report_stop(
+            "apply::clock",
+            what,
+            Some("nothing was changed; correct the clock and try again"),
+        ),
         (NotReady::NoSnapshot(_), _) => {
             let help = match approving.saved {
                 Some(_) => {
@@ -262,17 +268,17 @@ fn report_not_ready(
                 }
                 None => "nothing was changed; add `--restore SNAPSHOT` with a copy of the snapshot",
             };
-            events.stop("apply::snapshot", &why.to_string(), Some(help))
+            events.report_stop("apply::snapshot", &why.to_string(), Some(help))
         }
-        (NotReady::NotApproved(why), Some(planned)) => approving.refuse(why, planned, output),
+        (NotReady::NotApproved(why), Some(planned)) => approving.report_not_approved(why, planned, output),
         (NotReady::Unread | NotReady::Blocked, Some(Planned { plan, .. })) => {
-            plan::exit(plan, &approving.possible_allowances(), false)
+            plan::exit_code_for_plan(plan, &approving.possible_allowances(), false)
         }
         (_, None) => output.error(&why.to_string(), None),
     }
 }
 
 /// Returns a view that suggests no next command, because `apply` is already running.
-fn view(about: About<'_>, verbose: u8) -> View<'_> {
+fn view_without_hints(about: About<'_>, verbose: u8) -> View<'_> {
     View { about, detail: Detail::asked(verbose), made_namespace: false, hint: None }
 }

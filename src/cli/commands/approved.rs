@@ -15,12 +15,15 @@ pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Ex
     let mut digests = Vec::new();
     for file in &files {
         digests.push(
-            reviews.digest(std::slice::from_ref(file), output).await?.map(|digest| format!("{digest}\n")),
+            reviews
+                .approved_digest(std::slice::from_ref(file), output)
+                .await?
+                .map(|digest| format!("{digest}\n")),
         );
     }
     // Print no digest unless every file is approved, so that the caller applies all of the files or none.
     let all: Option<String> = digests.into_iter().collect();
-    Ok(all.map_or(Exit::Blocked, |digests| output.answer(&digests)))
+    Ok(all.map_or(Exit::Blocked, |digests| output.print_result(&digests)))
 }
 
 /// Returns the name under which the stack file was planned. The file may no longer exist at this commit.

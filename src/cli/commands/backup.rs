@@ -14,11 +14,11 @@ use crate::{
     cli::{
         arguments::{
             Backup, Drill, Folder, Global,
-            snapshot_folder::{folder, folder_from},
+            snapshot_folder::{folder, folder_origin},
         },
         exit::Exit,
         files::{applied, snapshots},
-        terminal::{output::Output, signal::Signals, transfers::shown},
+        terminal::{output::Output, signal::Signals, transfers::with_progress},
     },
     desired::{Desired, desired},
     engine::{handle::Handle, observe::look, stack_file::StackFile},
@@ -33,7 +33,7 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
     let (cluster, desired, observed) = observe_stack(&loaded, global, output).await?;
     let given = arguments.folder.snapshot_dir.as_deref();
     let should_drill = !arguments.no_drill;
-    let route = Route::of(&desired.stack, Saver::Backup(folder_from(given)));
+    let route = Route::of(&desired.stack, Saver::Backup(folder_origin(given)));
     let folder = folder(given);
     let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let taken =
@@ -45,7 +45,7 @@ pub async fn backup(arguments: &Backup, global: &Global, output: &Output) -> Res
         output.say("The snapshot passed a restore drill");
     }
     let text = if arguments.how.json { format!("{:#}", json!(stored)) } else { stored.location.to_string() };
-    Ok(output.answer(&format!("{text}\n")))
+    Ok(output.print_result(&format!("{text}\n")))
 }
 
 fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
@@ -68,7 +68,7 @@ fn announce_snapshot(taken: &Taken, observed: &Observed, output: &Output) {
 /// Tests that an existing snapshot can be restored. Defaults to the newest snapshot.
 pub async fn drill(arguments: &Drill, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    snapshots::with_pod(
+    snapshots::with_reader_pod(
         &loaded,
         global,
         snapshots::Reads::Data,
@@ -87,11 +87,11 @@ async fn run_drill(
         snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     finder.allows_bare = arguments.skip_hash_check;
     let location = match &arguments.snapshot {
-        Some(data) => {
-            shown(finder.locate(data), output).await.map_err(|error| snapshots::not_found(&error, output))?
-        }
+        Some(data) => with_progress(finder.locate(data), output)
+            .await
+            .map_err(|error| snapshots::report_backup_not_found(&error, output))?,
         None => Location::named(&newest_snapshot_path(loaded, &arguments.folder, output).await?)
-            .map_err(|error| snapshots::failed(&error, output))?,
+            .map_err(|error| snapshots::report_store_error(&error, output))?,
     };
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
     let display_path = location.to_string();
@@ -108,14 +108,16 @@ async fn run_drill(
     if arguments.how.json {
         let value =
             json!({ "path": display_path, "revision": revision, "sha256": sha256, "proven_at": proven_at });
-        return Ok(output.answer(&format!("{value:#}\n")));
+        return Ok(output.print_result(&format!("{value:#}\n")));
     }
-    Ok(output
-        .answer(&format!("{display_path} can be restored: all data up to revision {revision} was read\n")))
+    Ok(output.print_result(&format!(
+        "{display_path} can be restored: all data up to revision {revision} was read\n"
+    )))
 }
 
 async fn newest_snapshot_path(loaded: &StackFile, given: &Folder, output: &Output) -> Result<String, Exit> {
-    let (all, place) = snapshots::all(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
+    let (all, place) =
+        snapshots::list_backups(&loaded.checked.stack, given.snapshot_dir.as_deref(), output).await?;
     all.snapshots.first().map(|snapshot| snapshot.path.display().to_string()).ok_or_else(|| {
         let what = format!("there is no snapshot of this stack in `{place}`");
         output.error(&what, Some("save one with `etcdctl-stack backup FILE`, or name a file"))
@@ -128,7 +130,7 @@ async fn observe_stack(
     global: &Global,
     output: &Output,
 ) -> Result<(Handle, Desired, Observed), Exit> {
-    let cluster = global.cluster_for(loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let stack = &loaded.checked.stack;
     if let Some(pods) =
         stack.backup.as_ref().filter(|backup| backup.is_stored).and_then(|backup| backup.pods())
@@ -140,7 +142,8 @@ async fn observe_stack(
             account.unwrap_or_default()
         ));
     }
-    let observed = look(&cluster.reader(), stack).await.map_err(|error| output.cluster_error(&error))?;
+    let observed =
+        look(&cluster.reader(), stack).await.map_err(|error| output.report_cluster_error(&error))?;
     let desired = settle(&desired(stack), &observed.live);
     Ok((cluster, desired, observed))
 }
@@ -171,7 +174,7 @@ impl<'a> InterruptibleWork<'a> {
     ) -> Result<T, Exit> {
         let InterruptibleWork { work, signals, output } = self;
         let signal = tokio::select! {
-            done = shown(operation(work), output) => return done.map_err(|failure| report_failure(&failure, output)),
+            done = with_progress(operation(work), output) => return done.map_err(|failure| report_failure(&failure, output)),
             signal = signals.next() => signal,
         };
         let leftover = work.abandon().await;

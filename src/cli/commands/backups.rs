@@ -23,7 +23,7 @@ use crate::{
     },
     output::render::{Style, count, size, when},
     stack::{Cloud, Stack},
-    value::{member::Id, point::to_the_second},
+    value::{member::Id, point::format_utc_seconds},
     world::{
         observed::ancestry::{KnownTimeline, Origin},
         rules::way_back::Judge,
@@ -34,8 +34,9 @@ use crate::{
 /// drill.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let all = snapshots::all(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
-    let (catalog, place) = snapshots::with_pod(&loaded, global, snapshots::Reads::Names, all).await?;
+    let all =
+        snapshots::list_backups(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
+    let (catalog, place) = snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     let now = output.now();
     // Retention only applies to buckets. Local snapshots are never deleted.
     let reasons = if Cloud::of(&place).is_some() {
@@ -61,7 +62,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
             format!("{}\n{}", format_snapshots(&all, &place, now, output.answer), timelines_text())
         }
     };
-    let printed = output.answer(&text);
+    let printed = output.print_result(&text);
     let is_recent_and_tested = |snapshot: &Kept| {
         let age =
             SignedDuration::try_from(arguments.max_age.unwrap_or_default()).unwrap_or(SignedDuration::MAX);
@@ -149,10 +150,10 @@ impl TimelineSummary {
         });
         TimelineSummary {
             cluster_id: timeline.name.cluster_id,
-            from: timeline.beginning().map(moment),
+            from: timeline.earliest_restorable().map(moment),
             to: moment(timeline.end()),
-            proven: timeline.proven().map(moment),
-            broken: timeline.broken(),
+            proven: timeline.proven_up_to().map(moment),
+            broken: timeline.failed_ranges(),
             origin,
             abandoned,
             end: known.typed.clone(),
@@ -164,10 +165,10 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
     let mut text =
         format!("{}\n", style.bold(&format!("{} in the change log", count(all.len(), "timeline"))));
     for TimelineSummary { cluster_id, from, to, proven, broken, origin, abandoned, end } in all {
-        let until = to_the_second(to.time);
+        let until = format_utc_seconds(to.time);
         let mut first = match from {
             Some(from) => vec![
-                style.bold(&format!("{} to {until}", to_the_second(from.time))),
+                style.bold(&format!("{} to {until}", format_utc_seconds(from.time))),
                 format!("revisions {} to {}", from.revision, to.revision),
                 proven.map_or(style.mind("not proven yet"), |moment| {
                     style.good(&format!("proven up to {}", moment.revision))

@@ -20,7 +20,7 @@ use crate::{
     value::{
         key::Key,
         member::Id,
-        point::{Point, WATCHES_FROM, to_the_second},
+        point::{Point, WATCHES_FROM, format_utc_seconds},
     },
 };
 
@@ -37,11 +37,13 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     let most = usize::try_from(*limit).unwrap_or(usize::MAX);
     let mut found = Changes { prefix, only_deleted: *deleted, most, ..Changes::default() };
     let needs_log = !matches!(since, None | Some(Point::Revision(_)));
-    if let Some(store) = stack.continuous().and(Store::in_bucket(stack)) {
+    if let Some(store) = stack.change_log_retention_seconds().and(Store::in_bucket(stack)) {
         let cluster = member.as_ref().ok().map(|(cluster, _)| *cluster);
         let read = store.with_log(async |log| found.read_log(log, cluster, *since, output.now()).await);
-        match snapshots::with_pod(&loaded, global, snapshots::Reads::Data, read).await {
-            Err(error) if needs_log || member.is_err() => return Err(snapshots::failed(&error, output)),
+        match snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Data, read).await {
+            Err(error) if needs_log || member.is_err() => {
+                return Err(snapshots::report_store_error(&error, output));
+            }
             Err(error) => output
                 .warning(&error.to_string(), "showing etcd's own history instead, which has no timestamps"),
             Ok(()) => {}
@@ -64,7 +66,7 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
         Err(what) => output.warning(&what, "showing only the change log, so recent changes may be missing"),
         Ok(()) => {}
     }
-    found.judge_last();
+    found.update_largest_delete();
     if let Some((first, last)) = found.skipped {
         let what = format!("revisions {first} to {last} are left out: the change log ends before them");
         output.warning(&what, "run `status` to check that the change log streamer is running");
@@ -85,13 +87,13 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
             output.error(&format!("revision {after} is in the future: the cluster is at {up_to}"), None)
         );
     }
-    Ok(output.answer(&match json {
+    Ok(output.print_result(&match json {
         true => format!(
             "{:#}\n",
             json!({ "after": after, "up_to": up_to, "skipped": found.skipped, "gap": found.gap, "count": found.count, "revisions": found.rows })
         ),
         false => {
-            format_table(&found, output.answer) + &undo_hint(&found, &stacks::target(&loaded, global)).unwrap_or_default()
+            format_table(&found, output.answer) + &undo_hint(&found, &stacks::target_arguments(&loaded, global)).unwrap_or_default()
         }
     }))
 }
@@ -102,7 +104,7 @@ pub async fn healthy_member(loaded: &StackFile, global: &Global) -> Result<Clien
     let desired = &desired(&loaded.checked.stack);
     let observed = glance(&cluster.reader(), desired).await.map_err(error_text)?;
     let source = Source { reader: cluster.reader(), writer: cluster.writer(), desired };
-    let (_, member) = source.follower(&observed).await.map_err(|error| match error {
+    let (_, member) = source.connect_to_follower(&observed).await.map_err(|error| match error {
         backup::Error::Nobody(why) => format!("no member is healthy: {why}"),
         other => other.to_string(),
     })?;
@@ -128,7 +130,8 @@ fn error_text(error: impl ToString) -> String {
 fn format_table(found: &Changes, style: Style) -> String {
     let (after, up_to) = found.range.unwrap_or_default();
     let what = if found.only_deleted { "deleted" } else { "changed" };
-    let range = format!("{what} keys{} after revision {after}, up to {up_to}", found.prefix.under());
+    let range =
+        format!("{what} keys{} after revision {after}, up to {up_to}", found.prefix.under_prefix_phrase());
     if found.rows.is_empty() {
         return format!("{}\n", style.wrap("", 0, &format!("No revision has {range}.")));
     }
@@ -137,7 +140,7 @@ fn format_table(found: &Changes, style: Style) -> String {
     let time = |time: &str| if has_times { format!("{time:<23}  ") } else { String::new() };
     let mut text = format!("{}\n", style.bold(&format!("{:>width$}  {}keys", "revision", time("time"))));
     for row in &found.rows {
-        let when = time(&row.time.map_or("not in the log yet".to_owned(), to_the_second));
+        let when = time(&row.time.map_or("not in the log yet".to_owned(), format_utc_seconds));
         let _infallible = writeln!(text, "{:>width$}  {when}{}", row.revision, format_keys(row));
     }
     let hidden = found.count - found.rows.len();

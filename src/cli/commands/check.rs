@@ -13,7 +13,7 @@ use crate::{
         fleet::{Refusal, clashes, contexts},
         terminal::output::Output,
     },
-    engine::stack_file::{extended, is_shared_file},
+    engine::stack_file::{is_shared_file, parse_with_shared_files},
     output::render,
     stack::{
         self, Stack,
@@ -23,8 +23,8 @@ use crate::{
 
 /// Validates stack files and reports all their problems, including conflicts between files.
 pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
-    let named = stacks::named(arguments.files.clone(), output)?;
-    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
+    let named = stacks::paths_or_default(arguments.files.clone(), output)?;
+    let files = folders::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
     let style = if arguments.print { output.progress } else { output.answer };
     let mut exit = Exit::Success;
     let mut reported = Reported::default();
@@ -42,13 +42,16 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                 continue;
             }
         };
-        let (findings, verdict) = match extended(&name, &content) {
+        let (findings, verdict) = match parse_with_shared_files(&name, &content) {
             Ok(read) => {
                 if arguments.print {
                     merged.push(format!("# {}\n{}", name.escape_debug(), read.annotated()));
                 }
-                let gaps =
-                    if arguments.production { production::gaps(&read.checked.stack) } else { Vec::new() };
+                let gaps = if arguments.production {
+                    production::unmet_checklist_items(&read.checked.stack)
+                } else {
+                    Vec::new()
+                };
                 let mut verdict = if gaps.is_empty() { "ok" } else { "not ready for production" }.to_owned();
                 if !gaps.is_empty() {
                     exit = exit.worse(Exit::Changes);
@@ -66,7 +69,7 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                         style.wrap(&style.mind("! "), 2, &what),
                         style.wrap("  help: ", 8, remedy)
                     );
-                    let mut finding = stacks::unplaced(code, &name, what, remedy);
+                    let mut finding = stacks::finding_without_location(code, &name, what, remedy);
                     finding["severity"] = json!("warning");
                     finding["key"] = json!(key);
                     all.push(finding);
@@ -75,31 +78,35 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
                 (read.checked.warnings, verdict)
             }
             Err(_) if is_shared_file(&file.path) => {
-                all.push(stacks::not_a_stack(&name, output));
+                all.push(stacks::report_shared_file(&name, output));
                 exit = Exit::Error;
                 continue;
             }
             Err(findings) => {
                 exit = Exit::Error;
-                let verdict = stacks::verdict(&name, &findings);
+                let verdict = stacks::summarize_findings(&name, &findings);
                 (findings.all, verdict)
             }
         };
         let findings = reported.take_unreported(&findings);
-        text.push_str(&format!("{}{name}: {verdict}\n", stacks::diagnostics(&findings, style)));
+        text.push_str(&format!("{}{name}: {verdict}\n", stacks::render_findings(&findings, style)));
         all.extend(findings.iter().map(|finding| json!(finding)));
     }
     let valid_stacks: Vec<(&str, &Stack)> =
         valid_stacks.iter().map(|(file, stack)| (file.as_str(), stack)).collect();
-    let duplicates = clashes::same_stack(&valid_stacks).map(|clash| ("stack::same_stack", clash));
-    let snapshots = clashes::same_snapshots(&valid_stacks).map(|clash| ("stack::same_snapshots", clash));
+    let duplicates = clashes::find_duplicate_stacks(&valid_stacks).map(|clash| ("stack::same_stack", clash));
+    let snapshots =
+        clashes::find_snapshot_clashes(&valid_stacks).map(|clash| ("stack::same_snapshots", clash));
     for (code, (file, Refusal { what, help })) in duplicates.chain(snapshots) {
         exit = output.error(&what, Some(help));
-        all.push(stacks::unplaced(code, file, what, help));
+        all.push(stacks::finding_without_location(code, file, what, help));
     }
-    if let Some((file, what)) = contexts::mixed(&valid_stacks, "whichever context is current") {
+    if let Some((file, what)) =
+        contexts::mixed_contexts_warning(&valid_stacks, "whichever context is current")
+    {
         output.warning(&what, contexts::NAME_ALL);
-        let mut finding = stacks::unplaced("stack::no_context", file, what, contexts::NAME_ALL);
+        let mut finding =
+            stacks::finding_without_location("stack::no_context", file, what, contexts::NAME_ALL);
         finding["severity"] = json!("warning");
         all.push(finding);
     }
@@ -107,8 +114,11 @@ pub fn check(arguments: &Check, output: &Output) -> Result<Exit, Exit> {
         output.say(&text);
         text = merged.join("\n");
     }
-    let printed =
-        if arguments.json { output.answer(&format!("{:#}\n", json!(all))) } else { output.answer(&text) };
+    let printed = if arguments.json {
+        output.print_result(&format!("{:#}\n", json!(all)))
+    } else {
+        output.print_result(&text)
+    };
     Ok(exit.worse(printed))
 }
 
@@ -119,5 +129,5 @@ pub fn schema(of: Document, output: &Output) -> Result<Exit, Exit> {
         Document::Plan => render::schema(),
         Document::Events => render::events_schema(),
     };
-    Ok(output.answer(&format!("{schema:#}\n")))
+    Ok(output.print_result(&format!("{schema:#}\n")))
 }

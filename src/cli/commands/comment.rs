@@ -9,13 +9,13 @@ use crate::{
         arguments::{Comment as Arguments, When},
         exit::Exit,
         files::plan_file,
-        pull_request::{CiJob, Wanted, failed, limit, variable, write},
+        pull_request::{CiJob, Wanted, comment_limit, non_empty_env, report_forge_error, write_comments},
         terminal::output::Output,
     },
     clients::input,
     output::{plan_file::Saved, render::Limit},
     review::{
-        comment::{Body, Followed, Marker, Missing, Part, Run, State, body_with},
+        comment::{Body, Followed, Marker, Missing, Part, Run, State, body_with_snapshots},
         forge::{Error, Forge},
     },
     value::limit::EVENTS,
@@ -26,7 +26,7 @@ mod outputs;
 
 /// Creates or updates the comments for the given plans.
 pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
-    let plans = plan_file::plans(&arguments.plans, arguments.depth, output)?;
+    let plans = plan_file::read_plans(&arguments.plans, arguments.depth, output)?;
     let mut job = CiJob::find(&arguments.place, output)?;
     let task = Task { arguments, plans, run: ci_run(arguments, &job), output };
     task.validate()?;
@@ -36,7 +36,7 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
         None if follows_stdin || arguments.events.is_none() => Progress::default(),
         None => task.read_events()?,
     };
-    let mut forge = job.connect(&arguments.place).map_err(|error| failed(&error, output))?;
+    let mut forge = job.connect(&arguments.place).map_err(|error| report_forge_error(&error, output))?;
     if arguments.dry_run {
         return task.print_dry_run(&job, &forge, &progress);
     }
@@ -44,7 +44,7 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
         return if job.is_read_only {
             task.fall_back_to_summary(&progress)
         } else {
-            Err(job.without_token(output))
+            Err(job.report_missing_token(output))
         };
     }
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
@@ -52,7 +52,7 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
     let written = if follows_stdin {
         follow::follow(&task, &forge).await
     } else {
-        task.write(&forge, &progress).await.map(|url| (url, progress.clone()))
+        task.post_comments(&forge, &progress).await.map(|url| (url, progress.clone()))
     };
     match written {
         Ok((url, progress)) => {
@@ -62,15 +62,17 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
             task.write_outputs(url.as_deref());
             Ok(Exit::Success)
         }
-        Err(error) if is_read_only(&error, &job, &forge).await => task.fall_back_to_summary(&progress),
-        Err(error) => Err(failed(&error, output)),
+        Err(error) if is_read_only_token_error(&error, &job, &forge).await => {
+            task.fall_back_to_summary(&progress)
+        }
+        Err(error) => Err(report_forge_error(&error, output)),
     }
 }
 
 /// Returns true if `error` is an expected permission error: CI jobs for forks get a read-only token.
 ///
 /// <https://docs.github.com/en/actions/reference/workflows-and-actions/events-that-trigger-workflows#pull_request>
-async fn is_read_only(error: &Error, job: &CiJob, forge: &Forge) -> bool {
+async fn is_read_only_token_error(error: &Error, job: &CiJob, forge: &Forge) -> bool {
     let is_refused = matches!(error, Error::Forbidden { .. });
     is_refused && (job.is_read_only || forge.request().await.is_ok_and(|request| request.is_fork))
 }
@@ -96,11 +98,11 @@ struct Progress {
 }
 
 impl Progress {
-    fn so_far(followed: &Followed) -> Self {
+    fn from_running_apply(followed: &Followed) -> Self {
         Progress { state: followed.state().clone(), snapshots: followed.snapshots().to_vec() }
     }
 
-    fn at_end(followed: Followed) -> Self {
+    fn from_finished_apply(followed: Followed) -> Self {
         Progress { snapshots: followed.snapshots().to_vec(), state: followed.end() }
     }
 }
@@ -144,7 +146,7 @@ impl Task<'_> {
         for line in input::lines(file, EVENTS) {
             followed.line(&line.map_err(failed)?);
         }
-        Ok(Progress::at_end(followed))
+        Ok(Progress::from_finished_apply(followed))
     }
 
     /// Builds one comment per plan, or a single comment with `--combine`.
@@ -165,7 +167,7 @@ impl Task<'_> {
 
     fn body(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Body {
         let started_at = parts.iter().map(|(part, _)| part.saved.made_at).min().unwrap_or_default();
-        body_with(parts, &Run { started_at, ..self.run.clone() }, name, limit)
+        body_with_snapshots(parts, &Run { started_at, ..self.run.clone() }, name, limit)
     }
 
     fn wanted_comment(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Option<Wanted> {
@@ -184,9 +186,9 @@ impl Task<'_> {
     }
 
     /// Posts the comments. If there is only one, returns its URL.
-    async fn write(&self, forge: &Forge, progress: &Progress) -> Result<Option<String>, Error> {
+    async fn post_comments(&self, forge: &Forge, progress: &Progress) -> Result<Option<String>, Error> {
         let me = forge.me().await?;
-        write(forge, &me, &self.wanted_comments(progress, limit(forge)), self.output).await
+        write_comments(forge, &me, &self.wanted_comments(progress, comment_limit(forge)), self.output).await
     }
 
     /// Prints each request that would be sent, as `METHOD URL` and a line of JSON.
@@ -196,7 +198,7 @@ impl Task<'_> {
             return Err(self.output.error("cannot tell which pull request this is", Some(help)));
         }
         let mut text = String::new();
-        for wanted in self.wanted_comments(progress, limit(forge)) {
+        for wanted in self.wanted_comments(progress, comment_limit(forge)) {
             let sent = forge.would_create(&wanted.text);
             let body = sent.body.map(|body| body.to_string()).unwrap_or_default();
             text.push_str(&format!("{} {}\n{body}\n", sent.method, sent.url));
@@ -204,7 +206,7 @@ impl Task<'_> {
         self.output.say(
             "If the comment already exists, it would be updated instead. --dry-run does not check that.",
         );
-        Ok(self.output.answer(&text))
+        Ok(self.output.print_result(&text))
     }
 
     /// Handles a read-only token by writing the plans to the job summary or, failing that, to stdout.
@@ -214,12 +216,12 @@ impl Task<'_> {
         let shown_in = if is_written { "the job summary" } else { "standard output" };
         let why = "this CI job's token is read-only, which is normal for pull requests from forks";
         let notice = format!("no comment was written: {why}. The plan is in {shown_in} instead");
-        let prefix = if variable("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
+        let prefix = if non_empty_env("GITHUB_ACTIONS").is_some() { "::notice::" } else { "" };
         self.output.say(&format!("{prefix}{notice}"));
         if is_written {
             Ok(Exit::Success)
         } else {
-            Ok(self.output.answer(&self.text_without_marker(progress, Limit::NONE)))
+            Ok(self.output.print_result(&self.text_without_marker(progress, Limit::NONE)))
         }
     }
 
@@ -231,8 +233,9 @@ impl Task<'_> {
 
     /// Appends the plans to the GitHub job summary. Returns true on success.
     fn write_summary(&self, progress: &Progress) -> bool {
-        let Some(path) = variable("GITHUB_STEP_SUMMARY") else { return false };
-        let written = outputs::summary(path.as_ref(), |limit| self.text_without_marker(progress, limit));
+        let Some(path) = non_empty_env("GITHUB_STEP_SUMMARY") else { return false };
+        let written =
+            outputs::append_summary(path.as_ref(), |limit| self.text_without_marker(progress, limit));
         if let Err(error) = &written {
             self.output.say(&format!("cannot write the job summary: {error}"));
         }
@@ -240,8 +243,8 @@ impl Task<'_> {
     }
 
     fn write_outputs(&self, url: Option<&str>) {
-        let Some(path) = variable("GITHUB_OUTPUT") else { return };
-        if let Err(error) = outputs::outputs(path.as_ref(), &self.plans, url) {
+        let Some(path) = non_empty_env("GITHUB_OUTPUT") else { return };
+        if let Err(error) = outputs::append_outputs(path.as_ref(), &self.plans, url) {
             self.output.say(&format!("cannot write the GitHub Actions step outputs: {error}"));
         }
     }

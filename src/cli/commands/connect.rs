@@ -14,7 +14,7 @@ mod credentials;
 mod forward;
 
 pub use attached::{ATTACHED, become_command};
-use attached::{attached, report_start_failure};
+use attached::{report_start_failure, wrap_to_exit_with_parent};
 use credentials::Files;
 use forward::forward;
 
@@ -41,7 +41,7 @@ const CLIENTS_DISCONNECTED: &str = "`destroy` has disconnected all clients";
 pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     let desired = desired(&loaded.checked.stack);
-    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let reader = cluster.reader();
     let secret = credentials_secret(arguments, &desired, output)?;
     let ordinals = selected_ordinals(arguments, &desired, output)?;
@@ -62,7 +62,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     };
     // Without pods, some etcdctl commands hang, and the others report a misleading TLS handshake error.
     if pods.is_some_and(Vec::is_empty) {
-        let help = format!("`etcdctl-stack status {}` says why", stacks::target(&loaded, global));
+        let help = format!("`etcdctl-stack status {}` says why", stacks::target_arguments(&loaded, global));
         return Err(output.error("cannot connect: the stack has no pods", Some(&help)));
     }
     if let Lookup::Found(pod) = reader.object(&desired.names.pod(ordinals[0])).await
@@ -70,7 +70,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     {
         let help = format!(
             "to let clients connect again, run `etcdctl-stack apply {} --abandon`",
-            stacks::target(&loaded, global)
+            stacks::target_arguments(&loaded, global)
         );
         return Err(output.error(CLIENTS_DISCONNECTED, Some(&help)));
     }
@@ -83,7 +83,7 @@ pub async fn connect(arguments: &Arguments, global: &Global, output: &Output) ->
     let files = credentials.as_ref().map(Files::new).transpose().map_err(failed)?;
     let mut environment = vec![("ETCDCTL_ENDPOINTS", endpoints.into())];
     environment.extend(files.iter().flat_map(Files::environment));
-    let command = attached(&arguments.command, output);
+    let command = wrap_to_exit_with_parent(&arguments.command, output);
     let result = child::run(&command, environment, async || signals.next().await).await;
     let exit = result
         .map_or_else(|error| report_start_failure(&arguments.command[0], &error, output), Exit::Command);

@@ -29,12 +29,12 @@ pub async fn drift(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let all = contexts::each(&entries, arguments.parallelism, global, async |entry, look| {
+    let all = contexts::run_per_context(&entries, arguments.parallelism, global, async |entry, look| {
         detect_drift(entry, look, output).await
     })
     .await;
     let failed = entries.iter().zip(&all).filter_map(|(entry, found)| Some((entry, found.as_ref().err()?)));
-    contexts::report(failed, output);
+    contexts::report_errors(failed, output);
     let found = all.into_iter().map(|found| {
         found.unwrap_or_else(|error| Outcome::Unknown(error_diagnostics(&error.to_string(), error.help())))
     });
@@ -52,7 +52,7 @@ pub async fn drift(
         });
         shown.map(|found| render::drift(&found.stack, &found.since, &found.drift, output.answer)).collect()
     };
-    Ok(exit.worse(output.answer(&text)))
+    Ok(exit.worse(output.print_result(&text)))
 }
 
 enum Outcome {

@@ -36,7 +36,7 @@ pub async fn guard(arguments: &Arguments, global: &Global, output: &Output) -> R
 
 async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> Result<Exit, Exit> {
     process::hide_files_from_others();
-    let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
     let status = Shared::new(namespace, stack);
     let mut signals = Signals::listen();
     let shared = status.clone();
@@ -63,10 +63,11 @@ async fn run(namespace: &str, stack: &str, global: &Global, output: &Output) -> 
 async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let (cluster, names, target) = require_guard(file, global, output).await?;
     let time = SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX);
-    let pause = cluster.pause_guard(&names, time).await.map_err(|error| output.cluster_error(&error))?;
+    let pause =
+        cluster.pause_guard(&names, time).await.map_err(|error| output.report_cluster_error(&error))?;
     let stack = &names.stack;
     let until = when(pause.until);
-    Ok(output.answer(&format!(
+    Ok(output.print_result(&format!(
         "The guard of {stack} is paused and will make no repairs until {until}.\nTo resume earlier: etcdctl-stack guard resume {target}\n"
     )))
 }
@@ -74,7 +75,7 @@ async fn pause(file: &Path, time: Duration, global: &Global, output: &Output) ->
 async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let (cluster, names, _) = require_guard(file, global, output).await?;
     let (closed, paused) =
-        cluster.resume_guard(&names).await.map_err(|error| output.cluster_error(&error))?;
+        cluster.resume_guard(&names).await.map_err(|error| output.report_cluster_error(&error))?;
     let stack = &names.stack;
     let paused = paused.map(|_| "is no longer paused".to_owned());
     let closed = closed.iter().map(|repair| format!("may attempt the repair `{repair}` again"));
@@ -82,7 +83,7 @@ async fn resume(file: &Path, global: &Global, output: &Output) -> Result<Exit, E
     if outcomes.is_empty() {
         outcomes.push("is not paused, and none of its repairs are suspended".to_owned());
     }
-    Ok(output.answer(
+    Ok(output.print_result(
         &outcomes.iter().map(|outcome| format!("The guard of {stack} {outcome}.\n")).collect::<String>(),
     ))
 }
@@ -95,9 +96,9 @@ async fn require_guard(
     output: &Output,
 ) -> Result<(Handle, Names, String), Exit> {
     let loaded = applied::load(file, global, output).await?;
-    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let names = loaded.names();
-    let target = stacks::target(&loaded, global);
+    let target = stacks::target_arguments(&loaded, global);
     // Check the cluster, because the stack file may differ from what has been applied.
     match cluster.reader().object(&names.guard(Kind::ConfigMap)).await {
         Lookup::Found(_) => Ok((cluster, names, target)),

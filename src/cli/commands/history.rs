@@ -18,7 +18,7 @@ use crate::{
 /// Prints a stack's runs or, with `--print-file`, the stack file that the last run recorded.
 pub async fn history(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let failed = |error: kubernetes::Error| output.cluster_error(&error);
+    let failed = |error: kubernetes::Error| output.report_cluster_error(&error);
     let reader = global.cluster_for(&loaded).await.map_err(failed)?.reader();
     let names = loaded.names();
     let (journal, lease) = futures::join!(reader.journal(&names), reader.lease(&names));
@@ -33,14 +33,14 @@ pub async fn history(arguments: &Arguments, global: &Global, output: &Output) ->
             .map(|run| crate::stack::helm::Release::without_header(run.stack))
             .filter(|text| !text.is_empty());
         let text = text.ok_or_else(|| output.error("the journal contains no stack file", None))?;
-        return Ok(output.answer(&text));
+        return Ok(output.print_result(&text));
     }
     // Treat an expired or unreadable lock as free.
-    let holder = lease.found().filter(|holder| holder.holds_at(output.now()));
+    let holder = lease.found().filter(|holder| holder.holds_lock_at(output.now()));
     let history = report::history(&names.stack, &names.namespace, &journal, holder);
     let text = match arguments.json {
         true => format!("{:#}\n", json!(history)),
         false => render::history(&history, output.answer),
     };
-    Ok(output.answer(&text))
+    Ok(output.print_result(&text))
 }

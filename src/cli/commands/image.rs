@@ -3,7 +3,7 @@
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
 use crate::{
-    backup::image::{archive_with, libraries},
+    backup::image::{archive_with_files, libraries},
     cli::{arguments::Image, exit::Exit, terminal::output::Output},
     output::render::size,
 };
@@ -50,12 +50,12 @@ fn build_archive(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
         ));
     }
     let program = fs::read(&path).map_err(unreadable)?;
-    let needed = libraries::needed_by(&path, &program).map_err(|error| {
+    let needed = libraries::files_needed_by(&path, &program).map_err(|error| {
         output.error(
             &format!("cannot read the shared libraries that etcdctl-stack links to: {error}"),
             Some(STATIC_BINARY_HELP),
         )
     })?;
-    archive_with(&program, &needed, name)
+    archive_with_files(&program, &needed, name)
         .map_err(|error| output.error(&format!("cannot make the image: {error}"), None))
 }

@@ -31,9 +31,9 @@ pub use several::plan_together;
 
 /// Makes a plan for each file.
 pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
-    let mut intents = arguments.end.of(&arguments.intents);
+    let mut intents = arguments.end.merged_into(&arguments.intents);
     let single_stack = |loaded: StackFile| {
-        let found = Found::named(Path::new(&loaded.file));
+        let found = Found::from_argument(Path::new(&loaded.file));
         (vec![found.path.clone()], vec![found.clone()], Some(Entry { found, loaded: Ok(loaded) }))
     };
     let (named, files, applied) = match &global.namespace {
@@ -51,15 +51,17 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
                         `apply --expect` instead of a saved plan";
             return Err(output.error("cannot save a plan without a local stack file", Some(help)));
         }
-        Some(namespace) => single_stack(applied::one(&arguments.files, namespace, global, output).await?),
+        Some(namespace) => {
+            single_stack(applied::require_stack(&arguments.files, namespace, global, output).await?)
+        }
         None => {
-            let named = stacks::named(arguments.files.clone(), output)?;
+            let named = stacks::paths_or_default(arguments.files.clone(), output)?;
             let kind = if arguments.changed_since.is_some() { Kind::Remaining } else { Kind::Stacks };
-            let files = folders::files(&named, kind, arguments.depth, output)?;
+            let files = folders::collect_files(&named, kind, arguments.depth, output)?;
             (named, files, None)
         }
     };
-    let only = folders::only(&files, &named).cloned();
+    let only = folders::single_named_file(&files, &named).cloned();
     if arguments.drift && matches!(arguments.printed.format(), Format::Markdown | Format::Html) {
         return Err(
             output.error("`--drift` supports only text and JSON output", Some("leave out `--format`"))
@@ -69,7 +71,7 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         let entries = match (applied, &only) {
             (Some(entry), _) => vec![entry],
             (None, Some(_)) => fleet::open(files, output),
-            (None, None) => fleet::of_contexts(files, global, output)?,
+            (None, None) => fleet::open_in_selected_contexts(files, global, output)?,
         };
         return super::drift::drift(entries, only.is_none(), arguments, global, output).await;
     }
@@ -79,8 +81,8 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
         format: arguments.printed.format(),
         detailed_exitcode: arguments.detailed_exitcode,
         out: arguments.out.clone().map(out),
-        hints: !crate::cli::automated(),
-        ..PlanOptions::of(&intents, arguments.parallelism, global)
+        hints: !crate::cli::is_automated(),
+        ..PlanOptions::for_live_cluster(&intents, arguments.parallelism, global)
     };
     match (only, intents.single_stack_flag()) {
         (Some(_), _) if arguments.changed_since.is_some() => {
@@ -101,10 +103,10 @@ pub async fn plan(arguments: &Arguments, global: &Global, output: &Output) -> Re
 }
 
 async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) -> Result<Exit, Exit> {
-    entry.loaded.iter().for_each(|loaded| output.is_about(Commands::of(loaded, options.global)));
+    entry.loaded.iter().for_each(|loaded| output.set_commands(Commands::of(loaded, options.global)));
     let planned = options.plan(entry, &Look::new(options.global), output).await;
     if let Err(PlanError::Cluster(error)) = &planned {
-        output.cluster_error(error);
+        output.report_cluster_error(error);
     }
     let file = &entry.found;
     options.save(file, &planned, output)?;
@@ -115,7 +117,7 @@ async fn plan_single(entry: &Entry, options: &PlanOptions<'_>, output: &Output) 
         (Format::Text, Ok(planned)) => options.render_text(file, planned, output.answer),
         (Format::Text, Err(_)) => String::new(),
     };
-    let printed = output.answer(&text);
+    let printed = output.print_result(&text);
     let exit = options.exit_code(&planned);
     let PlanOfFile { loaded, plan, unfinished, .. } = planned.map_err(|_| Exit::Error)?;
     let refuse = |what: &str, help: Option<&str>| output.error(what, help);
@@ -131,7 +133,7 @@ pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
 
 /// Returns the exit code for a plan. If `reports_changes` is set, `Exit::Changes` replaces `Exit::Success`. This
 /// implements `--detailed-exitcode`.
-pub fn exit(plan: &Plan, allowances: &Allowances, reports_changes: bool) -> Exit {
+pub fn exit_code_for_plan(plan: &Plan, allowances: &Allowances, reports_changes: bool) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error
     } else if !plan.blocked.is_empty() || !allowances.missing(plan).is_empty() {

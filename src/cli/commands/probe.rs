@@ -23,7 +23,7 @@ use crate::{
 pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
     if let Some(namespace) = &arguments.from {
-        return Box::pin(from::from(namespace, arguments, &loaded, global, output)).await;
+        return Box::pin(from::probe_from_namespace(namespace, arguments, &loaded, global, output)).await;
     }
     let failed = |why: &str| {
         output
@@ -38,9 +38,15 @@ pub async fn probe(arguments: &Probe, global: &Global, output: &Output) -> Resul
     let hint = probes::command(&desired(&loaded.checked.stack))
         .map(|command| format!(" To test the Service and the clients' network, run `{command}`."));
     output.say(
-        &output.with_commands(&format!("The probe went through a port-forward.{}", hint.unwrap_or_default())),
+        &output.complete_commands(&format!(
+            "The probe went through a port-forward.{}",
+            hint.unwrap_or_default()
+        )),
     );
-    Ok(output.answer(&format!("Wrote, read and deleted {key} in {} ms.\n", started_at.elapsed().as_millis())))
+    Ok(output.print_result(&format!(
+        "Wrote, read and deleted {key} in {} ms.\n",
+        started_at.elapsed().as_millis()
+    )))
 }
 
 async fn round_trip_key(member: &Client, key: &str) -> Result<bool, Error> {

@@ -14,15 +14,16 @@ use reporting::Audience;
 
 use crate::{
     backup::{
-        Failure, Members, Reported, certificate_in, in_pod,
+        Failure, Members, Reported, in_pod,
         log::retention::Retention,
+        read_certificate,
         snapshot::{Confirmed, Place},
         store::Store,
     },
     cli::{
         arguments::{Color, Global, MemberOptions, Scheduled},
         exit::Exit,
-        process, runtime,
+        process, run_on_new_runtime,
         terminal::{output::Output, signal::Signals},
     },
     clients::kubernetes::Clock,
@@ -58,7 +59,8 @@ pub fn main() -> ExitCode {
         | Scheduled::Record { .. }
         | Scheduled::Relay { .. } => Audience::LogOnly,
         Scheduled::Stream(arguments) => {
-            let result = runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
+            let result =
+                run_on_new_runtime(streaming::stream(arguments, &global.connection.clock, &output), &output);
             return ExitCode::from(result.unwrap_or_else(|exit| exit).code());
         }
     };
@@ -70,7 +72,7 @@ pub fn main() -> ExitCode {
             signal = signals.next() => Err(Exit::Signal(signal)),
         }
     };
-    let result = runtime(until_signal, &output);
+    let result = run_on_new_runtime(until_signal, &output);
     ExitCode::from(result.unwrap_or_else(|exit| exit).code())
 }
 
@@ -89,19 +91,19 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
     }
     match command {
         Scheduled::Stream(_) => {}
-        Scheduled::Relay { bucket, hash } => in_pod::relay(bucket, hash).await.map_err(failed)?,
+        Scheduled::Relay { bucket, hash } => in_pod::serve_relay(bucket, hash).await.map_err(failed)?,
         Scheduled::Test { of, bucket, encrypt_to, ask_members, delay: _ } => {
             let credentials = if *ask_members { load_credentials(of, output)? } else { None };
             let members =
                 ask_members.then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             if let Some(members) = &members {
-                members.await_admission(say).await;
+                members.wait_until_reachable(say).await;
             }
             let name = format!("{}_{}.test-{}", of.namespace, of.stack, clock.now().as_millisecond());
-            in_pod::test(members.as_ref(), bucket, &name, encrypt_to).await.map_err(failed)?;
+            in_pod::check_backup_access(members.as_ref(), bucket, &name, encrypt_to).await.map_err(failed)?;
         }
         Scheduled::Record { of, bucket, choice } => {
-            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), Encoding::default());
+            let store = Store::for_cron_job(&of.namespace, &of.stack, bucket.clone(), Encoding::default());
             in_pod::record(&store, choice.clone()).await.map_err(failed)?;
         }
         Scheduled::Fetch { from, sha256, revision: None, .. } => {
@@ -119,7 +121,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let members = Members { urls: &of.endpoint, credentials: credentials.as_ref() };
             let place = Place { folder: Path::new(SHARED), namespace: &of.namespace, stack: &of.stack };
             let confirmed = if *no_quorum { Confirmed::No } else { Confirmed::ByQuorum };
-            members.await_admission(say).await;
+            members.wait_until_reachable(say).await;
             let made = in_pod::save(&members, confirmed, place, clock.now()).await.map_err(failed)?;
             say(&format!("Saved a snapshot of {} ({})", made.member, render::size(made.saved.bytes)));
         }
@@ -127,7 +129,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let credentials = if *no_drill { None } else { load_credentials(of, output)? };
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
-            let store = Store::of_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
+            let store = Store::for_cron_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
             let stored = in_pod::store(&store, members.as_ref(), clock, say).await.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
@@ -144,5 +146,5 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
 }
 
 fn load_credentials(of: &MemberOptions, output: &Output) -> Result<Option<Credentials>, Exit> {
-    of.certificate.as_deref().map(certificate_in).transpose().map_err(|why| output.error(&why, None))
+    of.certificate.as_deref().map(read_certificate).transpose().map_err(|why| output.error(&why, None))
 }

@@ -35,7 +35,7 @@ pub fn show(arguments: &Arguments, global: &Global, output: &Output) -> Result<E
             as_text(&saved, &target, *verbose, output)
         }
     };
-    Ok(output.answer(&text))
+    Ok(output.print_result(&text))
 }
 
 fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String {
@@ -47,7 +47,7 @@ fn as_text(saved: &Saved, target: &str, verbose: u8, output: &Output) -> String 
         Content::Plan(made) => {
             let line = format!("Planned from {file} at {made_at} by etcdctl-stack {tool_version}.");
             let about = About { file, permissions: &allowances, unfinished: made.unfinished.as_ref() };
-            let hint = (!crate::cli::automated()).then_some(Hint::Saved { target });
+            let hint = (!crate::cli::is_automated()).then_some(Hint::Saved { target });
             let view = View { about, detail: Detail::asked(verbose), made_namespace: false, hint };
             format!("{}\n\n{}", style.wrap("", 0, &line), render::plan(&made.plan, view, style))
         }

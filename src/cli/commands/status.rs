@@ -61,7 +61,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
                 || namespace.is_some() && arguments.files.is_empty() && !needs_single_stack =>
         {
             let scope = if arguments.all_namespaces { None } else { namespace.as_deref() };
-            let entries = fleet::running::all(scope, global, output).await?;
+            let entries = fleet::running::load_all(scope, global, output).await?;
             if let Some(namespace) = namespace {
                 applied::print_helm_failures(namespace, None, global, output).await;
             }
@@ -71,18 +71,18 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             return status_of_several(&entries, arguments, &global, output).await;
         }
         (Some(namespace), names) => {
-            let loaded = applied::one(names, namespace, global, output).await;
+            let loaded = applied::require_stack(names, namespace, global, output).await;
             let name = names.first().and_then(|name| name.to_str());
             applied::print_helm_failures(namespace, name, global, output).await;
             let loaded = loaded?;
-            output.is_about(Commands::of(&loaded, global));
+            output.set_commands(Commands::of(&loaded, global));
             return status_of_one(loaded, arguments, global, output).await;
         }
         (None, _) => {}
     }
-    let named = stacks::named(arguments.files.clone(), output)?;
-    let files = folders::files(&named, Kind::Stacks, arguments.depth, output)?;
-    match folders::only(&files, &named) {
+    let named = stacks::paths_or_default(arguments.files.clone(), output)?;
+    let files = folders::collect_files(&named, Kind::Stacks, arguments.depth, output)?;
+    match folders::single_named_file(&files, &named) {
         Some(Found { path, .. }) => {
             let loaded = applied::load(path, global, output).await;
             let loaded = loaded.inspect_err(|_| {
@@ -96,10 +96,10 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             Err(output.error(what, Some("pass a single stack file")))
         }
         _ => {
-            let entries = fleet::of_contexts(files, global, output)?;
+            let entries = fleet::open_in_selected_contexts(files, global, output)?;
             let others = async {
                 if named.iter().any(|path| path.is_dir()) && arguments.format() == Format::Text {
-                    fleet::running::name_others(&entries, global, output).await;
+                    fleet::running::print_stacks_without_files(&entries, global, output).await;
                 }
             };
             futures::join!(status_of_several(&entries, arguments, global, output), others).0
@@ -115,9 +115,9 @@ async fn status_of_one(
 ) -> Result<Exit, Exit> {
     let failed = |error: &kubernetes::Error| {
         print_unreadable_metric(&loaded.file, Some(&loaded.checked.stack), arguments, output);
-        output.cluster_error(error)
+        output.report_cluster_error(error)
     };
-    let target = stacks::target(&loaded, global);
+    let target = stacks::target_arguments(&loaded, global);
     if let Some(path) = &arguments.against.against {
         let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
             .map_err(|_| Exit::Error)?;
@@ -129,11 +129,11 @@ async fn status_of_one(
     let mut screen = String::new();
     let look = async {
         loop {
-            let planned = read(&loaded, &cluster).await;
+            let planned = plan_for_status(&loaded, &cluster).await;
             let output = output.clone().resized();
             if redraws {
                 screen = match planned {
-                    Ok(planned) => render::status_with(
+                    Ok(planned) => render::status_with_metrics(
                         &status_of(&loaded, &planned, global, output.now()),
                         &target,
                         global.verbose > 0,
@@ -163,13 +163,13 @@ async fn status_of_one(
     };
     if redraws {
         output.draw("");
-        output.answer_on(&screen)?;
+        output.print_partial_result(&screen)?;
     }
     result
 }
 
 /// Plans the stack and fetches the additional data that `status` needs.
-pub async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
+pub async fn plan_for_status(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
     let mut planned = cluster.plan(loaded, &Intent::default()).await?;
     for_status(&cluster.reader(), &mut planned).await?;
     Ok(planned)
@@ -178,23 +178,23 @@ pub async fn read(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kuber
 /// Builds the status, and fills in its suggested commands so that they can be run as printed.
 pub fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Timestamp) -> ClusterStatus {
     let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, now);
-    Commands::of(loaded, global).in_status(&mut status, commands::Found(planned, now));
+    Commands::of(loaded, global).complete_in_status(&mut status, commands::Found(planned, now));
     status
 }
 
-fn samples_of(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
-    metrics::of_stack_at(&planned.desired, &planned.observed, Some(now))
+fn metric_samples(planned: &Planned, now: Timestamp) -> Vec<metrics::Sample> {
+    metrics::stack_samples_at(&planned.desired, &planned.observed, Some(now))
 }
 
 /// A stack's status and metrics, or an error message.
 type StatusResult = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
 
 /// Reads the status and metrics of one stack in a fleet.
-pub async fn of_entry(entry: &Entry, look: &Look<'_>, global: &Global) -> StatusResult {
+pub async fn read_entry_status(entry: &Entry, look: &Look<'_>, global: &Global) -> StatusResult {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
-    let planned = read(loaded, &cluster).await.map_err(|error| error.to_string())?;
-    Ok((status_of(loaded, &planned, global, cluster.now()), samples_of(&planned, cluster.now())))
+    let planned = plan_for_status(loaded, &cluster).await.map_err(|error| error.to_string())?;
+    Ok((status_of(loaded, &planned, global, cluster.now()), metric_samples(&planned, cluster.now())))
 }
 
 /// Reads and prints the status of several stacks, and returns the worst exit code.
@@ -204,9 +204,10 @@ async fn status_of_several(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let fetched =
-        contexts::each(entries, AT_ONCE, global, async |entry, look| of_entry(entry, look, global).await)
-            .await;
+    let fetched = contexts::run_per_context(entries, AT_ONCE, global, async |entry, look| {
+        read_entry_status(entry, look, global).await
+    })
+    .await;
     let all: Vec<(String, &Entry, StatusResult)> =
         entries.iter().zip(fetched).map(|(entry, fetched)| (entry.found.name(), entry, fetched)).collect();
     let exits = all.iter().map(|(.., fetched)| match fetched {
@@ -236,7 +237,7 @@ async fn status_of_several(
                     output.error(&format!("{file}: {reason}"), None);
                 }
                 let fetched = fetched.as_ref().ok().map(|(status, samples)| (status, samples.as_slice()));
-                samples.extend(metrics::of_file(file, entry.stack(), fetched));
+                samples.extend(metrics::stack_file_samples(file, entry.stack(), fetched));
             }
             render::prometheus(&samples)
         }
@@ -244,13 +245,13 @@ async fn status_of_several(
             render::statuses(&Vec::from_iter(rows.map(|(file, status, _)| (file, status))), output.answer)
         }
     };
-    output.answer_on(&text).map(|()| exit)
+    output.print_partial_result(&text).map(|()| exit)
 }
 
 /// With `--format prometheus`, prints the metric that marks a stack as unreadable.
 fn print_unreadable_metric(file: &str, stack: Option<&Stack>, arguments: &Arguments, output: &Output) {
     if arguments.format() == Format::Prometheus {
-        output.answer(&render::prometheus(&metrics::of_file(file, stack, None)));
+        output.print_result(&render::prometheus(&metrics::stack_file_samples(file, stack, None)));
     }
 }
 
@@ -275,14 +276,14 @@ fn print_status(
     let stack = &loaded.checked.stack;
     let context = loaded.checked.stack.context.as_deref();
     let status = status_of(loaded, planned, global, output.now());
-    let target = &stacks::target(loaded, global);
+    let target = &stacks::target_arguments(loaded, global);
     let text = if arguments.format() == Format::Html {
         render::clusters_in_contexts_html(&[(target, Ok(&status), context)], output.now())
     } else if arguments.format() == Format::Prometheus {
-        render::prometheus(&metrics::of_file(
+        render::prometheus(&metrics::stack_file_samples(
             &loaded.file,
             Some(stack),
-            Some((&status, &samples_of(planned, output.now()))),
+            Some((&status, &metric_samples(planned, output.now()))),
         ))
     } else if arguments.format() == Format::Json {
         let mut value = json!(status);
@@ -290,7 +291,10 @@ fn print_status(
         if arguments.watch { format!("{value}\n") } else { format!("{value:#}\n") }
     } else {
         let separator = if arguments.watch { "\n" } else { "" };
-        format!("{}{separator}", render::status_with(&status, target, global.verbose > 0, output.answer))
+        format!(
+            "{}{separator}",
+            render::status_with_metrics(&status, target, global.verbose > 0, output.answer)
+        )
     };
-    output.answer_on(&text).map(|()| exit_code(&status, arguments))
+    output.print_partial_result(&text).map(|()| exit_code(&status, arguments))
 }

@@ -26,18 +26,18 @@ const TAKEOVER_SECONDS: u32 = UNRENEWED_SECONDS;
 /// Frees a stack's lock. Does nothing if the lock is already free or has expired.
 pub async fn unlock(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let names = loaded.names();
     // If a newer version of the tool wrote the journal, fail before prompting the user.
-    cluster.reader().journal(&names).await.map_err(|error| output.cluster_error(&error))?;
-    let held = cluster.reader().held(&names).await.map_err(|error| output.cluster_error(&error))?;
-    let Some(held) = held else { return Ok(output.answer("Nobody holds the lock.\n")) };
+    cluster.reader().journal(&names).await.map_err(|error| output.report_cluster_error(&error))?;
+    let held = cluster.reader().held(&names).await.map_err(|error| output.report_cluster_error(&error))?;
+    let Some(held) = held else { return Ok(output.print_result("Nobody holds the lock.\n")) };
     if held.until <= output.now() {
         let text = format!("Nobody holds the lock: the lock of {} has expired.\n", held.identity);
-        return Ok(output.answer(&text));
+        return Ok(output.print_result(&text));
     }
     let liveness = identity::liveness(&held.identity);
-    output.answer_on(&describe_lock(&held, liveness, output))?;
+    output.print_partial_result(&describe_lock(&held, liveness, output))?;
     require_confirmation(arguments, &held, &names, output)?;
     break_and_free_lock(&cluster, &names, &held, liveness, output).await
 }
@@ -83,10 +83,10 @@ fn require_confirmation(
             output.error(&what, Some(help));
             Err(Exit::Locked)
         }
-        None if approval::can_ask() => {
+        None if approval::can_prompt() => {
             let stack = &names.stack;
             let question = format!("Type the stack's name, `{stack}`, to take the lock away from that run:");
-            if consent::says(&question, stack, output) {
+            if consent::prompt_for_answer(&question, stack, output) {
                 return Ok(());
             }
             output.say("Nothing was changed.");
@@ -113,7 +113,7 @@ async fn break_and_free_lock(
         output.error(&error.to_string(), Some(help))
     };
     let writer = cluster.writer();
-    let me = identity::outliving_this_run(cluster.now());
+    let me = identity::without_liveness_check(cluster.now());
     let lock =
         writer.break_lock(names, held, &me, output.now(), TAKEOVER_SECONDS + 5).await.map_err(failed)?;
     if liveness != Liveness::Over {
@@ -121,5 +121,5 @@ async fn break_and_free_lock(
         tokio::time::sleep(Duration::from_secs(u64::from(TAKEOVER_SECONDS))).await;
     }
     writer.unlock(lock).await.map_err(failed)?;
-    Ok(output.answer("The lock is free.\n"))
+    Ok(output.print_result("The lock is free.\n"))
 }

@@ -15,7 +15,7 @@ use crate::{
     output::render::when,
     report::short_name,
     stack::parse_stored,
-    value::shell::inert,
+    value::shell::sanitize_untrusted,
     world::observed::{Lookup, journal::Run},
 };
 
@@ -27,17 +27,17 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
             // `path` may be the default file name, so only treat it as a stack name if the user typed it.
             let mut args = std::env::args_os().take_while(|arg| arg != "--");
             let typed = Vec::from_iter(args.any(|arg| arg == path).then(|| path.to_owned()));
-            one(&typed, namespace, global, output).await?
+            require_stack(&typed, namespace, global, output).await?
         }
         None => stacks::open(path, &mut stacks::Reported::without_warnings(true), output)
             .map_err(|_| Exit::Error)?,
     };
-    output.is_about(Commands::of(&loaded, global));
+    output.set_commands(Commands::of(&loaded, global));
     Ok(loaded)
 }
 
 /// Loads the named stack, or the namespace's only stack if `named` is empty. Prints which run the file comes from.
-pub async fn one(
+pub async fn require_stack(
     named: &[PathBuf],
     namespace: &str,
     global: &Global,
@@ -61,9 +61,10 @@ pub async fn find(
     let mut names =
         named.iter().map(|name| require_valid_name(name, output)).collect::<Result<Vec<_>, _>>()?;
     require_valid_name(Path::new(namespace), output)?;
-    let reader = reader(global, output).await?;
+    let reader = connect_reader(global, output).await?;
     if names.is_empty() {
-        names = listed(&reader, Some(namespace), output).await?.into_iter().map(|(_, name)| name).collect();
+        names =
+            list_stacks(&reader, Some(namespace), output).await?.into_iter().map(|(_, name)| name).collect();
     }
     let name = match names.as_slice() {
         [] => return Ok(None),
@@ -76,10 +77,11 @@ pub async fn find(
             return Err(output.error(&what, Some(&format!("name one of {}", all.join(", ")))));
         }
     };
-    let read = read(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
+    let read =
+        read_last_applied(&reader, namespace, name).await.map_err(|reason| output.error(&reason, None))?;
     Ok(read.map(|(loaded, run)| {
-        let target = stacks::target(&loaded, global);
-        let who = inert(short_name(&run.who));
+        let target = stacks::target_arguments(&loaded, global);
+        let who = sanitize_untrusted(short_name(&run.who));
         output.say(&output.progress.wrap(
             "",
             0,
@@ -100,24 +102,24 @@ pub async fn print_helm_failures(namespace: &str, stack: Option<&str>, global: &
     if !has_valid_names {
         return;
     }
-    for reason in cluster.reader().refusals(namespace, stack).await {
+    for reason in cluster.reader().read_refusals(namespace, stack).await {
         output.say(&output.progress.wrap(&output.progress.mind("warning: "), 2, &reason));
     }
 }
 
 /// Returns a reader for the cluster that the global options select.
-pub async fn reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
-    Ok(global.cluster().await.map_err(|error| output.cluster_error(&error))?.reader())
+pub async fn connect_reader(global: &Global, output: &Output) -> Result<Reader, Exit> {
+    Ok(global.cluster().await.map_err(|error| output.report_cluster_error(&error))?.reader())
 }
 
 /// Lists stacks as `(namespace, name)` pairs. Searches all namespaces if `namespace` is `None`.
-pub async fn listed(
+pub async fn list_stacks(
     reader: &Reader,
     namespace: Option<&str>,
     output: &Output,
 ) -> Result<Vec<(String, String)>, Exit> {
     namespace.map(|namespace| require_valid_name(Path::new(namespace), output)).transpose()?;
-    reader.stacks(namespace).await.map_err(|error| {
+    reader.list_stacks(namespace).await.map_err(|error| {
         let help = error.help().unwrap_or("name the stack, as in `etcdctl-stack status -n NAMESPACE NAME`");
         output.error(&format!("cannot list the stacks: {error}"), Some(help))
     })
@@ -139,9 +141,13 @@ fn require_valid_name(typed: &Path, output: &Output) -> Result<String, Exit> {
 }
 
 /// Reads the last run and its stack file from the journal. Returns `None` if the stack does not exist.
-pub async fn read(reader: &Reader, namespace: &str, name: &str) -> Result<Option<(StackFile, Run)>, String> {
+pub async fn read_last_applied(
+    reader: &Reader,
+    namespace: &str,
+    name: &str,
+) -> Result<Option<(StackFile, Run)>, String> {
     let run = match reader
-        .journal_in(&Names::journal_of(namespace, name))
+        .read_journal_at(&Names::journal_of(namespace, name))
         .await
         .map_err(|error| error.to_string())?
     {

@@ -7,7 +7,7 @@ use std::{
     path::Path,
 };
 
-use crate::engine::stack_file::folder_of;
+use crate::engine::stack_file::parent_directory;
 
 /// Who may read a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,8 +19,8 @@ pub enum Readers {
 }
 
 /// Atomically creates or replaces a file, by syncing a temporary file and renaming it.
-pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
-    let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(folder_of(path))?;
+pub fn write_atomically(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
+    let mut file = tempfile::Builder::new().prefix(".etcdctl-stack-").tempfile_in(parent_directory(path))?;
     file.write_all(text.as_bytes())?;
     // The temporary file starts out readable only by its owner.
     if readers == Readers::All {
@@ -32,6 +32,6 @@ pub fn write(path: &Path, text: &str, readers: Readers) -> io::Result<()> {
 }
 
 /// Creates any missing parent folders of `path`.
-pub fn make_folder(path: &Path) -> io::Result<()> {
+pub fn create_parent_folders(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)
 }

@@ -23,7 +23,7 @@ pub struct Found {
 
 impl Found {
     /// Wraps a file that was named directly on the command line.
-    pub fn named(path: &Path) -> Self {
+    pub fn from_argument(path: &Path) -> Self {
         Found { path: path.to_owned(), below: PathBuf::new() }
     }
 
@@ -48,12 +48,12 @@ pub enum Kind {
 
 /// Returns the file if the user named exactly one. Returns `None` for a folder, even if it contains a single file,
 /// so that the shape of the JSON output does not depend on the folder's contents.
-pub fn only<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'a Found> {
+pub fn single_named_file<'a>(found: &'a [Found], named: &[PathBuf]) -> Option<&'a Found> {
     found.first().filter(|first| found.len() == 1 && named == [first.path.clone()])
 }
 
 /// Returns true if `path` is a folder, or does not exist and ends with `/`.
-pub fn means_folder(path: &Path) -> bool {
+pub fn is_folder_path(path: &Path) -> bool {
     path.is_dir() || is_missing_folder(path)
 }
 
@@ -64,7 +64,7 @@ pub fn is_missing_folder(path: &Path) -> bool {
 }
 
 /// Returns the error message for a missing folder.
-pub fn does_not_exist(folder: &Path) -> String {
+pub fn missing_folder_message(folder: &Path) -> String {
     format!("folder `{}` does not exist", folder.display())
 }
 
@@ -73,7 +73,12 @@ pub const CHECK_THE_NAME: &str =
     "check the path. Git does not track empty folders, so they are missing from a checkout";
 
 /// Lists the given files and the files in the given folders, without duplicates.
-pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Result<Vec<Found>, Exit> {
+pub fn collect_files(
+    named: &[PathBuf],
+    kind: Kind,
+    depth: Depth,
+    output: &Output,
+) -> Result<Vec<Found>, Exit> {
     // A missing folder fails immediately if it is the only path. Otherwise it is reported later, with the results
     // for the other paths.
     if let [only] = named
@@ -81,7 +86,7 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
     {
         return match kind {
             Kind::Remaining => Ok(Vec::new()),
-            _ => Err(output.error(&does_not_exist(only), Some(CHECK_THE_NAME))),
+            _ => Err(output.error(&missing_folder_message(only), Some(CHECK_THE_NAME))),
         };
     }
     let mut all = Vec::new();
@@ -90,12 +95,12 @@ pub fn files(named: &[PathBuf], kind: Kind, depth: Depth, output: &Output) -> Re
         if path.is_dir() {
             all.extend(files_in_folder(path, kind, depth, output)?);
         } else if named.len() == 1 || !is_shared_file(path) {
-            all.push(Found::named(path));
+            all.push(Found::from_argument(path));
         }
     }
     // If only shared files were named, keep the first one. Loading it then reports that it is not a stack file.
     if let Some(shared) = named.first().filter(|first| all.is_empty() && !first.is_dir()) {
-        all.push(Found::named(shared));
+        all.push(Found::from_argument(shared));
     }
     let mut seen = BTreeSet::new();
     // Canonicalise paths so that `a.toml` equals `./a.toml`. Missing files are compared by the path as typed.

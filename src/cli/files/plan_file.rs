@@ -30,7 +30,7 @@ pub enum Out {
 
 impl Out {
     /// Returns the path at which to save the plan for `stack_file`.
-    pub fn of(&self, stack_file: &Found) -> PathBuf {
+    pub fn path_for(&self, stack_file: &Found) -> PathBuf {
         match self {
             Out::File(file) => file.clone(),
             Out::Folder(folder) => folder.join(relative_plan_path(stack_file)),
@@ -69,7 +69,7 @@ fn relative_plan_path(stack_file: &Found) -> PathBuf {
 
 /// Saves a plan to a file that only the file's owner can read.
 pub fn write(path: &Path, saved: &Saved, output: &Output) -> Result<(), Exit> {
-    disk::write(path, &saved.text(), Readers::Owner).map_err(|error| {
+    disk::write_atomically(path, &saved.text(), Readers::Owner).map_err(|error| {
         output.error(&format!("cannot save the plan to `{}`: {error}", path.display()), None)
     })
 }
@@ -81,8 +81,11 @@ pub fn read(path: &Path, output: &Output) -> Result<Saved, Exit> {
 }
 
 /// Reads the given saved plans and the `*.json` files in the given folders, skipping duplicates.
-pub fn plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<Saved>, Exit> {
-    folders::files(named, Kind::Plans, depth, output)?.iter().map(|file| read(&file.path, output)).collect()
+pub fn read_plans(named: &[PathBuf], depth: Depth, output: &Output) -> Result<Vec<Saved>, Exit> {
+    folders::collect_files(named, Kind::Plans, depth, output)?
+        .iter()
+        .map(|file| read(&file.path, output))
+        .collect()
 }
 
 /// Parses a saved plan without printing errors. Returns `None` if the file is unreadable or does not look like a
@@ -100,14 +103,14 @@ fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
 }
 
 /// Reads the argument of `apply`, which is a stack file or a saved plan with an embedded stack file.
-pub fn stack_or_plan(
+pub fn read_stack_or_plan(
     path: &Path,
     warnings_shown: bool,
     output: &Output,
 ) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     let checked = |file: &str, text: &str| {
-        stacks::checked(file, text, &mut Reported::without_warnings(warnings_shown), output)
+        stacks::parse_and_report(file, text, &mut Reported::without_warnings(warnings_shown), output)
             .map_err(|_| Exit::Error)
     };
     if !Saved::looks_like_one(&text) {

@@ -8,7 +8,7 @@ use std::{
 use super::{
     applied,
     disk::{self, Readers},
-    folders::means_folder,
+    folders::is_folder_path,
 };
 use crate::{
     cli::{
@@ -39,12 +39,12 @@ struct FileError {
 /// Records the live state of one stack.
 pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
-    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
     let recording = capture(&loaded, &cluster).await.map_err(failed)?;
     let file = arguments.out.clone().unwrap_or_else(|| default_path(&loaded));
     if file == Path::new("-") {
-        return Ok(output.answer(&recording.text()));
+        return Ok(output.print_result(&recording.text()));
     }
     let what = write_recording(&recording, &file)
         .map_err(|FileError { reason, help }| output.error(&reason, Some(&help)))?;
@@ -54,7 +54,12 @@ pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Res
 
 /// Records the state after an apply to the `requested` file. If that is `None`, updates the default recording, but
 /// only if it already exists. Failures are only warnings.
-pub async fn after_apply(loaded: &StackFile, cluster: &Handle, requested: Option<&Path>, output: &Output) {
+pub async fn record_after_apply(
+    loaded: &StackFile,
+    cluster: &Handle,
+    requested: Option<&Path>,
+    output: &Output,
+) {
     let default_path = default_path(loaded);
     let file = match requested {
         Some(file) => file,
@@ -63,7 +68,7 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, requested: Option
     };
     let what = match capture(loaded, cluster).await {
         // The default file may belong to a stack with the same name on another cluster.
-        Ok(recording) if requested.is_none() && is_of_another_stack(file, &recording) => {
+        Ok(recording) if requested.is_none() && belongs_to_another_stack(file, &recording) => {
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
         }
         Ok(recording) => write_recording(&recording, file)
@@ -78,11 +83,11 @@ pub async fn after_apply(loaded: &StackFile, cluster: &Handle, requested: Option
 
 /// Returns the default path of a stack's recording, relative to the current folder.
 fn default_path(loaded: &StackFile) -> PathBuf {
-    in_folder(Path::new(DEFAULT_FOLDER), Path::new(""), loaded)
+    path_in_folder(Path::new(DEFAULT_FOLDER), Path::new(""), loaded)
 }
 
 /// Returns the path of a stack's recording in `folder`. `below` is the subfolder in which the stack file was found.
-pub fn in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
+pub fn path_in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBuf {
     folder.join(below).join(format!("{}.json", loaded.checked.stack.name))
 }
 
@@ -108,7 +113,7 @@ fn write_recording(recording: &Recording, file: &Path) -> Result<String, FileErr
     match input::text(file, limit::RECORDING) {
         Ok(existing) if existing == text => return Ok(format!("Recorded: {shown} has not changed.")),
         Ok(existing) => match Recording::read(&existing) {
-            Ok(existing) if is_of_the_same_stack(&existing, recording) => {}
+            Ok(existing) if is_same_stack(&existing, recording) => {}
             Ok(existing) => {
                 let why = format!(
                     "it is a recording of stack `{}` in another namespace or cluster",
@@ -124,18 +129,18 @@ fn write_recording(recording: &Recording, file: &Path) -> Result<String, FileErr
         Err(error) if error.kind() == ErrorKind::NotFound => {}
         Err(error) => return not_written(&error.to_string(), "choose another file name"),
     }
-    match disk::make_folder(file).and_then(|()| disk::write(file, &text, Readers::All)) {
+    match disk::create_parent_folders(file).and_then(|()| disk::write_atomically(file, &text, Readers::All)) {
         Ok(()) => Ok(format!("Recorded: {shown}.")),
         Err(error) => not_written(&error.to_string(), "choose another file name"),
     }
 }
 
-fn is_of_another_stack(file: &Path, recording: &Recording) -> bool {
+fn belongs_to_another_stack(file: &Path, recording: &Recording) -> bool {
     let existing = input::peek(file, limit::RECORDING).and_then(|text| Recording::read(&text).ok());
-    existing.is_some_and(|existing| !is_of_the_same_stack(&existing, recording))
+    existing.is_some_and(|existing| !is_same_stack(&existing, recording))
 }
 
-fn is_of_the_same_stack(left: &Recording, right: &Recording) -> bool {
+fn is_same_stack(left: &Recording, right: &Recording) -> bool {
     left.stack == right.stack && left.namespace == right.namespace && left.cluster_uid == right.cluster_uid
 }
 
@@ -148,7 +153,7 @@ pub fn plan(
     intent: &Intent,
     output: &Output,
 ) -> Result<Planned, String> {
-    let file = if means_folder(path) { in_folder(path, below, loaded) } else { path.to_owned() };
+    let file = if is_folder_path(path) { path_in_folder(path, below, loaded) } else { path.to_owned() };
     let recording = read(loaded, &file).map_err(|FileError { reason, help }| {
         output.error(&reason, Some(&help));
         reason
@@ -160,9 +165,10 @@ pub fn plan(
 /// Helm's `global` values can supply some settings. Returns those settings from the recording, as TOML. Errors are
 /// ignored here, because [`plan`] reports them.
 pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> {
-    let file = if means_folder(path) { in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
+    let file =
+        if is_folder_path(path) { path_in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
     let live = read(loaded, &file).ok()?.observed().live;
-    Some(crate::stack::helm::as_running(live.object(&loaded.names().stateful_set())?))
+    Some(crate::stack::helm::global_settings_from_stateful_set(live.object(&loaded.names().stateful_set())?))
 }
 
 fn read(loaded: &StackFile, file: &Path) -> Result<Recording, FileError> {

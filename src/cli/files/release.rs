@@ -32,9 +32,13 @@ pub async fn read_from_stdin(
 ) -> Result<StackFile, Exit> {
     let text = input::all(io::stdin(), limit::HELM_RELEASE).and_then(input::decode);
     let text = text.map_err(|error| output.error(&format!("cannot read standard input: {error}"), None))?;
-    let releases: Vec<Release> = Release::all_in(&text).iter().filter_map(|file| Release::of(file)).collect();
+    let releases: Vec<Release> =
+        Release::extract_stack_files(&text).iter().filter_map(|file| Release::of(file)).collect();
     let name = |release: &Release| {
-        release.stack().map(|(namespace, name)| format!("{namespace}/{name}")).unwrap_or_default()
+        release
+            .stack_namespace_and_name()
+            .map(|(namespace, name)| format!("{namespace}/{name}"))
+            .unwrap_or_default()
     };
     let release = match releases.as_slice() {
         [only] => only.clone(),
@@ -61,13 +65,14 @@ pub async fn read_from_stdin(
         let last = loaded.and_then(|loaded| recording::recorded_helm_globals(&loaded, path));
         release.after(last.as_deref(), last.is_some())
     } else {
-        let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+        let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
         complete_from_cluster(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0
     };
     if let Some(settings) = &release.settings {
-        settings.granted.iter().chain([&settings.allow]).for_each(|allowed| allow(intents, allowed));
+        settings.granted.iter().chain([&settings.allow]).for_each(|allowed| add_allowances(intents, allowed));
     }
-    stacks::checked(&file, &release.text(), &mut Reported::default(), output).map_err(|_| Exit::Error)
+    stacks::parse_and_report(&file, &release.text(), &mut Reported::default(), output)
+        .map_err(|_| Exit::Error)
 }
 
 /// Fills in the settings that carry over from the last run. Adds the allowances granted by `tool.allow.once`. Also
@@ -76,9 +81,9 @@ pub async fn complete_from_cluster(
     release: Release,
     cluster: &Handle,
 ) -> Result<(Release, Option<String>), String> {
-    let Some((namespace, name)) = release.stack() else { return Ok((release, None)) };
+    let Some((namespace, name)) = release.stack_namespace_and_name() else { return Ok((release, None)) };
     let StackState { last_file, is_running } =
-        read_stack_state(&cluster.reader(), &Names::by_default(&name, &namespace)).await?;
+        read_stack_state(&cluster.reader(), &Names::with_default_settings(&name, &namespace)).await?;
     let mut release = release.after(last_file.as_deref(), is_running);
     let loaded = StackFile::of(RENDERED, &release.text());
     if let Some(settings) = &mut release.settings
@@ -86,8 +91,12 @@ pub async fn complete_from_cluster(
         && let Ok(loaded) = loaded
     {
         let planned = cluster.plan(&loaded, &Intent::default()).await.map_err(|error| error.to_string())?;
-        settings.granted =
-            helm::granted(&settings.allow.once, &loaded.checked.stack, &planned.plan, &planned.observed.live);
+        settings.granted = helm::allowances_granted_by_token(
+            &settings.allow.once,
+            &loaded.checked.stack,
+            &planned.plan,
+            &planned.observed.live,
+        );
     }
     Ok((release, last_file))
 }
@@ -116,7 +125,7 @@ async fn read_stack_state(reader: &Reader, names: &Names) -> Result<StackState, 
 }
 
 /// Adds allowances as if they had been passed on the command line.
-pub fn allow(intents: &mut Intents, allow: &Allow) {
+pub fn add_allowances(intents: &mut Intents, allow: &Allow) {
     let allowed = &mut intents.allowed;
     allowed.deletion.allow_data_loss.extend(allow.data_loss.iter().cloned());
     allowed

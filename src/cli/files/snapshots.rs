@@ -16,10 +16,10 @@ use crate::{
     cli::{
         arguments::{
             Global, Intents,
-            snapshot_folder::{VARIABLE, folder, folder_from},
+            snapshot_folder::{VARIABLE, folder, folder_origin},
         },
         exit::Exit,
-        terminal::{output::Output, transfers::shown},
+        terminal::{output::Output, transfers::with_progress},
     },
     engine::{observe::Planned, stack_file::StackFile},
     plan::{Blocked, Code, Intent, Plan, Step},
@@ -29,20 +29,20 @@ use crate::{
 };
 
 /// Adds a warning that says where the plan's snapshot will be saved and whether that folder is temporary.
-pub fn announce(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) {
+pub fn warn_about_destination(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) {
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
-    let from = folder_from(snapshot_dir);
+    let from = folder_origin(snapshot_dir);
     // Assume that every allowance is granted. The user has not seen the plan yet, and will be asked for the
     // allowances that it needs.
     let route = Route::of(stack, Saver::Run(from, Risk::of(plan, |_| true))).strict_if(is_strict);
     if route == Route::Folder {
-        plan.saves_to_folder();
+        plan.update_costs_for_local_snapshot();
     }
     let in_folder = folder(snapshot_dir).map(|folder| {
-        let is_on_ci_runner = crate::cli::automated() && from == FolderFrom::Default;
-        (folder.display().to_string(), why_not_kept(&folder, &env::temp_dir(), is_on_ci_runner))
+        let is_on_ci_runner = crate::cli::is_automated() && from == FolderFrom::Default;
+        (folder.display().to_string(), describe_ephemeral_folder(&folder, &env::temp_dir(), is_on_ci_runner))
     });
     let bucket = stack.bucket_for_pods().map(ToString::to_string).unwrap_or_default();
     let to = match (route, in_folder) {
@@ -65,9 +65,9 @@ pub fn announce(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_
 }
 
 /// Blocks the plan if this machine cannot save its snapshot, or if the user has not confirmed the bucket's server.
-pub fn check_folder(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>) {
-    let route = Route::of(stack, Saver::Run(folder_from(snapshot_dir), Risk::of(plan, |_| true)));
-    plan.blocked.extend(route.refusal(plan, folder(snapshot_dir).as_deref()));
+pub fn check_destination(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>) {
+    let route = Route::of(stack, Saver::Run(folder_origin(snapshot_dir), Risk::of(plan, |_| true)));
+    plan.blocked.extend(route.block_if_folder_unwritable(plan, folder(snapshot_dir).as_deref()));
     let is_sent = route != Route::Folder && plan.steps.iter().any(Step::saves_snapshot);
     if is_sent && let Some(Err(why)) = stack.backup.as_ref().map(require_safe_for_snapshots) {
         let help = "to keep the snapshot on this machine instead, use `--snapshot-dir`";
@@ -89,7 +89,7 @@ pub fn check_resumed(
     let local_snapshot =
         run.and_then(|run| run.snapshot.as_ref()).filter(|saved| Cloud::of(&saved.path).is_none());
     let expects_bucket =
-        Route::of(&desired.stack, Saver::Run(folder_from(snapshot_dir), Risk::None)) != Route::Folder;
+        Route::of(&desired.stack, Saver::Run(folder_origin(snapshot_dir), Risk::None)) != Route::Folder;
     let reuses_snapshot = !plan.steps.is_empty() && !plan.steps.iter().any(Step::saves_snapshot);
     if !expects_bucket || !reuses_snapshot {
         return;
@@ -107,7 +107,7 @@ pub fn check_resumed(
     }
 }
 
-fn why_not_kept(folder: &Path, temporary: &Path, is_on_ci_runner: bool) -> Option<&'static str> {
+fn describe_ephemeral_folder(folder: &Path, temporary: &Path, is_on_ci_runner: bool) -> Option<&'static str> {
     if folder.starts_with(temporary) {
         return Some("a temporary folder");
     }
@@ -116,13 +116,15 @@ fn why_not_kept(folder: &Path, temporary: &Path, is_on_ci_runner: bool) -> Optio
 
 /// Lists a stack's snapshots and change log timelines, newest first, from the store that `backup` writes to. Also
 /// returns the store's location.
-pub async fn all(
+pub async fn list_backups(
     stack: &Stack,
     snapshot_dir: Option<&Path>,
     output: &Output,
 ) -> Result<(Catalog, String), Exit> {
-    let store = finder(stack, snapshot_dir, output).store().map_err(|error| failed(&error, output))?;
-    let catalog = shown(store.catalog(), output).await.map_err(|error| failed(&error, output))?;
+    let store =
+        finder(stack, snapshot_dir, output).store().map_err(|error| report_store_error(&error, output))?;
+    let catalog =
+        with_progress(store.catalog(), output).await.map_err(|error| report_store_error(&error, output))?;
     Ok((catalog, store.place().to_string()))
 }
 
@@ -135,7 +137,7 @@ pub enum Reads {
 }
 
 /// Runs `work`, allowing it to create a pod on demand to read the stack's backups.
-pub async fn with_pod<T>(
+pub async fn with_reader_pod<T>(
     loaded: &StackFile,
     global: &Global,
     reads: Reads,
@@ -160,7 +162,7 @@ pub async fn with_pod<T>(
 }
 
 /// Prints a backup store error and its help.
-pub fn failed(error: &store::Error, output: &Output) -> Exit {
+pub fn report_store_error(error: &store::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
@@ -168,7 +170,7 @@ pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output
     Finder {
         stack,
         folder: folder(snapshot_dir),
-        from: folder_from(snapshot_dir),
+        from: folder_origin(snapshot_dir),
         now: output.now(),
         allows_bare: false,
         rescued: None,
@@ -178,7 +180,7 @@ pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output
 
 /// Resolves `--restore` to a specific backup. Returns the resulting intent and the warnings to add to the plan.
 /// `global` is `None` when planning against a recording.
-pub async fn resolved(
+pub async fn resolve_restore(
     intents: &Intents,
     loaded: &StackFile,
     snapshot_dir: Option<&Path>,
@@ -195,7 +197,7 @@ pub async fn resolved(
     let stack = &loaded.checked.stack;
     let mut finder =
         Finder { allows_bare: intents.skip_hash_check, rescued, ..finder(stack, snapshot_dir, output) };
-    let found = shown(finder.resolve(asked, intents.prefix.as_ref()), output).await;
+    let found = with_progress(finder.resolve(asked, intents.prefix.as_ref()), output).await;
     Ok((intents.intent(Some(found?)), finder.notes))
 }
 
@@ -207,7 +209,7 @@ async fn restore_started_at(loaded: &StackFile, global: &Global) -> Option<Times
 }
 
 /// Prints why the requested backup could not be found or used.
-pub fn not_found(error: &asked::Error, output: &Output) -> Exit {
+pub fn report_backup_not_found(error: &asked::Error, output: &Output) -> Exit {
     output.error(&error.to_string(), error.help().as_deref())
 }
 
@@ -218,7 +220,7 @@ mod tests {
     #[test]
     fn temporary_and_ci_runner_folders_get_a_warning() {
         let why_not_kept = |folder: &str, is_on_ci_runner| {
-            why_not_kept(Path::new(folder), Path::new("/tmp"), is_on_ci_runner)
+            describe_ephemeral_folder(Path::new(folder), Path::new("/tmp"), is_on_ci_runner)
         };
         let runner = Some("which is deleted together with this CI runner");
         assert_eq!([why_not_kept("/root/state", true), why_not_kept("/backups", false)], [runner, None]);

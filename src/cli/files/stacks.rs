@@ -13,7 +13,7 @@ use crate::{
     cli::{
         arguments::Global,
         exit::Exit,
-        terminal::{commands::typed_stack, output::Output},
+        terminal::{commands::stack_arguments, output::Output},
     },
     clients::input,
     engine::stack_file::{StackFile, is_shared_file},
@@ -26,7 +26,7 @@ use crate::{
 };
 
 /// Returns the given paths. If there are none, defaults to `stack.toml` or `stacks/` in the current folder.
-pub fn named(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit> {
+pub fn paths_or_default(named: Vec<PathBuf>, output: &Output) -> Result<Vec<PathBuf>, Exit> {
     if !named.is_empty() {
         return Ok(named);
     }
@@ -64,7 +64,7 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
         if is_plan { limit::SAVED_PLAN } else { limit::STACK_FILE }
     };
     input::text_by_start(path, limit).map_err(|error| {
-        let what = format!("cannot read `{}`: {}", path.display(), why_unreadable(&error));
+        let what = format!("cannot read `{}`: {}", path.display(), describe_read_error(&error));
         report_unusable(&path.display().to_string(), what, help_for_unreadable(&error, wanted), output)
     })
 }
@@ -72,11 +72,11 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
 /// Prints an error about a whole file and returns it as a JSON finding.
 fn report_unusable(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
     output.error(&what, help);
-    unplaced("stack::unreadable", file, what, help.unwrap_or_default())
+    finding_without_location("stack::unreadable", file, what, help.unwrap_or_default())
 }
 
 /// Builds a JSON finding that has no source location.
-pub fn unplaced(code: &str, file: &str, what: String, help: &str) -> Value {
+pub fn finding_without_location(code: &str, file: &str, what: String, help: &str) -> Value {
     json!({
         "code": code,
         "severity": "error",
@@ -89,7 +89,7 @@ pub fn unplaced(code: &str, file: &str, what: String, help: &str) -> Value {
 }
 
 /// Describes a read error for the user.
-pub fn why_unreadable(error: &io::Error) -> String {
+pub fn describe_read_error(error: &io::Error) -> String {
     match error.kind() {
         ErrorKind::NotFound => "it does not exist".to_owned(),
         ErrorKind::IsADirectory => "it is a folder".to_owned(),
@@ -122,11 +122,11 @@ fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str
 /// Reads and validates a stack file. On failure, prints the findings and returns them as JSON.
 pub fn open(path: &Path, reported: &mut Reported, output: &Output) -> Result<StackFile, Vec<Value>> {
     let text = read(path, Wanted::Stack, output).map_err(|finding| vec![finding])?;
-    checked(&path.display().to_string(), &text, reported, output)
+    parse_and_report(&path.display().to_string(), &text, reported, output)
 }
 
 /// Parses and validates a stack file's text, and prints the findings that are not in `reported` yet.
-pub fn checked(
+pub fn parse_and_report(
     file: &str,
     text: &str,
     reported: &mut Reported,
@@ -141,28 +141,31 @@ pub fn checked(
         Ok(loaded) => {
             let warnings = reported.take_unreported(&loaded.checked.warnings);
             if !warnings.is_empty() && !reported.is_quiet {
-                output.say(&diagnostics(&warnings, output.progress));
+                output.say(&render_findings(&warnings, output.progress));
             }
             Ok(loaded)
         }
-        Err(_) if is_shared_file(Path::new(file)) => Err(vec![not_a_stack(file, output)]),
+        Err(_) if is_shared_file(Path::new(file)) => Err(vec![report_shared_file(file, output)]),
         Err(findings) => {
-            let shown = diagnostics(&reported.take_unreported(&findings.all), output.progress);
-            output.say(&format!("{shown}{file}: {}. Nothing was changed.", verdict(file, &findings)));
+            let shown = render_findings(&reported.take_unreported(&findings.all), output.progress);
+            output.say(&format!(
+                "{shown}{file}: {}. Nothing was changed.",
+                summarize_findings(file, &findings)
+            ));
             Err(findings.all.iter().map(|finding| json!(finding)).collect())
         }
     }
 }
 
 /// Reports that the user passed a shared file instead of a stack file.
-pub fn not_a_stack(file: &str, output: &Output) -> Value {
+pub fn report_shared_file(file: &str, output: &Output) -> Value {
     let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
     report_unusable(file, what, Some("name the stack files that extend it, or their folder"), output)
 }
 
 /// Formats the number of findings. Also names the shared files involved, because their findings may have been
 /// printed earlier for another stack.
-pub fn verdict(file: &str, findings: &Findings) -> String {
+pub fn summarize_findings(file: &str, findings: &Findings) -> String {
     let shared: BTreeSet<&str> =
         findings.all.iter().map(Finding::file).filter(|source| *source != file).collect();
     if shared.is_empty() {
@@ -199,11 +202,11 @@ impl Reported {
 
 /// Renders findings with their source lines. Returns a single string, so that the output for different files cannot
 /// interleave.
-pub fn diagnostics(findings: &[Finding], style: Style) -> String {
-    findings.iter().map(|finding| diagnostic(finding, style)).collect()
+pub fn render_findings(findings: &[Finding], style: Style) -> String {
+    findings.iter().map(|finding| render_finding(finding, style)).collect()
 }
 
-fn diagnostic(finding: &Finding, style: Style) -> String {
+fn render_finding(finding: &Finding, style: Style) -> String {
     let theme = if style.color { GraphicalTheme::unicode() } else { GraphicalTheme::unicode_nocolor() };
     let handler = GraphicalReportHandler::new_themed(theme).with_width(style.width).with_links(false);
     let report = Report::new(finding.clone());
@@ -215,7 +218,7 @@ fn diagnostic(finding: &Finding, style: Style) -> String {
 }
 
 /// Returns the arguments that select this stack and cluster, for use in a suggested command.
-pub fn target(loaded: &StackFile, global: &Global) -> String {
+pub fn target_arguments(loaded: &StackFile, global: &Global) -> String {
     let whole = render::target(&loaded.file, global.context.as_deref(), global.kubeconfig.as_deref());
-    whole.replacen(&render::quoted(&loaded.file), &typed_stack(loaded, global), 1)
+    whole.replacen(&render::quoted(&loaded.file), &stack_arguments(loaded, global), 1)
 }

@@ -14,7 +14,7 @@ use crate::{
         terminal::output::Output,
     },
     clients::input,
-    engine::stack_file::{folder_of, shared::normalized},
+    engine::stack_file::{parent_directory, shared::normalized},
     stack::{Shared, Stack, Unusable, is_shared, parse_extended},
     value::limit,
 };
@@ -33,26 +33,27 @@ pub struct Changes<'a> {
 impl<'a> Changes<'a> {
     /// Compares the working tree with the merge base of `HEAD` and `other`.
     pub fn since(other: &str, paths: &'a [PathBuf]) -> Result<Self, Refusal> {
-        let first =
-            paths.first().map_or(Path::new("."), |path| if path.is_dir() { path } else { folder_of(path) });
+        let first = paths
+            .first()
+            .map_or(Path::new("."), |path| if path.is_dir() { path } else { parent_directory(path) });
         let base = Base::find(first, other)?;
         let places: Vec<PathBuf> = paths.iter().map(|path| absolute_git_path(path)).collect();
         let base_files = base.files(&places)?;
         match paths {
             [only] if base_files.is_empty() && folders::is_missing_folder(only) => {
-                Err(Refusal { what: folders::does_not_exist(only), help: folders::CHECK_THE_NAME })
+                Err(Refusal { what: folders::missing_folder_message(only), help: folders::CHECK_THE_NAME })
             }
-            _ => Ok(Changes { changed: base.changed()?, base_files, base, paths }),
+            _ => Ok(Changes { changed: base.changed_files()?, base_files, base, paths }),
         }
     }
 
     /// Returns true if the stack file is new, edited or invalid, or if an edit to a shared file changes the stack.
-    pub fn include(&self, entry: &Entry) -> bool {
+    pub fn affects(&self, entry: &Entry) -> bool {
         let file = absolute_git_path(&entry.found.path);
         !self.base_files.contains(&file)
             || entry.found.path.ancestors().any(|part| self.changed.contains(&canonicalize_parent(part)))
             || self.changed.contains(&canonicalize_or_keep(&file))
-            || !has_same_defaults(entry, &file, &self.base)
+            || !is_unaffected_by_shared_files(entry, &file, &self.base)
     }
 
     /// Warns about each deleted stack file, unless one of `entries` still describes its stack.
@@ -60,7 +61,7 @@ impl<'a> Changes<'a> {
         let is_searched = |below: &&Path| *below == Path::new("") || depth.recursive && !is_hidden(below);
         // If another file describes the same stack, the file was only renamed.
         let is_orphaned = |stack: &Stack| {
-            !entries.iter().filter_map(Entry::stack).any(|current| clashes::is_same(current, stack))
+            !entries.iter().filter_map(Entry::stack).any(|current| clashes::is_same_stack(current, stack))
         };
         for file in self.base_files.intersection(&self.changed).filter(|file| !file.exists()) {
             let typed = self.paths.iter().find_map(|folder| {
@@ -84,8 +85,10 @@ fn absolute_git_path(path: &Path) -> PathBuf {
 
 /// Canonicalizes all but the last component, so that a symlink keeps its own path.
 fn canonicalize_parent(path: &Path) -> PathBuf {
-    path.file_name()
-        .map_or_else(|| canonicalize_or_keep(path), |name| canonicalize_or_keep(folder_of(path)).join(name))
+    path.file_name().map_or_else(
+        || canonicalize_or_keep(path),
+        |name| canonicalize_or_keep(parent_directory(path)).join(name),
+    )
 }
 
 fn canonicalize_or_keep(path: &Path) -> PathBuf {
@@ -94,7 +97,7 @@ fn canonicalize_or_keep(path: &Path) -> PathBuf {
 
 /// Returns true if no edit to a shared file since the merge base has changed this stack. Returns false for an
 /// invalid file, so that it is never skipped.
-fn has_same_defaults(entry: &Entry, file: &Path, base: &Base) -> bool {
+fn is_unaffected_by_shared_files(entry: &Entry, file: &Path, base: &Base) -> bool {
     let Ok(loaded) = &entry.loaded else { return false };
     let text = input::peek(file, limit::STACK_FILE);
     text.is_some_and(|text| {
@@ -105,14 +108,14 @@ fn has_same_defaults(entry: &Entry, file: &Path, base: &Base) -> bool {
 /// Returns the stack that a deleted file described in the merge base, or `None` if it was not a valid stack file.
 fn stack_of_deleted_file(base: &Base, file: &Path) -> Option<Stack> {
     let name = file.file_name()?.to_str().filter(|name| name.ends_with(".toml"))?;
-    let text = base.text(file).filter(|text| !is_shared(name, || Some(text.clone())))?;
+    let text = base.read_file(file).filter(|text| !is_shared(name, || Some(text.clone())))?;
     parse_with_base_shared_files(base, file, &text)
 }
 
 /// Parses a stack file's text, reading its shared files from the merge base.
 fn parse_with_base_shared_files(base: &Base, file: &Path, text: &str) -> Option<Stack> {
     let read = |path: &str| {
-        let text = base.text(&normalized(&folder_of(file).join(path)));
+        let text = base.read_file(&normalized(&parent_directory(file).join(path)));
         let missing = || Unusable { why: "it did not exist".to_owned(), help: String::new() };
         text.map(|text| Shared { name: path.to_owned(), text }).ok_or_else(missing)
     };

@@ -4,7 +4,7 @@ use super::Refusal;
 use crate::{engine::stack_file::StackFile, plan::Plan, stack::Stack};
 
 /// Returns true if both stacks have the same name and namespace, unless they set different contexts.
-pub fn is_same(stack: &Stack, other: &Stack) -> bool {
+pub fn is_same_stack(stack: &Stack, other: &Stack) -> bool {
     has_same_name_and_namespace(stack, other) && !has_different_context(stack, other)
 }
 
@@ -18,8 +18,10 @@ fn has_different_context(stack: &Stack, other: &Stack) -> bool {
 
 /// Finds files that describe the same stack. Their plans would undo each other. Yields the later file of each pair,
 /// with an error.
-pub fn same_stack<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
-    clashing_pairs(stacks, is_same).map(|(first, second, stack)| {
+pub fn find_duplicate_stacks<'a>(
+    stacks: &'a [(&'a str, &'a Stack)],
+) -> impl Iterator<Item = (&'a str, Refusal)> {
+    clashing_pairs(stacks, is_same_stack).map(|(first, second, stack)| {
         let help = "remove one of the files, or rename one of the stacks. If the files are for different \
                     Kubernetes clusters, set `stack.context` in both";
         (second, Refusal { what: duplicate_stack_message(first, second, stack), help })
@@ -31,7 +33,7 @@ fn duplicate_stack_message(first: &str, second: &str, Stack { name, namespace, .
 }
 
 /// Finds two files that describe the same stack because their contexts point to the same Kubernetes cluster.
-pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
+pub fn find_duplicate_across_contexts(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
     // The UID of `kube-system` identifies a cluster, but some users lack permission to read it. So we compare the
     // StatefulSet's UID too.
     fn uids<'a>(file: &StackFile, plan: &'a Plan) -> [Option<&'a str>; 2] {
@@ -58,7 +60,9 @@ pub fn same_journal(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
 
 /// Finds stacks in different Kubernetes clusters that would store their snapshots under the same names. Yields the
 /// later file of each pair, with an error.
-pub fn same_snapshots<'a>(stacks: &'a [(&'a str, &'a Stack)]) -> impl Iterator<Item = (&'a str, Refusal)> {
+pub fn find_snapshot_clashes<'a>(
+    stacks: &'a [(&'a str, &'a Stack)],
+) -> impl Iterator<Item = (&'a str, Refusal)> {
     let shares_snapshots = |stack: &Stack, other: &Stack| {
         let (Some(backup), Some(other_backup)) = (&stack.backup, &other.backup) else { return false };
         has_same_name_and_namespace(stack, other)
@@ -86,8 +90,11 @@ fn clashing_pairs<'a>(
 }
 
 /// Fails if any two entries describe the same stack or share a snapshot location.
-pub fn any<'a>(entries: impl IntoIterator<Item = &'a super::Entry>) -> Result<(), Refusal> {
+pub fn require_no_clashes<'a>(entries: impl IntoIterator<Item = &'a super::Entry>) -> Result<(), Refusal> {
     let loaded = entries.into_iter().flat_map(|entry| &entry.loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|file| (file.file.as_str(), &file.checked.stack)).collect();
-    same_stack(&stacks).chain(same_snapshots(&stacks)).next().map_or(Ok(()), |(_, refusal)| Err(refusal))
+    find_duplicate_stacks(&stacks)
+        .chain(find_snapshot_clashes(&stacks))
+        .next()
+        .map_or(Ok(()), |(_, refusal)| Err(refusal))
 }

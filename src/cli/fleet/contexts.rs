@@ -14,7 +14,11 @@ use crate::{
 };
 
 /// Removes the stacks whose `stack.context` differs from `--context`, and prints how many were skipped.
-pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Output) -> Result<(), Refusal> {
+pub fn retain_selected(
+    entries: &mut Vec<impl AsRef<Entry>>,
+    global: &Global,
+    output: &Output,
+) -> Result<(), Refusal> {
     let Some(wanted) = global.context.as_deref() else { return Ok(()) };
     let all = entries.len();
     entries.retain(|entry| entry.as_ref().context().is_none_or(|context| context == wanted));
@@ -38,7 +42,11 @@ pub fn select(entries: &mut Vec<impl AsRef<Entry>>, global: &Global, output: &Ou
 ///
 /// If any stack has no `stack.context`, the whole command is pinned to `--context` or the current context. If the
 /// other stacks all name the same context, this prints a warning. If they name several contexts, it fails.
-pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) -> Result<(), Refusal> {
+pub fn require_unambiguous(
+    entries: &[impl AsRef<Entry>],
+    global: &Global,
+    output: &Output,
+) -> Result<(), Refusal> {
     let loaded = entries.iter().flat_map(|entry| &entry.as_ref().loaded);
     let stacks: Vec<(&str, &Stack)> = loaded.map(|file| (file.file.as_str(), &file.checked.stack)).collect();
     let (named, unnamed) = collect_contexts(&stacks);
@@ -46,17 +54,17 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
         Err(Refusal { what: format!("these stacks are for {} contexts, but {what}", named.len()), help })
     };
     if unnamed.is_empty() {
-        if named.len() > 1 && global.context.is_none() && global.options(None).is_in_cluster() {
+        if named.len() > 1 && global.context.is_none() && global.connect_options(None).is_in_cluster() {
             let help = "set KUBECONFIG, or name the context of this pod's own cluster with --context";
             return refuse("this pod has no kubeconfig".to_owned(), help);
         }
         return Ok(());
     }
-    global.connection.stay();
+    global.connection.pin_context();
     if named.is_empty() {
         return Ok(());
     }
-    let fallback = match (&global.context, global.options(None).context_name()) {
+    let fallback = match (&global.context, global.connect_options(None).context_name()) {
         (Some(given), _) => format!("`{given}` from --context"),
         (None, Some(current)) => format!("the current context, `{current}`"),
         (None, None) => "the current context".to_owned(),
@@ -67,7 +75,7 @@ pub fn check(entries: &[impl AsRef<Entry>], global: &Global, output: &Output) ->
             NAME_ALL,
         );
     }
-    let what = mixed(&stacks, &fallback).map(|(_, what)| what).unwrap_or_default();
+    let what = mixed_contexts_warning(&stacks, &fallback).map(|(_, what)| what).unwrap_or_default();
     output.warning(&format!("{what}. No other context is used"), NAME_ALL);
     Ok(())
 }
@@ -84,10 +92,13 @@ fn collect_contexts<'a>(stacks: &[(&'a str, &'a Stack)]) -> (BTreeSet<&'a str>, 
 
 /// Returns the first file without `stack.context`, and a warning. Returns `None` if all stacks set a context, or if
 /// none do.
-pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], fallback: &str) -> Option<(&'a str, String)> {
+pub fn mixed_contexts_warning<'a>(
+    stacks: &[(&'a str, &'a Stack)],
+    fallback: &str,
+) -> Option<(&'a str, String)> {
     let (named, unnamed) = collect_contexts(stacks);
     let (Some(first), Some(_)) = (unnamed.first(), named.first()) else { return None };
-    let contexts = listed(&Vec::from_iter(named));
+    let contexts = format_names(&Vec::from_iter(named));
     let without_context = describe_files_without_context(&unnamed);
     Some((
         first,
@@ -96,11 +107,11 @@ pub fn mixed<'a>(stacks: &[(&'a str, &'a Stack)], fallback: &str) -> Option<(&'a
 }
 
 fn describe_files_without_context(files: &[&str]) -> String {
-    format!("{} {} no context", listed(files), if files.len() == 1 { "names" } else { "name" })
+    format!("{} {} no context", format_names(files), if files.len() == 1 { "names" } else { "name" })
 }
 
 /// Formats the first ten names as a list, followed by the number of names left out.
-pub fn listed(names: &[&str]) -> String {
+pub fn format_names(names: &[&str]) -> String {
     const SHOWN: usize = 10;
     let shown = names.iter().take(SHOWN).map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
     if names.len() > SHOWN { format!("{shown} and {} more", names.len() - SHOWN) } else { shown }
@@ -125,7 +136,7 @@ impl<'a> Look<'a> {
 }
 
 /// Runs `work` on every entry, with up to `parallelism` at a time in each context. Results keep the input order.
-pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
+pub async fn run_per_context<'e, E: AsRef<Entry> + 'e, T>(
     entries: impl IntoIterator<Item = &'e E>,
     parallelism: u16,
     global: &Global,
@@ -133,7 +144,10 @@ pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
 ) -> Vec<T> {
     let mut contexts: BTreeMap<Option<&str>, Vec<(usize, &E)>> = BTreeMap::new();
     for (index, entry) in entries.into_iter().enumerate() {
-        contexts.entry(global.connection.chosen(entry.as_ref().context())).or_default().push((index, entry));
+        contexts
+            .entry(global.connection.context_unless_pinned(entry.as_ref().context()))
+            .or_default()
+            .push((index, entry));
     }
     let run_context = async |entries: Vec<(usize, &'e E)>| {
         let look = Look::new(global);
@@ -151,7 +165,7 @@ pub async fn each<'e, E: AsRef<Entry> + 'e, T>(
 }
 
 /// Prints each distinct Kubernetes error once per context, however many stacks it affected.
-pub fn report<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
+pub fn report_errors<'a>(failed: impl IntoIterator<Item = (&'a Entry, &'a Error)>, output: &Output) {
     let mut groups: BTreeMap<_, Vec<(&Entry, &Error)>> = BTreeMap::new();
     for (entry, error) in failed {
         groups.entry((entry.context(), error.to_string())).or_default().push((entry, error));

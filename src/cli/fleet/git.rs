@@ -46,7 +46,7 @@ impl Base {
     }
 
     /// Lists the tracked files that were changed or deleted between the merge base and the working tree.
-    pub fn changed(&self) -> Result<BTreeSet<PathBuf>, Refusal> {
+    pub fn changed_files(&self) -> Result<BTreeSet<PathBuf>, Refusal> {
         self.list_paths(&["diff", "--name-only", "--no-renames", "-z", &self.commit, "--"].map(OsStr::new))
     }
 
@@ -59,7 +59,7 @@ impl Base {
     }
 
     /// Returns a file's text in the merge base, or `None` if it did not exist or cannot be read.
-    pub fn text(&self, file: &Path) -> Option<String> {
+    pub fn read_file(&self, file: &Path) -> Option<String> {
         let read = || {
             let name = format!("{}:{}", self.commit, file.strip_prefix(&self.root).ok()?.to_str()?);
             input::decode(run_git(&self.root, &["cat-file", "blob", &name]).ok()?).ok()

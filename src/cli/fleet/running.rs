@@ -10,7 +10,7 @@ use crate::{
         arguments::Global,
         exit::Exit,
         files::{
-            applied::{listed, read, reader},
+            applied::{connect_reader, list_stacks, read_last_applied},
             folders::Found,
             stacks,
         },
@@ -23,19 +23,22 @@ use crate::{
 const CONCURRENT_READS: usize = 10;
 
 /// Loads the last applied stack file of every stack in `namespace`, or in all namespaces if it is `None`.
-pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
-    let reader = reader(global, output).await?;
+pub async fn load_all(namespace: Option<&str>, global: &Global, output: &Output) -> Result<Vec<Entry>, Exit> {
+    let reader = connect_reader(global, output).await?;
     let entry = async |(namespace, name): (String, String)| {
         let file = format!("{namespace}/{name}");
-        let loaded =
-            read(&reader, &namespace, &name).await.transpose()?.map(|(loaded, _)| loaded).map_err(|why| {
+        let loaded = read_last_applied(&reader, &namespace, &name)
+            .await
+            .transpose()?
+            .map(|(loaded, _)| loaded)
+            .map_err(|why| {
                 output.error(&why, None);
-                vec![stacks::unplaced("stack::unreadable", &file, why, "")]
+                vec![stacks::finding_without_location("stack::unreadable", &file, why, "")]
             });
-        Some(Entry { found: Found::named(Path::new(&file)), loaded })
+        Some(Entry { found: Found::from_argument(Path::new(&file)), loaded })
     };
     let entries =
-        stream::iter(listed(&reader, namespace, output).await?).map(entry).buffered(CONCURRENT_READS);
+        stream::iter(list_stacks(&reader, namespace, output).await?).map(entry).buffered(CONCURRENT_READS);
     let entries: Vec<Entry> = entries.collect::<Vec<_>>().await.into_iter().flatten().collect();
     output.say(match entries.is_empty() {
         true => "No stacks were found.",
@@ -46,7 +49,7 @@ pub async fn all(namespace: Option<&str>, global: &Global, output: &Output) -> R
 
 /// Lists the stacks in each context that `entries` use, and prints the stacks that no entry describes. Silently
 /// skips a context whose stacks cannot be listed.
-pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
+pub async fn print_stacks_without_files(entries: &[Entry], global: &Global, output: &Output) {
     let mut files: Vec<&StackFile> = entries.iter().flat_map(|entry| &entry.loaded).collect();
     files.sort_by_key(|file| &file.checked.stack.context);
     files.dedup_by_key(|file| &file.checked.stack.context);
@@ -61,10 +64,10 @@ pub async fn name_others(entries: &[Entry], global: &Global, output: &Output) {
                     && stack.name == name
             })
         };
-        let mut all = reader.stacks(None).await.ok()?;
+        let mut all = reader.list_stacks(None).await.ok()?;
         all.retain(|(namespace, name)| !has_file(namespace, name));
         let names: Vec<String> = all.iter().map(|(namespace, name)| format!("{namespace}/{name}")).collect();
-        let names = contexts::listed(&Vec::from_iter(names.iter().map(String::as_str)));
+        let names = contexts::format_names(&Vec::from_iter(names.iter().map(String::as_str)));
         let place = context.as_ref().map(|context| format!(" in context `{context}`")).unwrap_or_default();
         (!all.is_empty())
             .then(|| format!("Stacks{place} with no matching stack file: {names}. `status -A` shows them."))

@@ -23,7 +23,7 @@ pub struct Wanted {
 }
 
 /// The maximum length of a comment.
-pub fn limit(forge: &Forge) -> Limit {
+pub fn comment_limit(forge: &Forge) -> Limit {
     match forge {
         Forge::GitHub(_) => Limit::GITHUB,
         Forge::GitLab(_) => Limit::GITLAB,
@@ -31,7 +31,7 @@ pub fn limit(forge: &Forge) -> Limit {
 }
 
 /// Creates or updates the comments. If there is exactly one, returns its URL.
-pub async fn write(
+pub async fn write_comments(
     forge: &Forge,
     me: &str,
     comments: &[Wanted],

@@ -20,7 +20,7 @@ use crate::{
     plan::{self, Advice, Fact, LastResort, Remedy},
     report::{path::Verdict, status::ClusterStatus},
     stack::helm::{IN_JOBS, Release},
-    value::shell::{self, FILE, PROGRAM, quoted, verb_and_flags, with_commands},
+    value::shell::{self, FILE, PROGRAM, quoted, rewrite_backquoted_spans, verb_and_flags},
 };
 
 /// Completes suggested commands for one stack.
@@ -55,7 +55,7 @@ impl Commands {
         let values_hash =
             if is_from_helm(loaded) { Release::of(&loaded.text).map(|release| release.hash()) } else { None };
         Commands {
-            stack: typed_stack(loaded, global),
+            stack: stack_arguments(loaded, global),
             file: quoted(&loaded.file),
             connection,
             kubectl_connection,
@@ -66,9 +66,9 @@ impl Commands {
     /// Completes every command in `text`. `--allow` flags are only added if `found` is provided.
     ///
     /// A command that gains `--allow-rollback` is followed by a note about the writes that it would lose.
-    pub fn in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
+    pub fn complete_in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
         let rollbacks = RefCell::new(BTreeMap::new());
-        let mut text = with_commands(text, |quoted_text| {
+        let mut text = rewrite_backquoted_spans(text, |quoted_text| {
             let Completed { command, given_up } = self.complete(quoted_text, found)?;
             rollbacks.borrow_mut().extend(given_up.map(|writes| (command.clone(), writes)));
             Some(command)
@@ -80,13 +80,13 @@ impl Commands {
     }
 
     /// Completes the commands in a plan's warnings and blocking reasons.
-    pub fn in_planned(&self, planned: &mut Planned, now: Timestamp) {
+    pub fn complete_in_plan(&self, planned: &mut Planned, now: Timestamp) {
         let mut blocked = take(&mut planned.plan.blocked);
         let mut warnings = take(&mut planned.plan.warnings);
         let found = Some(Found(planned, now));
         let helps = blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
         for text in helps.chain(&mut warnings) {
-            *text = self.suggest_file_for_changed_values(self.in_text(text, found), planned);
+            *text = self.suggest_file_for_changed_values(self.complete_in_text(text, found), planned);
         }
         for fact in
             blocked.iter_mut().flat_map(|reason| &mut reason.facts).filter(|fact| fact.label == Fact::COMMAND)
@@ -117,9 +117,9 @@ impl Commands {
         if self.values_hash.is_none() || self.values_hash == last.map(|last| last.hash()) {
             return text;
         }
-        let with_file = with_commands(&text, |quoted_text| {
+        let with_file = rewrite_backquoted_spans(&text, |quoted_text| {
             let (verb, flags) = verb_and_flags(quoted_text, stack)?;
-            let replaces = !parse_intents(verb, flags)?.assumed().replace.is_empty();
+            let replaces = !parse_intents(verb, flags)?.unresolved_intent().replace.is_empty();
             replaces.then(|| format!("{PROGRAM} {verb} stack.toml{flags}"))
         });
         if with_file == text {
@@ -132,7 +132,7 @@ impl Commands {
     }
 
     /// Completes the commands in a status report.
-    pub fn in_status(&self, status: &mut ClusterStatus, found: Found<'_>) {
+    pub fn complete_in_status(&self, status: &mut ClusterStatus, found: Found<'_>) {
         let clues =
             status.members.iter_mut().flat_map(|member| &mut member.evidence).map(|clue| &mut clue.text);
         let reasons = status.path.iter_mut().filter_map(|checked| match &mut checked.verdict {
@@ -140,33 +140,38 @@ impl Commands {
             Verdict::Ok | Verdict::Failed { .. } => None,
         });
         let texts = status.notes.iter_mut().chain(&mut status.attention).chain(clues).chain(reasons);
-        texts.for_each(|text| *text = self.in_text(text, Some(found)));
-        status.remedy = status.remedy.take().map(|remedy| self.in_remedy(remedy, found));
-        status.last_resort = status.last_resort.take().map(|resort| self.in_last_resort(resort, found));
+        texts.for_each(|text| *text = self.complete_in_text(text, Some(found)));
+        status.remedy = status.remedy.take().map(|remedy| self.complete_in_remedy(remedy, found));
+        status.last_resort =
+            status.last_resort.take().map(|resort| self.complete_in_last_resort(resort, found));
     }
 
     /// Completes the commands in the remedy and the last resort.
-    pub(crate) fn in_advice(&self, Advice { remedy, last_resort }: Advice, found: Found<'_>) -> Advice {
+    pub(crate) fn complete_in_advice(
+        &self,
+        Advice { remedy, last_resort }: Advice,
+        found: Found<'_>,
+    ) -> Advice {
         Advice {
-            remedy: self.in_remedy(remedy, found),
-            last_resort: last_resort.map(|resort| self.in_last_resort(resort, found)),
+            remedy: self.complete_in_remedy(remedy, found),
+            last_resort: last_resort.map(|resort| self.complete_in_last_resort(resort, found)),
         }
     }
 
-    fn in_last_resort(
+    fn complete_in_last_resort(
         &self,
         LastResort { try_first, condition, step }: LastResort,
         found: Found<'_>,
     ) -> LastResort {
         LastResort {
-            try_first: self.in_remedy(try_first, found),
+            try_first: self.complete_in_remedy(try_first, found),
             condition,
-            step: self.in_remedy(step, found),
+            step: self.complete_in_remedy(step, found),
         }
     }
 
     /// Completes the commands in a remedy's text, and adds the stack file's context to a kubectl remedy.
-    fn in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
+    fn complete_in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
         if self.connection != self.kubectl_connection
             && let Remedy::Kubectl { arguments, .. } = &mut remedy
         {
@@ -174,12 +179,15 @@ impl Commands {
                 .splice(..0, shell::split(&self.kubectl_connection).unwrap_or_default().into_iter().take(2));
         }
         match &mut remedy {
-            Remedy::ByHand { what } | Remedy::NoCopy { what } => *what = self.in_text(what, Some(found)),
+            Remedy::ByHand { what } | Remedy::NoCopy { what } => {
+                *what = self.complete_in_text(what, Some(found))
+            }
             Remedy::Apply { purpose, .. }
             | Remedy::Kubectl { purpose, .. }
-            | Remedy::Save { purpose, .. } => *purpose = self.in_text(purpose, Some(found)),
+            | Remedy::Save { purpose, .. } => *purpose = self.complete_in_text(purpose, Some(found)),
             Remedy::Choose { choices, .. } => {
-                *choices = take(choices).into_iter().map(|choice| self.in_remedy(choice, found)).collect();
+                *choices =
+                    take(choices).into_iter().map(|choice| self.complete_in_remedy(choice, found)).collect();
             }
             Remedy::Edit { .. } => {}
         }
@@ -223,25 +231,26 @@ struct Completed {
 impl Completed {
     /// Plans the command and appends any missing `--allow` flags. Adds nothing if that plan is blocked.
     fn add_allowances(&mut self, intents: &Intents, Found(planned, now): Found<'_>) {
-        let plan = plan::plan(&planned.desired, &planned.observed, &intents.assumed(), now);
+        let plan = plan::plan(&planned.desired, &planned.observed, &intents.unresolved_intent(), now);
         if !plan.is_applicable() {
             return;
         }
         let missing = intents.allowances().missing(&plan);
         self.command.extend(missing.flags().iter().map(|flag| format!(" {flag}")));
         if missing.rollback {
-            self.given_up = plan::served::given_up(&plan, &planned.desired, &planned.observed.live);
+            self.given_up =
+                plan::served::describe_discarded_writes(&plan, &planned.desired, &planned.observed.live);
         }
     }
 }
 
 fn is_from_helm(loaded: &StackFile) -> bool {
-    loaded.is_rendered() || loaded.file == IN_JOBS
+    loaded.is_from_helm_template() || loaded.file == IN_JOBS
 }
 
 /// Returns the arguments that select the stack. These are its namespace and name if the user gave `--namespace` or
 /// the stack comes from Helm. Otherwise the argument is the stack file.
-pub fn typed_stack(loaded: &StackFile, global: &Global) -> String {
+pub fn stack_arguments(loaded: &StackFile, global: &Global) -> String {
     if global.namespace.is_some() || is_from_helm(loaded) {
         loaded.names().as_arguments()
     } else {
@@ -278,7 +287,7 @@ mod tests {
         let against = Against { file, applied_at };
         let planned = loaded.plan_offline(recording.observed(), &Intent::default(), now, against);
         let commands = Commands::of(&loaded, &global);
-        let complete = |text: &str| commands.in_text(text, Some(Found(&planned, now)));
+        let complete = |text: &str| commands.complete_in_text(text, Some(Found(&planned, now)));
         let apply = "etcdctl-stack apply 'my stack.toml' --context eu";
         let replace =
             format!("`{apply} --replace quickstart-1 --allow-data-loss data-quickstart-1` rebuilds it");
@@ -305,7 +314,7 @@ mod tests {
     #[test]
     fn printed_command_parses_back_to_the_same_intent() {
         let none = Intent::default;
-        let restore = |typed: &str| Some(Restore::unread(typed.to_owned()));
+        let restore = |typed: &str| Some(Restore::unread_snapshot(typed.to_owned()));
         let take = ["StatefulSet/orders:spec.replicas@my `tool`".parse().unwrap()].into();
         for intent in [
             Intent {
@@ -337,7 +346,11 @@ mod tests {
         ] {
             let printed = plan::Command::apply(intent.clone()).to_string();
             let (verb, flags) = verb_and_flags(printed.trim_matches('`'), FILE).unwrap();
-            assert_eq!(parse_intents(verb, flags).map(|typed| typed.assumed()), Some(intent), "{printed}");
+            assert_eq!(
+                parse_intents(verb, flags).map(|typed| typed.unresolved_intent()),
+                Some(intent),
+                "{printed}"
+            );
         }
     }
 }

@@ -24,14 +24,14 @@ pub fn check_named_deletions(
     unfinished: Option<&Unfinished>,
     refuse: impl FnOnce(&str, Option<&str>) -> Exit,
 ) -> Result<(), Exit> {
-    match explain_unneeded(allowances, plan, names, unfinished) {
+    match explain_unneeded_allowance(allowances, plan, names, unfinished) {
         None => Ok(()),
         Some((what, help)) => Err(refuse(&what, Some(&help))),
     }
 }
 
 /// Returns an error message and a help text if an `--allow` flag names something that the plan does not delete.
-pub fn explain_unneeded(
+pub fn explain_unneeded_allowance(
     allowances: &Allowances,
     plan: &Plan,
     names: &Names,
@@ -72,12 +72,12 @@ fn join_names(objects: &[Named]) -> String {
 
 /// Adds the allowances that the user can give at the prompt instead of with flags: data loss, deletion and
 /// rollback. Downtime still needs its flag.
-pub fn left_to_prompt(allowances: &Allowances) -> Allowances {
+pub fn with_promptable_allowances(allowances: &Allowances) -> Allowances {
     Allowances { data_loss: Which::All, delete: Which::All, rollback: true, ..allowances.clone() }
 }
 
 /// Fails if the plan needs an allowance that was not given, and prints the flags to add.
-pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
+pub fn require_allowances(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan).flags();
     if missing.is_empty() {
         return Ok(());
@@ -91,7 +91,7 @@ pub fn is_given(allowances: &Allowances, plan: &Plan, output: &Output) -> Result
 ///
 /// To destroy or release the stack, the user must type its name instead of `yes`. The name is also required for
 /// data loss, a deletion or a rollback, unless a flag already allows it.
-pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
+pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<(), Exit> {
     let missing = allowances.missing(plan);
     let data =
         (!missing.data_loss.is_empty()).then(|| format!("the data of {}", missing.data_loss.join(", ")));
@@ -110,7 +110,11 @@ pub fn asked(allowances: &Allowances, plan: &Plan, output: &Output) -> Result<()
     } else {
         (deletion_prompt(&deletions, plan), plan.stack.as_str())
     };
-    if says(&format!("{}{question}", autoscaler_warning(&missing.at_risk)), expected_answer, output) {
+    if prompt_for_answer(
+        &format!("{}{question}", autoscaler_warning(&missing.at_risk)),
+        expected_answer,
+        output,
+    ) {
         return Ok(());
     }
     output.say("Nothing was changed.");
@@ -166,7 +170,7 @@ fn restart_notice(plan: &Plan) -> String {
 }
 
 /// Builds the prompt for applying several plans together.
-pub fn question_for_several(plans: &[&Plan]) -> String {
+pub fn prompt_for_several_plans(plans: &[&Plan]) -> String {
     let needs: Vec<Needs> = plans.iter().map(|plan| plan.needs()).collect();
     let data: Vec<String> = needs.iter().flat_map(|needs| needs.data_loss.clone()).collect();
     let objects: Vec<Named> = needs.iter().flat_map(|needs| needs.delete.clone()).collect();
@@ -211,7 +215,7 @@ fn destroy_or_release_prompt(end: Ending, deletions: &[String], stack: &str) -> 
 }
 
 /// Prints the question, and returns true if the user types the expected answer.
-pub fn says(question: &str, expected_answer: &str, output: &Output) -> bool {
+pub fn prompt_for_answer(question: &str, expected_answer: &str, output: &Output) -> bool {
     output.say(&format!("\n{}", output.progress.wrap("", 0, question)));
     match input::line(io::stdin().lock(), limit::ANSWER) {
         Ok(answer) => answer.is_some_and(|answer| answer.trim() == expected_answer),
@@ -257,13 +261,13 @@ mod tests {
     fn allowing_data_loss_for_a_kept_pvc_is_rejected() {
         let plan = plan_deleting_pvc("data-orders-4");
         let names = Names::of(&stack());
-        let wrong = |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, None);
+        let wrong = |claims: &[&str]| explain_unneeded_allowance(&allow(claims), &plan, &names, None);
         assert_eq!(wrong(&["data-orders-4"]), None);
         let (what, help) = wrong(&["data-orders-4", "data-orders-3"]).unwrap();
         assert_eq!(what, "--allow-data-loss names data-orders-3, which the plan does not delete");
         assert_eq!(help, "the plan deletes the data of data-orders-4");
         let nothing = Plan { steps: Vec::new(), ..plan.clone() };
-        assert_eq!(explain_unneeded(&allow(&["data-orders-3"]), &nothing, &names, None), None);
+        assert_eq!(explain_unneeded_allowance(&allow(&["data-orders-3"]), &nothing, &names, None), None);
     }
 
     #[test]
@@ -278,8 +282,9 @@ mod tests {
         };
         let plan = plan_deleting_pvc("data-orders-3");
         let names = Names::of(&stack());
-        let wrong =
-            |claims: &[&str]| explain_unneeded(&allow(claims), &plan, &names, Some(&unfinished)).is_some();
+        let wrong = |claims: &[&str]| {
+            explain_unneeded_allowance(&allow(claims), &plan, &names, Some(&unfinished)).is_some()
+        };
         assert_eq!([wrong(&["data-orders-4", "data-orders-3"]), wrong(&["data-others-4"])], [false, true]);
     }
 
@@ -330,7 +335,7 @@ mod tests {
         let step = Step { costs: down, ..deletes.steps[0].clone() };
         let down = Plan { stack: "users".into(), steps: vec![step], ..deletes.clone() };
         assert_eq!(
-            question_for_several(&[&deletes, &down]),
+            prompt_for_several_plans(&[&deletes, &down]),
             "Apply the plans of orders, users? They permanently delete the data of data-orders-4. They restart users-0. \
              These stacks will be unavailable: users. Only `yes` will be accepted:"
         );
@@ -338,7 +343,7 @@ mod tests {
 
     #[test]
     fn prompt_replaces_every_allow_flag_except_downtime() {
-        let asked = left_to_prompt(&Allowances::default());
+        let asked = with_promptable_allowances(&Allowances::default());
         let expected =
             Allowances { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };
         assert_eq!(asked, expected);

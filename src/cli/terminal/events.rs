@@ -23,29 +23,29 @@ impl<'a> Events<'a> {
     }
 
     /// Prints one JSON event. Does nothing without `--json`.
-    pub fn line(&self, line: &Value) {
+    pub fn print_event(&self, line: &Value) {
         if self.json {
-            self.output.answer(&format!("{line}\n"));
+            self.output.print_result(&format!("{line}\n"));
         }
     }
 
     /// Reports an error that stops the run before its first step, both on standard error and as a JSON event.
-    pub fn stop(&self, code: &str, what: &str, help: Option<&str>) -> Exit {
+    pub fn report_stop(&self, code: &str, what: &str, help: Option<&str>) -> Exit {
         let exit = self.output.error(what, help);
-        self.stopped(code, what, help);
+        self.print_stop_event(code, what, help);
         exit
     }
 
     /// Prints only the JSON event for an error that stops the run. Use this when the error has already been shown
     /// to the user.
-    pub fn stopped(&self, code: &str, what: &str, help: Option<&str>) {
-        self.line(&render::stopped_json(code, what, help, self.output.now()));
+    pub fn print_stop_event(&self, code: &str, what: &str, help: Option<&str>) {
+        self.print_event(&render::stopped_json(code, what, help, self.output.now()));
     }
 
     /// Reports a Kubernetes API or connection error that stops the run, on standard error and as a JSON event.
-    pub fn failed(&self, error: &kubernetes::Error) -> Exit {
-        let exit = self.output.cluster_error(error);
-        self.stopped("apply::cluster", &error.to_string(), error.help());
+    pub fn report_cluster_error(&self, error: &kubernetes::Error) -> Exit {
+        let exit = self.output.report_cluster_error(error);
+        self.print_stop_event("apply::cluster", &error.to_string(), error.help());
         exit
     }
 }

@@ -9,8 +9,8 @@ use super::commands::Commands;
 use crate::{
     cli::{
         arguments::{Color, Global},
-        automated,
         exit::Exit,
+        is_automated,
     },
     clients::kubernetes,
     output::render::{Style, live},
@@ -43,7 +43,7 @@ impl Output {
         };
         let stdout = io::stdout().is_terminal();
         let stderr = io::stderr().is_terminal();
-        let live = stderr && !automated() && environment("TERM").is_none_or(|term| term != "dumb");
+        let live = stderr && !is_automated() && environment("TERM").is_none_or(|term| term != "dumb");
         Output {
             answer: style(stdout),
             progress: style(stderr),
@@ -55,13 +55,13 @@ impl Output {
     }
 
     /// Sets the stack that suggested commands in errors and warnings refer to. Only the first call has an effect.
-    pub fn is_about(&self, commands: Commands) {
+    pub fn set_commands(&self, commands: Commands) {
         self.commands.get_or_init(|| commands);
     }
 
     /// Completes the suggested commands in `text`. Returns the text unchanged if no stack has been set.
-    pub fn with_commands(&self, text: &str) -> String {
-        self.commands.get().map_or_else(|| text.to_owned(), |commands| commands.in_text(text, None))
+    pub fn complete_commands(&self, text: &str) -> String {
+        self.commands.get().map_or_else(|| text.to_owned(), |commands| commands.complete_in_text(text, None))
     }
 
     /// Returns the current time, for timestamps in the output.
@@ -87,13 +87,13 @@ impl Output {
 
     /// Prints a command's result to standard output. A closed pipe, as with `| head`, counts as success, but other
     /// write errors do not.
-    pub fn answer(&self, text: &str) -> Exit {
-        self.answer_on(text).err().unwrap_or(Exit::Success)
+    pub fn print_result(&self, text: &str) -> Exit {
+        self.print_partial_result(text).err().unwrap_or(Exit::Success)
     }
 
     /// Prints part of a command's result. `Err` tells the caller to stop, and holds `Exit::Success` if the pipe was
     /// closed.
-    pub fn answer_on(&self, text: &str) -> Result<(), Exit> {
+    pub fn print_partial_result(&self, text: &str) -> Result<(), Exit> {
         self.write(text.as_bytes())
     }
 
@@ -132,13 +132,13 @@ impl Output {
     }
 
     fn format_with_help(&self, label: &str, message: &str, help: Option<&str>) -> String {
-        let help =
-            help.map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, &self.with_commands(help))));
-        self.progress.wrap(label, 2, &self.with_commands(message)) + &help.unwrap_or_default()
+        let help = help
+            .map(|help| format!("\n{}", self.progress.wrap("  help: ", 8, &self.complete_commands(help))));
+        self.progress.wrap(label, 2, &self.complete_commands(message)) + &help.unwrap_or_default()
     }
 
     /// Prints a Kubernetes error and returns the matching exit code.
-    pub fn cluster_error(&self, error: &kubernetes::Error) -> Exit {
+    pub fn report_cluster_error(&self, error: &kubernetes::Error) -> Exit {
         self.error(&error.to_string(), error.help());
         match error {
             kubernetes::Error::Locked { .. } | kubernetes::Error::Unrenewed { .. } => Exit::Locked,

@@ -21,7 +21,7 @@ pub struct Parent(Arc<OnceLock<UnboundedSender<u8>>>);
 impl Parent {
     /// Starts a thread that reads stop requests from standard input. Until [`Requests::listen`] is called, a
     /// request exits the process, as a signal would.
-    pub fn follow() -> Self {
+    pub fn watch_stdin() -> Self {
         let listener = Arc::new(OnceLock::<UnboundedSender<u8>>::new());
         let parent = Parent(listener.clone());
         std::thread::spawn(move || {

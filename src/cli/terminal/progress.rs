@@ -81,15 +81,15 @@ impl Progress {
     }
 
     /// Shows one event.
-    pub fn event(&self, event: &Event) {
+    pub fn show_event(&self, event: &Event) {
         let elapsed = self.track_event(event);
         let event = &mut event.clone();
         if let Event::Warning { text, .. } = event {
-            *text = self.output.with_commands(text);
+            *text = self.output.complete_commands(text);
         }
         match (self.mode, &*event) {
             (DisplayMode::Json, _) => {
-                let _printed = self.output.answer(&format!(
+                let _printed = self.output.print_result(&format!(
                     "{}\n",
                     render::run_event_json(event, self.end, elapsed, self.output.now())
                 ));
@@ -188,12 +188,19 @@ impl Progress {
     }
 
     /// Prints the run's final report. `flags` are added to the suggested command for resuming the run.
-    pub fn end(self, report: &Report, plan: &Plan, target: &str, flags: &str, clients: Option<Clients>) {
+    pub fn print_report(
+        self,
+        report: &Report,
+        plan: &Plan,
+        target: &str,
+        flags: &str,
+        clients: Option<Clients>,
+    ) {
         let is_finished = report.outcome == Outcome::Completed && report.left.is_empty();
         let clients = if is_finished && plan.intended.end.is_none() { clients } else { None };
         let report = &mut report.clone();
         if let Outcome::Stopped { reason, details, .. } = &mut report.outcome {
-            details.iter_mut().chain([reason]).for_each(|text| *text = self.output.with_commands(text));
+            details.iter_mut().chain([reason]).for_each(|text| *text = self.output.complete_commands(text));
         }
         if self.mode == DisplayMode::Json {
             let mut lines = render::report_json(report, plan, self.output.now());
@@ -201,19 +208,20 @@ impl Progress {
                 summary["address"] = clients.address.into();
             }
             let lines = lines.into_iter();
-            let _printed = self.output.answer(&lines.map(|line| format!("{line}\n")).collect::<String>());
+            let _printed =
+                self.output.print_result(&lines.map(|line| format!("{line}\n")).collect::<String>());
         } else {
             let style = self.output.resized().progress;
             if let Some(Clients { address, probe }) = clients {
                 self.say(&format!("Clients connect to {address}"));
                 if let Some(command) = probe {
                     let hint = format!("To test the connection from a pod: `{command}`");
-                    self.say(&self.output.with_commands(&hint));
+                    self.say(&self.output.complete_commands(&hint));
                 }
             }
-            self.say(&render::report_with(report, plan.intended.end, target, flags, style));
+            self.say(&render::report_with_resume_flags(report, plan.intended.end, target, flags, style));
             if let Some(Outage { way_back }) = self.outage.get() {
-                self.say(&render::cluster_down_with(way_back, self.end, target, flags, style));
+                self.say(&render::cluster_down_with_resume_flags(way_back, self.end, target, flags, style));
             }
         }
     }

@@ -58,7 +58,7 @@ mod tests {
     async fn stop_signals_are_reported_without_terminating_the_process() {
         let mut signals = Signals::listen();
         for number in [1, 2, 3, 15] {
-            process::send(std::process::id(), number);
+            process::send_signal(std::process::id(), number);
             assert_eq!(signals.next().await, number);
         }
     }

@@ -51,7 +51,7 @@ impl Drop for ProgressBar<'_> {
 }
 
 /// Awaits `work` while displaying its progress.
-pub async fn shown<T>(work: impl Future<Output = T>, output: &Output) -> T {
+pub async fn with_progress<T>(work: impl Future<Output = T>, output: &Output) -> T {
     let throttle = Throttle::default();
     let bar = ProgressBar { output, is_visible: Cell::new(false) };
     let show = |update: Update| {

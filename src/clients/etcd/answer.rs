@@ -4,7 +4,7 @@ use super::{Entry, Error, proto};
 use crate::value::member::{Alarm, Id, Member, Membership, Role, Status};
 
 pub(super) fn status(answer: proto::StatusResponse) -> Result<Status, Error> {
-    let header = header(answer.header)?;
+    let header = require_header(answer.header)?;
     Ok(Status {
         cluster_id: Id(header.cluster_id),
         member_id: Id(header.member_id),
@@ -32,7 +32,7 @@ pub(super) fn status(answer: proto::StatusResponse) -> Result<Status, Error> {
 pub(super) fn membership(answer: proto::MemberListResponse) -> Result<Membership, Error> {
     let mut members: Vec<Member> = answer.members.into_iter().map(member).collect();
     members.sort_by(|a, b| a.peer_urls.cmp(&b.peer_urls));
-    Ok(Membership { cluster_id: Id(header(answer.header)?.cluster_id), members })
+    Ok(Membership { cluster_id: Id(require_header(answer.header)?.cluster_id), members })
 }
 
 fn member(member: proto::Member) -> Member {
@@ -49,7 +49,7 @@ pub(super) fn alarms(answer: proto::AlarmResponse) -> Vec<Alarm> {
 }
 
 /// Decodes an alarm record from etcd's database file.
-pub(crate) fn stored_alarm(bytes: &[u8]) -> Option<Alarm> {
+pub(crate) fn decode_stored_alarm(bytes: &[u8]) -> Option<Alarm> {
     <proto::AlarmMember as prost::Message>::decode(bytes).ok().map(alarm)
 }
 
@@ -81,7 +81,7 @@ pub(super) fn entry(answer: proto::RangeResponse) -> Option<Entry> {
     Some(Entry { value, mod_revision })
 }
 
-pub(super) fn header(header: Option<proto::ResponseHeader>) -> Result<proto::ResponseHeader, Error> {
+pub(super) fn require_header(header: Option<proto::ResponseHeader>) -> Result<proto::ResponseHeader, Error> {
     header.ok_or_else(|| Error::Ambiguous("the answer has no header".to_owned()))
 }
 

@@ -18,7 +18,8 @@ impl Client {
     /// on it, and crash again on every restart.
     pub async fn auth(&self) -> Result<Auth, Error> {
         let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
-        self.users_and_roles(self.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?.enabled).await
+        self.users_and_roles(self.send_unary(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?.enabled)
+            .await
     }
 
     /// Like `auth`, but safe for clusters with members older than 3.5.
@@ -30,7 +31,7 @@ impl Client {
     /// the password. The user name is empty, because a client that uses a certificate has no password to try.
     async fn probe_auth_enabled(&self) -> Result<bool, Error> {
         let call = async |channel, request| AuthClient::new(channel).authenticate(request).await;
-        match self.ask(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
+        match self.send_unary(READ_DEADLINE, proto::AuthenticateRequest::default(), call).await {
             Err(error) if error.to_string().contains("authentication is not enabled") => Ok(false),
             Ok(_) | Err(Error::Refused(_)) => Ok(true),
             Err(error) => Err(error),
@@ -39,16 +40,16 @@ impl Client {
 
     async fn users_and_roles(&self, enabled: bool) -> Result<Auth, Error> {
         let call = async |channel, request| AuthClient::new(channel).role_list(request).await;
-        let roles = self.ask(READ_DEADLINE, proto::AuthRoleListRequest {}, call).await?.roles;
+        let roles = self.send_unary(READ_DEADLINE, proto::AuthRoleListRequest {}, call).await?.roles;
         let call = async |channel, request| AuthClient::new(channel).user_list(request).await;
-        let users = self.ask(READ_DEADLINE, proto::AuthUserListRequest {}, call).await?.users;
-        let roles = try_join_all(roles.into_iter().map(|role| self.role(role))).await?;
-        let users = try_join_all(users.into_iter().map(|user| self.user(user))).await?;
+        let users = self.send_unary(READ_DEADLINE, proto::AuthUserListRequest {}, call).await?.users;
+        let roles = try_join_all(roles.into_iter().map(|role| self.read_role(role))).await?;
+        let users = try_join_all(users.into_iter().map(|user| self.read_user(user))).await?;
         Ok(Auth { enabled, roles: roles.into_iter().collect(), users: users.into_iter().collect() })
     }
 
     /// Returns a role's name and its effective access to each key range.
-    async fn role(&self, role: String) -> Result<(String, BTreeMap<Keys, Access>), Error> {
+    async fn read_role(&self, role: String) -> Result<(String, BTreeMap<Keys, Access>), Error> {
         let permissions = if role == ROOT { Vec::new() } else { self.role_permissions(&role).await? };
         Ok((role, merge_permissions(permissions)))
     }
@@ -56,13 +57,13 @@ impl Client {
     async fn role_permissions(&self, role: &str) -> Result<Vec<proto::Permission>, Error> {
         let call = async |channel, request| AuthClient::new(channel).role_get(request).await;
         let message = proto::AuthRoleGetRequest { role: role.to_owned() };
-        Ok(self.ask(READ_DEADLINE, message, call).await?.perm)
+        Ok(self.send_unary(READ_DEADLINE, message, call).await?.perm)
     }
 
-    async fn user(&self, user: String) -> Result<(String, User), Error> {
+    async fn read_user(&self, user: String) -> Result<(String, User), Error> {
         let call = async |channel, request| AuthClient::new(channel).user_get(request).await;
         let message = proto::AuthUserGetRequest { name: user.clone() };
-        let roles = self.ask(READ_DEADLINE, message, call).await?.roles.into_iter().collect();
+        let roles = self.send_unary(READ_DEADLINE, message, call).await?.roles.into_iter().collect();
         Ok((user, User { roles, password_secret: None }))
     }
 
@@ -81,49 +82,49 @@ impl Client {
             Change::AddRole { role } => {
                 let call = async |channel, request| AuthClient::new(channel).role_add(request).await;
                 let message = proto::AuthRoleAddRequest { name: role.clone() };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::Grant { role, keys, access } => self.grant(role, keys, *access).await,
             Change::Revoke { role, keys } => self.revoke(role, keys).await,
             Change::DeleteRole { role } => {
                 let call = async |channel, request| AuthClient::new(channel).role_delete(request).await;
                 let message = proto::AuthRoleDeleteRequest { role: role.clone() };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::AddUser { user, password_secret } => {
                 let call = async |channel, request| AuthClient::new(channel).user_add(request).await;
                 let options = Some(proto::UserAddOptions { no_password: password_secret.is_none() });
                 let message = proto::AuthUserAddRequest { name: user.clone(), password, options };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::GiveRole { user, role } => {
                 let call = async |channel, request| AuthClient::new(channel).user_grant_role(request).await;
                 let message = proto::AuthUserGrantRoleRequest { user: user.clone(), role: role.clone() };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::TakeRole { user, role } => {
                 let call = async |channel, request| AuthClient::new(channel).user_revoke_role(request).await;
                 let message = proto::AuthUserRevokeRoleRequest { name: user.clone(), role: role.clone() };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::ChangePassword { user, .. } => {
                 let call =
                     async |channel, request| AuthClient::new(channel).user_change_password(request).await;
                 let message = proto::AuthUserChangePasswordRequest { name: user.clone(), password };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::DeleteUser { user } => {
                 let call = async |channel, request| AuthClient::new(channel).user_delete(request).await;
                 let message = proto::AuthUserDeleteRequest { name: user.clone() };
-                self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
             }
             Change::Enable => {
                 let call = async |channel, request| AuthClient::new(channel).auth_enable(request).await;
-                self.ask(CHANGE_DEADLINE, proto::AuthEnableRequest {}, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, proto::AuthEnableRequest {}, call).await.map(drop)
             }
             Change::Disable => {
                 let call = async |channel, request| AuthClient::new(channel).auth_disable(request).await;
-                self.ask(CHANGE_DEADLINE, proto::AuthDisableRequest {}, call).await.map(drop)
+                self.send_unary(CHANGE_DEADLINE, proto::AuthDisableRequest {}, call).await.map(drop)
             }
         }
     }
@@ -156,14 +157,14 @@ impl Client {
         let perm = Some(proto::Permission { perm_type: perm_type.into(), key, range_end });
         let message = proto::AuthRoleGrantPermissionRequest { name: role.to_owned(), perm };
         let call = async |channel, request| AuthClient::new(channel).role_grant_permission(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     async fn revoke(&self, role: &str, keys: &Keys) -> Result<(), Error> {
         let Keys { start: key, end: range_end } = keys.clone();
         let message = proto::AuthRoleRevokePermissionRequest { role: role.to_owned(), key, range_end };
         let call = async |channel, request| AuthClient::new(channel).role_revoke_permission(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 }
 
@@ -200,13 +201,13 @@ struct StoredRole {
 }
 
 /// Decodes a user record from etcd's database file.
-pub(crate) fn stored_user(bytes: &[u8]) -> Option<(String, User)> {
+pub(crate) fn decode_stored_user(bytes: &[u8]) -> Option<(String, User)> {
     let StoredUser { name, roles } = prost::Message::decode(bytes).ok()?;
     Some((name, User { roles: roles.into_iter().collect(), password_secret: None }))
 }
 
 /// Decodes a role record from etcd's database file.
-pub(crate) fn stored_role(bytes: &[u8]) -> Option<(String, BTreeMap<Keys, Access>)> {
+pub(crate) fn decode_stored_role(bytes: &[u8]) -> Option<(String, BTreeMap<Keys, Access>)> {
     let StoredRole { name, permissions } = prost::Message::decode(bytes).ok()?;
     Some((name, merge_permissions(permissions)))
 }

@@ -56,7 +56,7 @@ impl Route {
     }
 
     /// Opens a connection for a single HTTP/1.1 request.
-    pub(super) async fn for_http(&self) -> io::Result<Box<dyn Stream>> {
+    pub(super) async fn open_http_stream(&self) -> io::Result<Box<dyn Stream>> {
         let stream = (self.dial)().await?;
         let Some(tls) = &self.tls else { return Ok(stream) };
         Ok(Box::new(tls.connect_for_http(stream).await?))

@@ -42,22 +42,22 @@ impl Client {
     /// Call this within a tokio runtime, like [`plain`](Client::plain).
     pub fn new(server_name: &str, dial: Dial, credentials: &Credentials) -> Result<Client, Error> {
         let tls = Tls::new(server_name, credentials)?;
-        Ok(Client::over(Route::new(server_name, dial, Some(tls))?, None))
+        Ok(Client::from_route(Route::new(server_name, dial, Some(tls))?, None))
     }
 
     /// Creates a client for a member that asks for no client certificate.
     #[deprecated(note = "use `Client::new`: such a member accepts a client with a certificate too")]
     pub fn without_certificate(server_name: &str, dial: Dial, ca_pem: &str) -> Result<Client, Error> {
-        let tls = Tls::with(server_name, Some(ca_pem), None)?;
-        Ok(Client::over(Route::new(server_name, dial, Some(tls))?, None))
+        let tls = Tls::with_ca(server_name, Some(ca_pem), None)?;
+        Ok(Client::from_route(Route::new(server_name, dial, Some(tls))?, None))
     }
 
     /// Creates a client for a member without TLS. If auth is enabled, pass the password of `root`.
     pub fn plain(server_name: &str, dial: Dial, password: Option<String>) -> Result<Client, Error> {
-        Ok(Client::over(Route::new(server_name, dial, None)?, password.map(Login::new)))
+        Ok(Client::from_route(Route::new(server_name, dial, None)?, password.map(Login::new)))
     }
 
-    pub(super) fn over(route: Route, login: Option<Login>) -> Client {
+    pub(super) fn from_route(route: Route, login: Option<Login>) -> Client {
         Client { channel: route.channel(), route, login }
     }
 
@@ -80,7 +80,7 @@ impl Client {
     /// Returns the member's status. Works on learners too.
     pub async fn status(&self) -> Result<Status, Error> {
         let call = async |channel, request| MaintenanceClient::new(channel).status(request).await;
-        answer::status(self.ask(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
+        answer::status(self.send_unary(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
     }
 
     /// Lists the members. A linearizable request only succeeds if there is a quorum. Otherwise the member returns
@@ -95,7 +95,7 @@ impl Client {
     /// replaced with [`Error::NoLeader`].
     pub async fn status_and_members(&self) -> (Result<Status, Error>, Result<Membership, Error>) {
         match tokio::join!(self.status(), self.list_members(true)) {
-            (Ok(status), Ok(_)) if lists_without_a_quorum(&status) => (Ok(status), Err(Error::NoLeader)),
+            (Ok(status), Ok(_)) if is_leaderless_before_3_5(&status) => (Ok(status), Err(Error::NoLeader)),
             both => both,
         }
     }
@@ -103,7 +103,7 @@ impl Client {
     async fn list_members(&self, linearizable: bool) -> Result<Membership, Error> {
         let message = proto::MemberListRequest { linearizable };
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
-        answer::membership(self.ask(READ_DEADLINE, message, call).await?)
+        answer::membership(self.send_unary(READ_DEADLINE, message, call).await?)
     }
 
     /// Lists the active alarms of all members. Needs a quorum, because etcd sends even this read through Raft.
@@ -114,7 +114,7 @@ impl Client {
             alarm: proto::AlarmType::None.into(),
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        Ok(answer::alarms(self.ask(READ_DEADLINE, message, call).await?))
+        Ok(answer::alarms(self.send_unary(READ_DEADLINE, message, call).await?))
     }
 
     /// Returns the hash of this member's keys up to `revision`. This is slow, as the member reads all its data.
@@ -122,7 +122,7 @@ impl Client {
         let message = proto::HashKvRequest { revision };
         let call = async |channel, request| MaintenanceClient::new(channel).hash_kv(request).await;
         let proto::HashKvResponse { hash, compact_revision, .. } =
-            self.ask(HASH_DEADLINE, message, call).await?;
+            self.send_unary(HASH_DEADLINE, message, call).await?;
         Ok(DataHash { hash, compacted: compact_revision })
     }
 
@@ -134,21 +134,21 @@ impl Client {
             alarm: answer::alarm_number(&alarm.name)?,
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Adds a learner that will start at this peer URL; returns its ID.
     pub async fn add_learner(&self, peer_url: &str) -> Result<Id, Error> {
         let message = proto::MemberAddRequest { peer_urls: vec![peer_url.to_owned()], is_learner: true };
         let call = async |channel, request| ClusterClient::new(channel).member_add(request).await;
-        answer::added_member_id(self.ask(CHANGE_DEADLINE, message, call).await?)
+        answer::added_member_id(self.send_unary(CHANGE_DEADLINE, message, call).await?)
     }
 
     /// Promotes a learner to a voter. etcd forwards this to the leader.
     pub async fn promote(&self, id: Id) -> Result<(), Error> {
         let message = proto::MemberPromoteRequest { id: id.0 };
         let call = async |channel, request| ClusterClient::new(channel).member_promote(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Removes a member. Its ID is never accepted again, and its data directory
@@ -156,14 +156,14 @@ impl Client {
     pub async fn remove(&self, id: Id) -> Result<(), Error> {
         let message = proto::MemberRemoveRequest { id: id.0 };
         let call = async |channel, request| ClusterClient::new(channel).member_remove(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Sets the peer URLs of member `id`. If one URL fails, the other members try the next URL.
     pub async fn set_peer_urls(&self, id: Id, peer_urls: &[String]) -> Result<(), Error> {
         let message = proto::MemberUpdateRequest { id: id.0, peer_urls: peer_urls.to_vec() };
         let call = async |channel, request| ClusterClient::new(channel).member_update(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Transfers leadership to a voter. Must be sent to the leader. If the target is down, the call blocks until
@@ -171,7 +171,7 @@ impl Client {
     pub async fn move_leader(&self, to: Id) -> Result<(), Error> {
         let message = proto::MoveLeaderRequest { target_id: to.0 };
         let call = async |channel, request| MaintenanceClient::new(channel).move_leader(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Compacts the history up to the current revision, and waits until the old values are physically deleted.
@@ -180,7 +180,7 @@ impl Client {
         let revision = self.status().await?.revision;
         let message = proto::CompactionRequest { revision, physical: true };
         let call = async |channel, request| KvClient::new(channel).compact(request).await;
-        match self.ask(LONG_DEADLINE, message, call).await {
+        match self.send_unary(LONG_DEADLINE, message, call).await {
             Err(Error::Other { message, .. }) if message.contains("has been compacted") => Ok(()),
             done => done.map(drop),
         }
@@ -190,7 +190,7 @@ impl Client {
     /// takes longer the more data there is.
     pub async fn defragment(&self) -> Result<(), Error> {
         let call = async |channel, request| MaintenanceClient::new(channel).defragment(request).await;
-        self.ask(LONG_DEADLINE, proto::DefragmentRequest {}, call).await.map(drop)
+        self.send_unary(LONG_DEADLINE, proto::DefragmentRequest {}, call).await.map(drop)
     }
 
     /// Enables a downgrade to version `to`, or cancels the downgrade if `to` is `None`.
@@ -199,7 +199,7 @@ impl Client {
         let version = to.unwrap_or_default().to_owned();
         let message = proto::DowngradeRequest { action: action.into(), version };
         let call = async |channel, request| MaintenanceClient::new(channel).downgrade(request).await;
-        self.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        self.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Grants a lease and returns its ID.
@@ -212,15 +212,15 @@ impl Client {
         // ID 0 tells etcd to choose the lease ID.
         let message = proto::LeaseGrantRequest { ttl: ttl_seconds, id: 0 };
         let call = async |channel, request| LeaseClient::new(channel).lease_grant(request).await;
-        Ok(self.ask(CHANGE_DEADLINE, message, call).await?.id)
+        Ok(self.send_unary(CHANGE_DEADLINE, message, call).await?.id)
     }
 
     /// Stores a value; returns the revision at which it was written.
     pub async fn put(&self, key: impl Into<Vec<u8>>, value: impl Into<Vec<u8>>) -> Result<i64, Error> {
         let message = proto::PutRequest { key: key.into(), value: value.into(), lease: 0 };
         let call = async |channel, request| KvClient::new(channel).put(request).await;
-        let answer = self.ask(CHANGE_DEADLINE, message, call).await?;
-        Ok(answer::header(answer.header)?.revision)
+        let answer = self.send_unary(CHANGE_DEADLINE, message, call).await?;
+        Ok(answer::require_header(answer.header)?.revision)
     }
 
     /// Reads one key. A linearizable read needs a quorum. A serializable read returns the member's local value, and
@@ -229,25 +229,25 @@ impl Client {
         let message =
             proto::RangeRequest { key: key.into(), serializable: !linearizable, ..Default::default() };
         let call = async |channel, request| KvClient::new(channel).range(request).await;
-        Ok(answer::entry(self.ask(READ_DEADLINE, message, call).await?))
+        Ok(answer::entry(self.send_unary(READ_DEADLINE, message, call).await?))
     }
 
     /// Sends a unary request. If etcd rejects the auth token, logs in again and retries once.
     ///
     /// `deadline` is passed on to etcd, and limits the wait for the start of the response. The whole call,
     /// including connecting, is limited to `CONNECT_TIMEOUT + deadline`.
-    pub(super) async fn ask<M: Clone, A>(
+    pub(super) async fn send_unary<M: Clone, A>(
         &self,
         deadline: Duration,
         message: M,
         call: impl AsyncFnOnce(Channel, Request<M>) -> Result<Response<A>, tonic::Status> + Clone,
     ) -> Result<A, Error> {
         let retry = self.login.is_some().then(|| (message.clone(), call.clone()));
-        match (self.ask_once(deadline, message, call).await, retry) {
+        match (self.send_unary_once(deadline, message, call).await, retry) {
             // etcd did not execute the request, so even a write is safe to retry.
             (Err(error), Some((message, call))) if error.is_stale_token() => {
                 self.forget_token().await;
-                Box::pin(self.ask_once(deadline, message, call)).await
+                Box::pin(self.send_unary_once(deadline, message, call)).await
             }
             (answer, _) => answer,
         }
@@ -260,13 +260,13 @@ impl Client {
         }
     }
 
-    async fn ask_once<M, A>(
+    async fn send_unary_once<M, A>(
         &self,
         deadline: Duration,
         message: M,
         call: impl AsyncFnOnce(Channel, Request<M>) -> Result<Response<A>, tonic::Status>,
     ) -> Result<A, Error> {
-        let mut request = self.request(message).await?;
+        let mut request = self.authenticated_request(message).await?;
         request.set_timeout(deadline);
         let answer =
             call(self.channel.clone(), request).map_err(|status| Error::from(status).with_deadline(deadline));
@@ -274,7 +274,7 @@ impl Client {
     }
 
     /// Wraps `message` in a request, and attaches an auth token if one is needed.
-    pub(super) async fn request<M>(&self, message: M) -> Result<Request<M>, Error> {
+    pub(super) async fn authenticated_request<M>(&self, message: M) -> Result<Request<M>, Error> {
         let mut request = Request::new(message);
         if let Some(login) = &self.login
             && let Some(token) = login.token(self.channel.clone()).await?
@@ -287,7 +287,7 @@ impl Client {
 
 /// Returns true if the member has no leader and is older than 3.5. Those versions ignore `linearizable`, and return
 /// their local member list.
-fn lists_without_a_quorum(status: &Status) -> bool {
+fn is_leaderless_before_3_5(status: &Status) -> bool {
     status.leader.0 == 0 && status.version.parse().is_ok_and(Version::is_before_3_5)
 }
 
@@ -304,7 +304,7 @@ mod tests {
             let response =
                 proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
             assert_eq!(
-                lists_without_a_quorum(&answer::status(response).unwrap()),
+                is_leaderless_before_3_5(&answer::status(response).unwrap()),
                 expected,
                 "{version} {leader}"
             );

@@ -13,26 +13,26 @@ use crate::{clients::input, value::limit};
 
 pub(super) type Body = BoxBody<Bytes, io::Error>;
 
-pub(super) fn get(host: &str, path: &str) -> http::Result<Request<Body>> {
+pub(super) fn build_get_request(host: &str, path: &str) -> http::Result<Request<Body>> {
     let empty_body = Full::default().map_err(|never| match never {}).boxed();
     Request::builder().uri(path).header("host", host).body(empty_body)
 }
 
 /// Sends a GET request for `path` and returns the response body.
-pub(crate) async fn page(
+pub(crate) async fn fetch_body(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,
 ) -> Result<Vec<u8>, Error> {
-    page_if_found(stream, path).await?.ok_or_else(|| status_error(path, StatusCode::NOT_FOUND))
+    fetch_body_if_found(stream, path).await?.ok_or_else(|| status_error(path, StatusCode::NOT_FOUND))
 }
 
 /// Sends a GET request for `path`. Returns the response body, or `None` on a 404.
-pub(super) async fn page_if_found(
+pub(super) async fn fetch_body_if_found(
     stream: impl Future<Output = io::Result<Box<dyn Stream>>>,
     path: &str,
 ) -> Result<Option<Vec<u8>>, Error> {
     let page = async {
-        let response = send_request(stream.await, get("localhost", path)).await?;
+        let response = send_request(stream.await, build_get_request("localhost", path)).await?;
         match response.status() {
             StatusCode::NOT_FOUND => return Ok(None),
             status if !status.is_success() => return Err(status_error(path, status)),

@@ -53,14 +53,14 @@ pub enum Reach {
 
 impl Client {
     /// Returns the cluster ID and the current revision, using a linearizable read.
-    pub(crate) async fn revision(&self) -> Result<(Id, i64), Error> {
-        let header = answer::header(self.touch(0).await?.header)?;
+    pub(crate) async fn cluster_id_and_revision(&self) -> Result<(Id, i64), Error> {
+        let header = answer::require_header(self.minimal_read(0).await?.header)?;
         Ok((Id(header.cluster_id), header.revision))
     }
 
     /// Checks whether `revision` is readable, has been compacted, or is in the future.
-    pub(crate) async fn reach(&self, revision: i64) -> Result<Reach, Error> {
-        match self.touch(revision).await {
+    pub(crate) async fn check_revision(&self, revision: i64) -> Result<Reach, Error> {
+        match self.minimal_read(revision).await {
             Err(Error::Other { message, .. }) if message.contains("has been compacted") => {
                 Ok(Reach::Compacted)
             }
@@ -71,19 +71,22 @@ impl Client {
 
     /// Whether any key has this prefix.
     pub(crate) async fn has_keys(&self, prefix: &Key) -> Result<bool, Error> {
-        let (key, range_end) = prefix.range();
+        let (key, range_end) = prefix.prefix_range();
         let message = proto::RangeRequest { key, range_end, limit: 1, ..Default::default() };
         let call = async |channel, request| {
-            KvClient::new(channel).max_decoding_message_size(most(limit::ETCD_KEYS)).range(request).await
+            KvClient::new(channel)
+                .max_decoding_message_size(max_message_bytes(limit::ETCD_KEYS))
+                .range(request)
+                .await
         };
-        Ok(self.ask(READ_DEADLINE, message, call).await?.count > 0)
+        Ok(self.send_unary(READ_DEADLINE, message, call).await?.count > 0)
     }
 
     /// Sends the cheapest possible linearizable read. Revision 0 means the current revision.
-    async fn touch(&self, revision: i64) -> Result<proto::RangeResponse, Error> {
+    async fn minimal_read(&self, revision: i64) -> Result<proto::RangeResponse, Error> {
         let message = proto::RangeRequest { key: vec![0], revision, ..Default::default() };
         let call = async |channel, request| KvClient::new(channel).range(request).await;
-        self.ask(READ_DEADLINE, message, call).await
+        self.send_unary(READ_DEADLINE, message, call).await
     }
 
     /// Reads the keys under `prefix` at `revision`, and passes them to `each` in key order.
@@ -96,9 +99,12 @@ impl Client {
         let mut pages = Pages::of(prefix, revision);
         while let Some(message) = pages.request() {
             let call = async |channel, request| {
-                KvClient::new(channel).max_decoding_message_size(most(limit::ETCD_KEYS)).range(request).await
+                KvClient::new(channel)
+                    .max_decoding_message_size(max_message_bytes(limit::ETCD_KEYS))
+                    .range(request)
+                    .await
             };
-            let page = self.ask(PAGE_DEADLINE, message, call).await?;
+            let page = self.send_unary(PAGE_DEADLINE, message, call).await?;
             pages.advance(&page);
             for proto::KeyValue { key, mod_revision, value, lease } in page.kvs {
                 each(Record { key: key.into(), revision: mod_revision, value: value.into(), lease })?;
@@ -110,10 +116,12 @@ impl Client {
     /// Sends the writes in one request, and returns whether each took effect. Each write is a separate nested
     /// transaction, so a conflict on one key does not block the other writes.
     pub(crate) async fn write_keys(&self, writes: &[KeyWrite]) -> Result<Vec<bool>, Error> {
-        let message =
-            proto::TxnRequest { compare: Vec::new(), success: writes.iter().map(if_unchanged).collect() };
+        let message = proto::TxnRequest {
+            compare: Vec::new(),
+            success: writes.iter().map(conditional_write).collect(),
+        };
         let call = async |channel, request| KvClient::new(channel).txn(request).await;
-        let answers = self.ask(CHANGE_DEADLINE, message, call).await?.responses;
+        let answers = self.send_unary(CHANGE_DEADLINE, message, call).await?.responses;
         if answers.len() != writes.len() {
             return Err(Error::Ambiguous("the response does not match the request".to_owned()));
         }
@@ -121,19 +129,20 @@ impl Client {
     }
 
     /// Returns a lease's original TTL in seconds, or `None` if the lease no longer exists.
-    pub(crate) async fn granted(&self, lease: i64) -> Result<Option<i64>, Error> {
+    pub(crate) async fn granted_lease_ttl(&self, lease: i64) -> Result<Option<i64>, Error> {
         let call = async |channel, request| LeaseClient::new(channel).lease_time_to_live(request).await;
-        let answer = self.ask(READ_DEADLINE, proto::LeaseTimeToLiveRequest { id: lease }, call).await?;
+        let answer =
+            self.send_unary(READ_DEADLINE, proto::LeaseTimeToLiveRequest { id: lease }, call).await?;
         Ok((answer.granted_ttl > 0).then_some(answer.granted_ttl))
     }
 }
 
 /// Converts `limit` to a maximum gRPC message size in bytes.
-pub(super) fn most(limit: Limit) -> usize {
+pub(super) fn max_message_bytes(limit: Limit) -> usize {
     usize::try_from(limit.most).unwrap_or(usize::MAX)
 }
 
-fn if_unchanged(KeyWrite { key: Key(key), value, seen }: &KeyWrite) -> proto::RequestOp {
+fn conditional_write(KeyWrite { key: Key(key), value, seen }: &KeyWrite) -> proto::RequestOp {
     let write = match value {
         Some(value) => Request::Put(proto::PutRequest { key: key.clone(), value: value.to_vec(), lease: 0 }),
         None => Request::DeleteRange(proto::DeleteRangeRequest { key: key.clone() }),

@@ -6,11 +6,11 @@ use crate::value::vitals::Vitals;
 impl Client {
     /// Fetches and parses the member's Prometheus metrics.
     pub async fn vitals(&self) -> Result<Vitals, Error> {
-        Ok(Vitals::of_metrics(&self.metrics().await?))
+        Ok(Vitals::of_metrics(&self.fetch_metrics_text().await?))
     }
 
-    pub(super) async fn metrics(&self) -> Result<String, Error> {
-        let page = http::page(self.route.for_http(), "/metrics").await?;
+    pub(super) async fn fetch_metrics_text(&self) -> Result<String, Error> {
+        let page = http::fetch_body(self.route.open_http_stream(), "/metrics").await?;
         Ok(String::from_utf8_lossy(&page).into_owned())
     }
 }

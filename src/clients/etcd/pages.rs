@@ -38,7 +38,7 @@ impl<'a> Pages<'a> {
         Pages {
             prefix,
             revision,
-            next: Some(prefix.range().0),
+            next: Some(prefix.prefix_range().0),
             limit: MIN_KEYS_PER_PAGE,
             window_bits: 0,
             sparse_windows: 0,
@@ -61,7 +61,8 @@ impl<'a> Pages<'a> {
             self.next = Some([&last.key[..], &[0]].concat());
             self.sparse_windows = 0;
             if *count > MAX_PAGES_PER_WINDOW * self.limit {
-                self.window_bits = self.window_bits.max(shared_bits(&first.key, &last.key).saturating_sub(1));
+                self.window_bits =
+                    self.window_bits.max(common_prefix_bits(&first.key, &last.key).saturating_sub(1));
             }
             let bytes: usize = kvs.iter().map(|kv| kv.value.len()).sum();
             let limit = if bytes > LARGE_PAGE_BYTES { self.limit / 2 } else { self.limit * 2 };
@@ -71,7 +72,7 @@ impl<'a> Pages<'a> {
                 .next
                 .as_ref()
                 .map(|key| self.window_end(key))
-                .filter(|end| *end != self.prefix.range().1);
+                .filter(|end| *end != self.prefix.prefix_range().1);
             self.sparse_windows += 1;
             self.window_bits = self.window_bits.saturating_sub(1 << (self.sparse_windows / 2));
         }
@@ -83,17 +84,17 @@ impl<'a> Pages<'a> {
     fn window_end(&self, key: &[u8]) -> Vec<u8> {
         if self.remaining_keys <= Some(MAX_KEYS_WITHOUT_WINDOW) || self.window_bits <= 8 * self.prefix.0.len()
         {
-            return self.prefix.range().1;
+            return self.prefix.prefix_range().1;
         }
         let mut last = key.to_vec();
         let length = self.window_bits.div_ceil(8);
         last.resize(length, 0);
         last[length - 1] |= (1 << (8 * length - self.window_bits)) - 1;
-        Key(last).range().1
+        Key(last).prefix_range().1
     }
 }
 
-fn shared_bits(one: &[u8], other: &[u8]) -> usize {
+fn common_prefix_bits(one: &[u8], other: &[u8]) -> usize {
     let bytes = one.iter().zip(other).take_while(|(a, b)| a == b).count();
     8 * bytes + one.get(bytes).zip(other.get(bytes)).map_or(0, |(a, b)| (a ^ b).leading_zeros() as usize)
 }

@@ -25,8 +25,8 @@ use tokio::io::{AsyncRead, AsyncReadExt};
 
 use super::{
     Dial, Error,
-    http::{get, send_request, with_timeout},
-    snapshot::interrupted,
+    http::{build_get_request, send_request, with_timeout},
+    snapshot::ambiguous_to_broken_off,
 };
 use crate::{
     clients::{
@@ -103,7 +103,7 @@ pub async fn send_snapshot(
 ) -> Result<(), Error> {
     let cluster = cluster_id(dial).await?;
     let meter = Meter::begin("sending the snapshot", bytes);
-    let sending = upload_file(dial, cluster, SNAPSHOT_INDEX, chunks(snapshot, meter.clone()), bytes);
+    let sending = upload_file(dial, cluster, SNAPSHOT_INDEX, read_chunks(snapshot, meter.clone()), bytes);
     let silence = async {
         meter.silence(SILENCE).await;
         if meter.bytes() < bytes {
@@ -116,7 +116,7 @@ pub async fn send_snapshot(
         sent = sending => sent,
         time = silence => Err(Error::Ambiguous(format!("no data was transferred for {} s", time.as_secs()))),
     };
-    sent.map_err(|error| interrupted(meter.bytes(), error))?;
+    sent.map_err(|error| ambiguous_to_broken_off(meter.bytes(), error))?;
     meter.finish();
     send_mark(dial, Mark::Arrived)
         .await
@@ -145,7 +145,7 @@ pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
 }
 
 async fn cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
-    let request = async { send_request(dial().await, get("receiver", "/members")).await };
+    let request = async { send_request(dial().await, build_get_request("receiver", "/members")).await };
     let response = with_timeout(SMALL_REQUEST_TIMEOUT, request).await.map_err(|error| match error {
         Error::Ambiguous(reason) => Error::Unreachable(reason),
         other => other,
@@ -189,7 +189,7 @@ async fn upload_file(
     Err(Error::Ambiguous(format!("the receiver answered {status}: {body}")))
 }
 
-fn chunks(
+fn read_chunks(
     file: impl AsyncRead + Unpin + Send + Sync + 'static,
     meter: Arc<Meter>,
 ) -> impl futures::Stream<Item = io::Result<Frame<Bytes>>> + Send + Sync {

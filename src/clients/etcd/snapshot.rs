@@ -36,7 +36,7 @@ impl Client {
     }
 
     /// Like `snapshot`, but starts immediately and also returns the total size in bytes.
-    pub(crate) async fn sized_snapshot(&self) -> Result<(u64, Snapshot), Error> {
+    pub(crate) async fn snapshot_with_size(&self) -> Result<(u64, Snapshot), Error> {
         let mut download = Download::new(open(self).await?, SILENCE);
         let first = download.next_chunk().await?;
         Ok((
@@ -51,11 +51,11 @@ async fn open(member: &Client) -> Result<Responses, Error> {
     let mut client = proto::maintenance_client::MaintenanceClient::new(member.route.bulk_channel());
     // Log in again, because streaming requests are not retried if the token has expired.
     member.forget_token().await;
-    let request = member.request(proto::SnapshotRequest {}).await?;
+    let request = member.authenticated_request(proto::SnapshotRequest {}).await?;
     let deadline = CONNECT_TIMEOUT + SILENCE;
     match tokio::time::timeout(deadline, client.snapshot(request)).await {
         Ok(Ok(response)) => Ok(response.into_inner().boxed()),
-        Ok(Err(status)) => Err(interrupted(0, Error::from(status))),
+        Ok(Err(status)) => Err(ambiguous_to_broken_off(0, Error::from(status))),
         Err(_) => Err(stall_error(0, deadline)),
     }
 }
@@ -98,7 +98,7 @@ impl Download {
                 Ok(None)
             }
             Ok(Ok(chunk)) => Ok(chunk),
-            Ok(Err(status)) => Err(interrupted(self.meter.bytes(), Error::from(status))),
+            Ok(Err(status)) => Err(ambiguous_to_broken_off(self.meter.bytes(), Error::from(status))),
             Err(_) => Err(stall_error(self.meter.bytes(), self.idle_timeout)),
         }
     }
@@ -135,7 +135,7 @@ fn stall_error(received: u64, idle_timeout: Duration) -> Error {
 }
 
 /// Converts `Ambiguous` to `BrokenOff`. A snapshot transfer does not change the cluster, so it is safe to retry.
-pub(super) fn interrupted(received: u64, error: Error) -> Error {
+pub(super) fn ambiguous_to_broken_off(received: u64, error: Error) -> Error {
     match error {
         Error::Ambiguous(reason) => Error::BrokenOff { received, reason },
         other => other,

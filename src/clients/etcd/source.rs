@@ -60,7 +60,7 @@ impl Source {
     }
 
     /// Returns true if any endpoint is configured.
-    pub fn is_named(&self) -> bool {
+    pub fn has_endpoints(&self) -> bool {
         !self.endpoints.is_empty()
     }
 
@@ -77,7 +77,10 @@ impl Source {
     ) -> Result<SourceReading, String> {
         let ask = async |index: usize| {
             let endpoint = &self.endpoints[index];
-            (endpoint.url.clone(), endpoint.client.status().await.map_err(|error| endpoint.explain(&error)))
+            (
+                endpoint.url.clone(),
+                endpoint.client.status().await.map_err(|error| endpoint.describe_error(&error)),
+            )
         };
         let endpoints = join_all((0..self.endpoints.len()).map(ask)).await;
         let is_voter = |(_, status): &(String, Result<Status, String>)| {
@@ -90,7 +93,7 @@ impl Source {
             return Err(endpoints.into_iter().next().map_or_else(|| UNNAMED.to_owned(), describe_failure));
         };
         let client = &voter.client;
-        let shows = self.endpoints.iter().map(Endpoint::shows).min();
+        let shows = self.endpoints.iter().map(Endpoint::observed_tls_mode).min();
         let key = format!(
             "/registry/configmaps/{}/{}",
             journal.namespace.as_deref().unwrap_or_default(),
@@ -156,7 +159,7 @@ impl Source {
     pub async fn member(&self, cluster_id: Id) -> Result<(&Client, i64), Error> {
         let mut last_error = Error::Unusable(UNNAMED.to_owned());
         for Endpoint { client, .. } in &self.endpoints {
-            match client.revision().await {
+            match client.cluster_id_and_revision().await {
                 Ok((id, revision)) if id == cluster_id => return Ok((client, revision)),
                 other => last_error = other.err().unwrap_or(Error::ClusterIdMismatch),
             }
@@ -165,14 +168,14 @@ impl Source {
     }
 
     /// Returns the URLs of the endpoints that still respond.
-    pub async fn running(&self) -> Vec<String> {
+    pub async fn responding_urls(&self) -> Vec<String> {
         let ask = async |endpoint: &Endpoint| anonymous_status(endpoint).await.map(|_| endpoint.url.clone());
         join_all(self.endpoints.iter().map(ask)).await.into_iter().flatten().collect()
     }
 
     /// Returns the endpoints that still respond, with their member and cluster IDs where known. If auth is enabled
     /// and there is no quorum, the member ID is only available from the metrics.
-    pub async fn answerers(&self) -> Vec<Answerer> {
+    pub async fn responding_endpoints(&self) -> Vec<Answerer> {
         let ask = async |endpoint: &Endpoint| {
             let status = match anonymous_status(endpoint).await? {
                 Ok(status) => Some(status),
@@ -180,7 +183,9 @@ impl Source {
             };
             let member_id = match &status {
                 Some(status) => Some(status.member_id),
-                None => endpoint.client.metrics().await.ok().and_then(|page| vitals::member_id(&page)),
+                None => {
+                    endpoint.client.fetch_metrics_text().await.ok().and_then(|page| vitals::member_id(&page))
+                }
             };
             Some(Answerer {
                 endpoint: endpoint.url.clone(),
@@ -192,7 +197,7 @@ impl Source {
     }
 
     /// Raises or clears the fence, a CORRUPT alarm that blocks writes to the source.
-    pub async fn fence(&self, fence: Fence, is_raised: bool) -> Result<(), Error> {
+    pub async fn set_fence(&self, fence: Fence, is_raised: bool) -> Result<(), Error> {
         let (client, _) = self.member(fence.cluster_id).await?;
         // Raising an alarm that is already listed does nothing, even if it no longer blocks writes. Such an alarm
         // has to be cleared first.
@@ -208,7 +213,7 @@ impl Source {
             alarm: proto::AlarmType::Corrupt.into(),
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        client.ask(CHANGE_DEADLINE, message, call).await.map(drop)
+        client.send_unary(CHANGE_DEADLINE, message, call).await.map(drop)
     }
 
     /// Returns the source's revision, a fingerprint of its auth state, and whether the fence blocks writes. The
@@ -221,21 +226,21 @@ impl Source {
         let version = client.status().await?.version;
         let auth = if version.parse::<Version>().is_ok_and(|version| !version.is_before_3_5()) {
             let call = async |channel, request| AuthClient::new(channel).auth_status(request).await;
-            let status = client.ask(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?;
+            let status = client.send_unary(READ_DEADLINE, proto::AuthStatusRequest {}, call).await?;
             format!("{} {}", status.enabled, status.auth_revision)
         } else {
             sha256(&format!("{:?}", client.auth_before_3_5().await?).into())
         };
-        Ok(Position { revision: client.revision().await?.1, auth, is_fenced })
+        Ok(Position { revision: client.cluster_id_and_revision().await?.1, auth, is_fenced })
     }
 
     /// Hashes all data on every member concurrently. No member applies writes while it is hashing.
-    pub async fn hashes(&self) -> Result<Vec<DataHash>, Error> {
+    pub async fn hash_concurrently(&self) -> Result<Vec<DataHash>, Error> {
         join_all(self.endpoints.iter().map(|endpoint| hash(endpoint, 0))).await.into_iter().collect()
     }
 
     /// Hashes the data up to `revision` on one member at a time, so that the others keep serving.
-    pub async fn hashes_in_turn(&self, revision: i64) -> Result<Vec<DataHash>, Error> {
+    pub async fn hash_sequentially(&self, revision: i64) -> Result<Vec<DataHash>, Error> {
         let mut all = Vec::new();
         for endpoint in &self.endpoints {
             all.push(hash(endpoint, revision).await?);
@@ -246,13 +251,13 @@ impl Source {
 
 /// Hashes a member's data, after a linearizable read to make sure it has caught up. Revision 0 means all data.
 async fn hash(Endpoint { client, .. }: &Endpoint, revision: i64) -> Result<DataHash, Error> {
-    client.revision().await?;
+    client.cluster_id_and_revision().await?;
     client.hash(revision).await
 }
 
 /// Requests the status without logging in. Returns `None` if the endpoint does not respond.
 async fn anonymous_status(endpoint: &Endpoint) -> Option<Result<Status, Error>> {
-    match endpoint.anonymous().status().await {
+    match endpoint.anonymous_client().status().await {
         Err(Error::Unreachable(_) | Error::Ambiguous(_)) => None,
         response => Some(response),
     }

@@ -74,7 +74,7 @@ pub async fn hello(dial: &Dial, credentials: Option<&Credentials>) -> Result<Hel
 
 async fn handshake(dial: &Dial, identity: Option<CertifiedKey>) -> Result<Hello, Error> {
     let has_identity = identity.is_some();
-    let tls = Tls::with(PROBE_SERVER_NAME, None, identity)?;
+    let tls = Tls::with_ca(PROBE_SERVER_NAME, None, identity)?;
     let stream = dial().await.map_err(|error| Error::Unreachable(error.to_string()))?;
     // In TLS 1.3, a rejected client certificate only shows up on the first read after the handshake.
     let answer = match tokio::time::timeout(CONNECT_TIMEOUT, tls.connect(stream)).await {
@@ -159,21 +159,21 @@ impl Tls {
     /// Creates a mutual TLS connector. The member's certificate must be valid for `server_name`, and signed by a CA
     /// in `credentials`.
     pub fn new(server_name: &str, credentials: &Credentials) -> Result<Tls, Error> {
-        Tls::with(server_name, Some(&credentials.ca_pem), Some(client_identity(credentials)?))
+        Tls::with_ca(server_name, Some(&credentials.ca_pem), Some(client_identity(credentials)?))
     }
 
     /// Creates a connector that trusts `ca_pem`. If that is `None`, any server certificate is accepted.
-    pub(super) fn with(
+    pub(super) fn with_ca(
         server_name: &str,
         ca_pem: Option<&str>,
         identity: Option<CertifiedKey>,
     ) -> Result<Tls, Error> {
-        let verifier =
-            ca_pem.map_or_else(|| Ok(Arc::new(AcceptAnyServer) as _), |pem| ca_verifier(roots(pem)?))?;
-        Tls::verifying(server_name, verifier, identity)
+        let verifier = ca_pem
+            .map_or_else(|| Ok(Arc::new(AcceptAnyServer) as _), |pem| ca_verifier(parse_root_store(pem)?))?;
+        Tls::with_verifier(server_name, verifier, identity)
     }
 
-    pub(super) fn verifying(
+    pub(super) fn with_verifier(
         server_name: &str,
         verifier: Arc<dyn ServerCertVerifier>,
         identity: Option<CertifiedKey>,
@@ -185,12 +185,12 @@ impl Tls {
         });
         let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
-            .map_err(unusable)?
+            .map_err(unusable_error)?
             .dangerous()
             .with_custom_certificate_verifier(recorder.clone())
             .with_client_cert_resolver(recorder.clone());
         config.alpn_protocols = vec![b"h2".to_vec()];
-        let name = ServerName::try_from(server_name.to_owned()).map_err(unusable)?;
+        let name = ServerName::try_from(server_name.to_owned()).map_err(unusable_error)?;
         Ok(Tls { connector: TlsConnector::from(Arc::new(config)), name, recorder })
     }
 
@@ -212,28 +212,31 @@ impl Tls {
 }
 
 fn client_identity(credentials: &Credentials) -> Result<CertifiedKey, Error> {
-    pki::identity(credentials.certificate_pem.as_bytes(), credentials.key_pem.as_bytes()).map_err(unusable)
+    pki::load_client_identity(credentials.certificate_pem.as_bytes(), credentials.key_pem.as_bytes())
+        .map_err(unusable_error)
 }
 
 /// Builds a verifier that accepts certificates signed by any CA in `roots`.
 pub(super) fn ca_verifier(roots: RootCertStore) -> Result<Arc<dyn ServerCertVerifier>, Error> {
     let provider = Arc::new(ring::default_provider());
-    Ok(WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build().map_err(unusable)?)
+    Ok(WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider)
+        .build()
+        .map_err(unusable_error)?)
 }
 
-pub(super) fn roots(ca_pem: &str) -> Result<RootCertStore, Error> {
+pub(super) fn parse_root_store(ca_pem: &str) -> Result<RootCertStore, Error> {
     let mut roots = RootCertStore::empty();
     for certificate in CertificateDer::pem_slice_iter(ca_pem.as_bytes()).flatten() {
-        roots.add(certificate).map_err(unusable)?;
+        roots.add(certificate).map_err(unusable_error)?;
     }
     if roots.is_empty() {
-        Err(unusable("no `CERTIFICATE` block in the PEM text of the CA"))
+        Err(unusable_error("no `CERTIFICATE` block in the PEM text of the CA"))
     } else {
         Ok(roots)
     }
 }
 
-fn unusable(error: impl fmt::Display) -> Error {
+fn unusable_error(error: impl fmt::Display) -> Error {
     Error::Unusable(error.to_string())
 }
 

@@ -17,7 +17,7 @@ use tonic::{Code, Streaming};
 use super::{
     CONNECT_TIMEOUT, Client, Error, READ_DEADLINE, SILENCE,
     http::with_timeout,
-    keys::{Record, most},
+    keys::{Record, max_message_bytes},
     proto::{self, watch_client::WatchClient},
 };
 use crate::value::{
@@ -89,11 +89,13 @@ impl Client {
         limit: Limit,
     ) -> Result<Watch, Error> {
         let (requests, mut queue) = mpsc::channel(2);
-        let (key, range_end) = prefix.range();
+        let (key, range_end) = prefix.prefix_range();
         let create_request = Some(proto::WatchCreateRequest { key, range_end, start_revision });
         drop(requests.try_send(proto::WatchRequest { create_request, progress_request: None }));
-        let request = self.request(stream::poll_fn(move |context| queue.poll_recv(context))).await?;
-        let mut client = WatchClient::new(self.route.bulk_channel()).max_decoding_message_size(most(limit));
+        let request =
+            self.authenticated_request(stream::poll_fn(move |context| queue.poll_recv(context))).await?;
+        let mut client =
+            WatchClient::new(self.route.bulk_channel()).max_decoding_message_size(max_message_bytes(limit));
         let opened = async { client.watch(request).await.map_err(Error::from) };
         Ok(Watch {
             requests,
@@ -104,7 +106,7 @@ impl Client {
 
     /// Calls `each` for every change under `prefix` in the revisions `from..=to`. The member must already have
     /// reached revision `to`.
-    pub(crate) async fn changes(
+    pub(crate) async fn for_each_change(
         &self,
         prefix: &Key,
         (from, to): (i64, i64),
@@ -115,7 +117,7 @@ impl Client {
         }
         let mut watch = self.watch(prefix, from, limit::ETCD_HISTORY).await?;
         loop {
-            let reached = match watch.soon().await? {
+            let reached = match watch.next_or_progress().await? {
                 Watched::Reached(revision) => revision,
                 Watched::Changes(changes) => {
                     let last = changes.last().map_or(0, |change| change.record.revision);
@@ -161,7 +163,7 @@ impl Watch {
 
     /// Like `next`, but sends progress requests, so that a watch that has caught up returns `Reached`. Fails if
     /// nothing arrives within `SILENCE`.
-    pub async fn soon(&mut self) -> Result<Watched, Ended> {
+    pub async fn next_or_progress(&mut self) -> Result<Watched, Ended> {
         let began = Instant::now();
         while began.elapsed() < SILENCE {
             if let Ok(next) = timeout(PROGRESS_REQUEST_INTERVAL, self.next()).await {

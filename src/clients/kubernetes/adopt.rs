@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::{
     Error, Reader, Writer,
     content::Content,
-    dry_run::{proposal, refused},
+    dry_run::{proposal_from_error, to_proposal},
     path,
     request::Http,
     secret,
@@ -44,13 +44,13 @@ impl Reader {
             loop {
                 match self.dry_run_adoption(object).await {
                     Err(error) if error.is_stale() && attempt < MAX_RETRIES => attempt += 1,
-                    Err(error) => return (object.key.clone(), refused(error)),
+                    Err(error) => return (object.key.clone(), proposal_from_error(error)),
                     Ok(proposal) => return (object.key.clone(), proposal),
                 }
             }
         });
         let mut results = join_all(results).await.into_iter().collect();
-        self.name_webhooks(&mut results).await;
+        self.explain_webhook_failures(&mut results).await;
         results
     }
 
@@ -69,7 +69,7 @@ impl Reader {
             .http
             .ask(Method::PATCH, &path, Content::JsonPatch(&replacement_patch(&live, &after)))
             .await?;
-        let adopted = proposal(wanted, Ok(response));
+        let adopted = to_proposal(wanted, Ok(response));
         if remaining.is_empty() {
             return Ok(adopted);
         }

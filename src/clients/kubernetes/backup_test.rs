@@ -8,7 +8,7 @@ use crate::{desired::Names, world::observed::FailedTest};
 
 const FAILED_TEST_ANNOTATION: &str = "etcdctl-stack/backup-test-failed";
 
-pub(super) fn read(lease: &Value) -> Option<FailedTest> {
+pub(super) fn parse_failed_test(lease: &Value) -> Option<FailedTest> {
     serde_json::from_str(lease["metadata"]["annotations"][FAILED_TEST_ANNOTATION].as_str()?).ok()
 }
 

@@ -21,9 +21,10 @@ type Values = BTreeMap<String, Vec<u8>>;
 
 impl Reader {
     /// Compares a binding Secret with its desired contents. For a copied Secret, also dry-runs a write.
-    pub(crate) async fn bound(&self, binding: &Binding) -> Result<Bound, Error> {
+    pub(crate) async fn inspect_binding(&self, binding: &Binding) -> Result<Bound, Error> {
         let key = &binding.object.key;
-        let (found, wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
+        let (found, wanted) =
+            futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
         let mut bound = compare(binding, &found, &wanted);
         if binding.is_copy() {
             // The plan is not approved yet, so the dry run sends empty values instead of secrets.
@@ -44,19 +45,24 @@ impl Reader {
 
 impl Writer {
     /// Performs the write that `binds` selects. The inner error explains why we refused to write.
-    pub(crate) async fn bind(&self, binding: &Binding, binds: Binds) -> Result<Result<(), String>, Error> {
+    pub(crate) async fn write_binding(
+        &self,
+        binding: &Binding,
+        binds: Binds,
+    ) -> Result<Result<(), String>, Error> {
         let key = &binding.object.key;
-        let (found, mut wanted) = futures::try_join!(find(&self.http, key), values(&self.http, binding))?;
+        let (found, mut wanted) =
+            futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
         let bound = compare(binding, &found, &wanted);
         let mut body = binding.object.body.clone();
         if bound.has_password && (binds == Binds::Renewal || !wanted.contains_key("password")) {
-            wanted.extend(secret::values(&found).remove_entry("password"));
+            wanted.extend(secret::decode_data(&found).remove_entry("password"));
         }
         let mut needed = OF_CERTIFICATE.into_iter().chain(binding.password.as_ref().map(|_| "password"));
         match binds {
             Binds::Password => {
                 let existing_password =
-                    if bound.has_password { secret::values(&found).remove("password") } else { None };
+                    if bound.has_password { secret::decode_data(&found).remove("password") } else { None };
                 return self.store_password(binding, existing_password).await;
             }
             Binds::Nothing if !bound.is_ours => return Ok(Ok(())),
@@ -67,7 +73,7 @@ impl Writer {
             _ if !needed.all(|name| wanted.contains_key(name)) => {
                 return Ok(Err(format!("the certificate or the password for `{key}` is gone")));
             }
-            Binds::Values | Binds::Renewal => body["data"] = secret::encoded(wanted),
+            Binds::Values | Binds::Renewal => body["data"] = secret::encode_data(wanted),
         }
         // Force the apply to overwrite manual edits. The resource version makes the apply fail if the Secret has
         // changed since we checked it.
@@ -86,13 +92,14 @@ impl Writer {
         binding: &Binding,
         existing_password: Option<Vec<u8>>,
     ) -> Result<Result<(), String>, Error> {
-        let Some((key, password)) = binding.password.as_ref().zip(existing_password.or_else(pki::password))
+        let Some((key, password)) =
+            binding.password.as_ref().zip(existing_password.or_else(pki::generate_password))
         else {
             return Ok(Err("no password could be generated".to_owned()));
         };
         let mut metadata = json!({ "name": key.name, "annotations": protected(BTreeMap::new()) });
-        metadata["labels"] = find(&self.http, &binding.original).await?["metadata"]["labels"].take();
-        let data = secret::encoded([("password".to_owned(), password)].into());
+        metadata["labels"] = get_or_null(&self.http, &binding.original).await?["metadata"]["labels"].take();
+        let data = secret::encode_data([("password".to_owned(), password)].into());
         let body = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": data });
         let path = format!(
             "{}?fieldManager={FIELD_MANAGER}",
@@ -106,16 +113,16 @@ impl Writer {
 }
 
 /// Reads an object. Returns `Value::Null` if it does not exist.
-async fn find(http: &Http, key: &ObjectKey) -> Result<Value, Error> {
-    Ok(http.find(&path::object(key)).await?.unwrap_or_default())
+async fn get_or_null(http: &Http, key: &ObjectKey) -> Result<Value, Error> {
+    Ok(http.get_if_exists(&path::object(key)).await?.unwrap_or_default())
 }
 
 /// Collects the binding Secret's data, taking only the required keys from the source Secrets.
-async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
-    let mut all = secret::values(&find(http, &binding.original).await?);
+async fn desired_values(http: &Http, binding: &Binding) -> Result<Values, Error> {
+    let mut all = secret::decode_data(&get_or_null(http, &binding.original).await?);
     all.retain(|name, _| OF_CERTIFICATE.contains(&name.as_str()));
     if let Some(key) = &binding.password {
-        let password = secret::values(&find(http, key).await?).remove_entry("password");
+        let password = secret::decode_data(&get_or_null(http, key).await?).remove_entry("password");
         all.extend(password.filter(|(_, value)| (1..=Password::LONGEST).contains(&value.len())));
     }
     all.extend(binding.values.iter().map(|(name, value)| (name.clone(), value.clone().into_bytes())));
@@ -123,7 +130,7 @@ async fn values(http: &Http, binding: &Binding) -> Result<Values, Error> {
 }
 
 fn compare(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
-    let live_values = secret::values(found);
+    let live_values = secret::decode_data(found);
     let metadata = &found["metadata"];
     let wanted_metadata = &binding.object.body["metadata"];
     let (field, owner_key) =

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::future::{pending, select_all, try_join_all};
 use http::Method;
 
-use super::{Error, Reader, content::Content, path, read::pods_of};
+use super::{Error, Reader, content::Content, path, read::pod_list_path};
 use crate::{desired::Names, value::object::ObjectKey};
 
 /// How long the server keeps a watch open. It is longer than any caller waits.
@@ -23,7 +23,7 @@ pub struct Since(Vec<String>);
 
 impl Reader {
     /// Captures the current resource versions as the starting point for [`Reader::changed`].
-    pub(crate) async fn since_now(&self, names: &Names) -> Result<Since, Error> {
+    pub(crate) async fn capture_watch_start(&self, names: &Names) -> Result<Since, Error> {
         let list_url = |key: ObjectKey| {
             let collection = path::collection(key.kind, key.namespace.as_deref());
             format!("{collection}?fieldSelector=metadata.name%3D{}", key.name)
@@ -33,7 +33,7 @@ impl Reader {
             let version = response.body["metadata"]["resourceVersion"].as_str().unwrap_or_default();
             Ok(format!("{list}&watch=true&resourceVersion={version}&timeoutSeconds={WATCH_TIMEOUT_SECONDS}"))
         };
-        let lists = [pods_of(names), list_url(names.stateful_set()), list_url(names.journal())];
+        let lists = [pod_list_path(names), list_url(names.stateful_set()), list_url(names.journal())];
         try_join_all(lists.map(watch)).await.map(Since)
     }
 

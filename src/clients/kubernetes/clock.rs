@@ -50,12 +50,12 @@ impl Clock {
     }
 
     /// Returns the uncorrected local clock.
-    pub(crate) fn machine(&self) -> fn() -> Timestamp {
+    pub(crate) fn local_clock(&self) -> fn() -> Timestamp {
         self.machine
     }
 
     /// Updates the correction from a response's date and round-trip time.
-    pub(super) fn follow(&self, date: Timestamp, round_trip: Duration) {
+    pub(super) fn update_correction(&self, date: Timestamp, round_trip: Duration) {
         let corrected = adjust_correction(self.correction(), (self.machine)(), date, round_trip);
         self.correction.store(i64::try_from(corrected.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
@@ -112,7 +112,7 @@ mod tests {
         let synced = Clock::new(|| DATE);
         let other = Clock::new(|| DATE);
         let later = DATE + SignedDuration::from_hours(2);
-        synced.clone().follow(later, Duration::ZERO);
+        synced.clone().update_correction(later, Duration::ZERO);
         assert_eq!([synced.now(), other.now()], [later, DATE]);
         assert!(synced.is_wrong().is_some() && other.is_wrong().is_none());
     }

@@ -35,7 +35,7 @@ use super::{
     session::{Clients, Need, Session},
     spares::Spares,
 };
-use crate::clients::new_pod::until_admitted;
+use crate::clients::new_pod::retry_until_admitted;
 use login::Login;
 
 /// The interval and the timeout of HTTP/2 keep-alive pings.
@@ -63,7 +63,7 @@ impl Connect {
 
     /// Returns the users whose new OIDC refresh token this process could not save in the kubeconfig.
     pub(crate) fn users_with_unsaved_tokens() -> impl Iterator<Item = String> {
-        oidc::unsaved().into_iter()
+        oidc::users_with_unsaved_tokens().into_iter()
     }
 
     /// Resolves the context's name without connecting. `None` if the kubeconfig or the context is missing or
@@ -90,7 +90,7 @@ pub async fn connect(options: &Connect) -> Result<(Http, String), Error> {
         let login = login.clone();
         let renewed = async move {
             let mut login = login.lock().await;
-            login.read_again().await;
+            login.reload_credentials().await;
             open_clients(&mut login, need).await
         };
         renewed.boxed()
@@ -108,7 +108,7 @@ async fn wait_for_network_access(config: &Config) {
         let connected = tcp.oneshot(config.cluster_url.clone()).await;
         connected.map_err(|error| error.source().map_or(error.to_string(), ToString::to_string))
     };
-    until_admitted(connect, |_| {}).await;
+    retry_until_admitted(connect, |_| {}).await;
 }
 
 /// Gets fresh credentials and builds clients that use them.
@@ -117,9 +117,9 @@ async fn open_clients(login: &mut Login, need: Need) -> Result<Clients, Error> {
     let (mut config, expiry) = login.credentials(need).await?;
     config.connect_timeout = Some(Duration::from_secs(10));
     let opened = run_blocking_with_timeout(PLUGIN_DEADLINE, || build_clients(config)).await;
-    let opened = opened.ok_or_else(|| plugin::silent(plugin.as_deref(), PLUGIN_DEADLINE))?;
+    let opened = opened.ok_or_else(|| plugin::timeout_error(plugin.as_deref(), PLUGIN_DEADLINE))?;
     let (requests, upgrades, spares) = opened.map_err(|error| match error {
-        kube::Error::Auth(error) => plugin::refused(plugin.as_deref(), &error),
+        kube::Error::Auth(error) => plugin::convert_auth_error(plugin.as_deref(), &error),
         other => Error::Context(format!("context `{}` cannot be used: {other}", login.context)),
     })?;
     Ok(Clients::new(requests, upgrades, spares, expiry))

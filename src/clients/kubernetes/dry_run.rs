@@ -19,7 +19,7 @@ impl Reader {
         let results =
             objects.iter().map(async |object| (object.key.clone(), self.dry_run_object(object).await));
         let mut results = join_all(results).await.into_iter().collect();
-        self.name_webhooks(&mut results).await;
+        self.explain_webhook_failures(&mut results).await;
         results
     }
 
@@ -45,7 +45,7 @@ impl Reader {
             }
             _ => match self.dry_run_apply(object, "").await {
                 Err(Error::Conflict(conflicts)) => {
-                    let forced = proposal(object, self.dry_run_apply(object, "&force=true").await);
+                    let forced = to_proposal(object, self.dry_run_apply(object, "&force=true").await);
                     return Proposal::Conflict { conflicts, forced: Box::new(forced) };
                 }
                 // Only an administrator can bind a Role that does not exist yet, even in a dry-run.
@@ -55,7 +55,7 @@ impl Reader {
                 response => response,
             },
         };
-        proposal(object, response)
+        to_proposal(object, response)
     }
 
     /// Dry-runs the creation of an object.
@@ -67,7 +67,7 @@ impl Reader {
         let path = format!("{}?dryRun=All", path::collection(key.kind, key.namespace.as_deref()));
         let is_member = key.kind == Kind::Pod && body["spec"]["restartPolicy"] != "Never";
         if is_member
-            && super::permissions::may(
+            && super::permissions::has_permission(
                 &self.http,
                 "impersonate",
                 "serviceaccounts",
@@ -118,16 +118,16 @@ impl Reader {
 }
 
 /// Converts the response to a dry run of `wanted` into a [`Proposal`].
-pub(super) fn proposal(wanted: &Object, response: Result<Answer, Error>) -> Proposal {
+pub(super) fn to_proposal(wanted: &Object, response: Result<Answer, Error>) -> Proposal {
     match response {
         Ok(Answer { body, warnings, code: _ }) => {
             Proposal::Accepted { object: secret::object(&wanted.key, body, &wanted.body), warnings }
         }
-        Err(error) => refused(error),
+        Err(error) => proposal_from_error(error),
     }
 }
 
-pub(super) fn refused(error: Error) -> Proposal {
+pub(super) fn proposal_from_error(error: Error) -> Proposal {
     let text = error.to_string();
     match error {
         Error::Invalid { message, fields } => Proposal::Rejected { message, fields },

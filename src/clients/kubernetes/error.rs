@@ -5,7 +5,7 @@ use thiserror::Error;
 
 use super::webhook;
 use crate::{
-    value::{object::ObjectKey, shell::inert},
+    value::{object::ObjectKey, shell::sanitize_untrusted},
     world::observed::{Conflict, guard::is_guard, journal::FORMAT_VERSION},
 };
 
@@ -51,7 +51,7 @@ pub enum Error {
     #[error("{0}")]
     NotFound(String),
     /// 409, because other field managers own some of the fields.
-    #[error("fields are owned by other managers: {}", .0.iter().map(|conflict| format!("{} by {}", inert(&conflict.field), inert(&conflict.manager))).collect::<Vec<_>>().join(", "))]
+    #[error("fields are owned by other managers: {}", .0.iter().map(|conflict| format!("{} by {}", sanitize_untrusted(&conflict.field), sanitize_untrusted(&conflict.manager))).collect::<Vec<_>>().join(", "))]
     Conflict(Vec<Conflict>),
     /// The object was modified, recreated or deleted after we read it. Usually a 409.
     #[error("the object has changed since it was read: {0}")]
@@ -183,12 +183,12 @@ impl Error {
 /// Classifies an error response by its HTTP status code and `Status` body.
 /// <https://kubernetes.io/docs/reference/using-api/api-concepts/#errors>
 pub fn from_status(code: u16, body: &Value) -> Error {
-    let message = message(body);
+    let message = extract_message(body);
     let causes: &[Value] = body["details"]["causes"].as_array().map_or(&[], Vec::as_slice);
     let has_cause = |reason: &str| causes.iter().any(|cause| cause["reason"] == reason);
     let fields = || causes.iter().filter_map(|cause| cause["field"].as_str().map(str::to_owned)).collect();
     match code {
-        400 | 500 if webhook::is_silent(&message) => Error::Webhook(message),
+        400 | 500 if webhook::is_webhook_failure(&message) => Error::Webhook(message),
         401 => Error::Unauthorized,
         403 if has_cause("NamespaceTerminating") => Error::NamespaceTerminating(message),
         403 if body["kind"] == "Status" && !is_missing_permission(&message) => {
@@ -196,7 +196,9 @@ pub fn from_status(code: u16, body: &Value) -> Error {
         }
         403 => Error::Forbidden(message),
         404 => Error::NotFound(message),
-        409 if has_cause("FieldManagerConflict") => Error::Conflict(causes.iter().map(conflict).collect()),
+        409 if has_cause("FieldManagerConflict") => {
+            Error::Conflict(causes.iter().map(parse_conflict).collect())
+        }
         409 if body["reason"] == "AlreadyExists" => Error::AlreadyExists(message),
         409 => Error::Stale(message),
         // The apply names the UID of an object that was recreated in the
@@ -212,12 +214,12 @@ pub fn from_status(code: u16, body: &Value) -> Error {
 }
 
 /// Extracts the error message from a `Status`, or from a plain-text body such as a proxy's.
-fn message(body: &Value) -> String {
+fn extract_message(body: &Value) -> String {
     let text = body["message"].as_str().or_else(|| body.as_str()).map(str::trim).unwrap_or_default();
     if text.is_empty() {
         "no reason given".to_owned()
     } else {
-        text.lines().map(inert).collect::<Vec<_>>().join("\n")
+        text.lines().map(sanitize_untrusted).collect::<Vec<_>>().join("\n")
     }
 }
 
@@ -243,7 +245,7 @@ fn is_missing_permission(message: &str) -> bool {
 /// The manager's name comes first, in Go's quoting: `"kubectl" with subresource "scale" using apps/v1`. If the name
 /// contains escapes we keep the whole text, and users cannot refer to that manager. See
 /// `managedfields/internal/conflict.go` in `k8s.io/apimachinery`.
-fn conflict(cause: &Value) -> Conflict {
+fn parse_conflict(cause: &Value) -> Conflict {
     let text = |key: &str| cause[key].as_str().unwrap_or_default();
     let field = text("field");
     let message = text("message");
@@ -254,7 +256,7 @@ fn conflict(cause: &Value) -> Conflict {
 }
 
 /// Returns the message of the root cause. The errors that wrap it only say that something failed.
-pub(super) fn innermost(error: &(dyn std::error::Error + 'static)) -> String {
+pub(super) fn root_cause_message(error: &(dyn std::error::Error + 'static)) -> String {
     std::iter::successors(Some(error), |error| error.source()).last().unwrap_or(error).to_string()
 }
 

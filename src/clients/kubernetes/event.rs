@@ -12,7 +12,7 @@ const MAX_MESSAGE_BYTES: usize = 1024;
 
 impl Writer {
     /// Creates an Event on behalf of the guard. `kubectl describe` only shows it if `uid` is set.
-    pub(crate) async fn event(
+    pub(crate) async fn create_event(
         &self,
         (key, uid): (&ObjectKey, Option<&str>),
         (reason, message): (&str, &str),

@@ -16,7 +16,7 @@ use crate::{
         member::Id,
         member_log::{self, Line},
         object::{CONTAINER, NOT_SHOWN, Object, ObjectKey, etcd_container, items},
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::observed::{Event, Evidence, Lookup, Pod},
 };
@@ -48,8 +48,8 @@ impl Reader {
         // The server sorts by name, which only reflects when an Event first occurred.
         events.sort_by(|event, other| last_seen(other).cmp(last_seen(event)));
         let event = |event: &Value| {
-            let reason = shown(event["reason"].as_str()?);
-            let message = cleaned(event["message"].as_str()?);
+            let reason = redact_and_shorten(event["reason"].as_str()?);
+            let message = redact_text(event["message"].as_str()?);
             Some(Event { claim: None, reason, message, at: last_seen(event).parse().ok() })
         };
         let mut warnings: Vec<Event> = Vec::new();
@@ -83,7 +83,7 @@ impl Reader {
         let key = names.pod(ordinal);
         let mut warnings = match pod {
             // Warnings from before the container last started no longer apply.
-            Some(pod) => self.events_since(&key, parse::metadata(pod, "uid"), last_start(pod)).await?,
+            Some(pod) => self.events_since(&key, parse::metadata_field(pod, "uid"), last_start(pod)).await?,
             None => match self.object(&names.stateful_set()).await.found() {
                 Some(set) => self.pod_creation_failures(set, &key.name).await?,
                 None => Vec::new(),
@@ -103,7 +103,7 @@ impl Reader {
     }
 
     /// Collects evidence about the members with the given ordinals and IDs. The result is keyed by member name.
-    pub(crate) async fn evidence(
+    pub(crate) async fn collect_evidence(
         &self,
         names: &Names,
         pods: &[Pod],
@@ -118,8 +118,8 @@ impl Reader {
                 } else {
                     PEER_LOG_QUERY
                 };
-                let log = self.log(&names.pod(ordinal), query).await;
-                (pod.name.clone(), log.map(|log| (member_log::lines(&log, shown), log)))
+                let log = self.read_log(&names.pod(ordinal), query).await;
+                (pod.name.clone(), log.map(|log| (member_log::lines(&log, redact_and_shorten), log)))
             },
         );
         let states = members.iter().map(|(ordinal, _)| self.pod_evidence(names, *ordinal));
@@ -133,12 +133,12 @@ impl Reader {
                     // log ends before the pod became unready, etcd has stopped logging.
                     let unready = pods
                         .iter()
-                        .find(|pod| pod.name == name && pod.runs())
+                        .find(|pod| pod.name == name && pod.is_running())
                         .and_then(|pod| pod.unready_since);
-                    evidence.log_ends = member_log::end(log)
+                    evidence.log_ends = member_log::last_timestamp(log)
                         .filter(|end| Some(*end) < unready && now.duration_since(*end).as_secs() > 20);
-                    evidence.is_unpublished = member_log::is_unpublished(log, now);
-                    evidence.database_behind = member_log::database_behind(log);
+                    evidence.is_unpublished = member_log::is_failing_to_publish(log, now);
+                    evidence.database_behind = member_log::stale_database_indexes(log);
                     evidence.log = Some(member_log::telling(lines));
                 }
                 Some(Err(error)) => evidence.unread.push(describe_read_failure(
@@ -177,7 +177,7 @@ impl Reader {
 /// Returns the warnings that running peers have logged about a member. Empty if the member is not running, since
 /// warnings about it are then expected.
 fn peer_warnings(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(String, Line)> {
-    let running = || pods.iter().filter(|pod| pod.runs());
+    let running = || pods.iter().filter(|pod| pod.is_running());
     let Some(pod) = running().find(|pod| pod.name == name) else { return Vec::new() };
     let aliases: Vec<String> =
         id.map(|id| id.to_string()).into_iter().chain(pod.ip.map(|ip| format!("{ip}:"))).collect();
@@ -186,13 +186,15 @@ fn peer_warnings(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(
         let Some(Ok((lines, _))) = logs.get(&peer.name) else { continue };
         // etcd repeats a warning while the problem persists, so keep only the latest lines. Older lines may concern
         // a previous pod or this pod's startup.
-        let about_member =
-            || lines.iter().filter(|line| line.is_about(name, &aliases) && Some(line.at) >= pod.created);
+        let about_member = || {
+            lines.iter().filter(|line| line.mentions_member(name, &aliases) && Some(line.at) >= pod.created)
+        };
         let last = about_member().map(|line| line.at).max().unwrap_or_default();
-        let about_member =
-            member_log::warnings(about_member().filter(|line| last.duration_since(line.at).as_secs() < 6));
+        let about_member = member_log::ranked_warnings(
+            about_member().filter(|line| last.duration_since(line.at).as_secs() < 6),
+        );
         for line in about_member.into_iter().filter(Line::is_specific) {
-            if all.iter().all(|(_, other)| other.kind() != line.kind()) {
+            if all.iter().all(|(_, other)| other.deduplication_key() != line.deduplication_key()) {
                 all.push((peer.name.clone(), line));
             }
         }
@@ -207,7 +209,7 @@ fn describe_read_failure(what: &str, error: &Error, names: &Names, command: &str
         // The API server may only be waiting for a kubelet.
         format!("no answer within {seconds} s")
     } else {
-        shown(&error.to_string())
+        redact_and_shorten(&error.to_string())
     };
     format!("{what} ({why}): `kubectl -n {} {command}`", names.namespace)
 }
@@ -245,7 +247,8 @@ fn readiness_problems(pod: &Value) -> Vec<String> {
         etcd_container(pod, parse::STATES).filter(|container| container["state"]["running"].is_object());
     let termination =
         running_etcd.and_then(|container| container.pointer("/lastState/terminated")).map(|termination| {
-            let fault = crash_log::fault(&text(&termination["message"])).map(|fault| format!(": {fault}"));
+            let fault =
+                crash_log::explain_fault(&text(&termination["message"])).map(|fault| format!(": {fault}"));
             let fault_suffix = fault.unwrap_or_default();
             let at = text(&termination["finishedAt"]);
             let reason = text(&termination["reason"]);
@@ -266,7 +269,7 @@ fn readiness_problems(pod: &Value) -> Vec<String> {
         .chain(conditions.take(2))
         .chain(selector)
         .chain(termination)
-        .map(|text| shown(&text))
+        .map(|text| redact_and_shorten(&text))
         .collect()
 }
 
@@ -286,8 +289,8 @@ fn reports_trouble(event: &Value) -> bool {
 
 /// Redacts quoted objects, passwords and PEM blocks from untrusted text and joins its lines. The result is limited
 /// to 1024 characters, since Kubernetes limits an Event to 1 KiB.
-pub(super) fn cleaned(text: &str) -> String {
-    let text = secret::without_passwords(&quoted::without_values(text, &Content::None));
+pub(super) fn redact_text(text: &str) -> String {
+    let text = secret::redact_command_line(&quoted::redact_values(text, &Content::None));
     let text =
         text.split_once("-----BEGIN").map_or(text.clone(), |(before, _)| format!("{before}{NOT_SHOWN}"));
     let word = |word: &str| match (word.split_once("://"), word.rsplit_once('@')) {
@@ -298,12 +301,15 @@ pub(super) fn cleaned(text: &str) -> String {
         }
         _ => word.to_owned(),
     };
-    inert(&text.split_whitespace().map(word).collect::<Vec<_>>().join(" ")).chars().take(1024).collect()
+    sanitize_untrusted(&text.split_whitespace().map(word).collect::<Vec<_>>().join(" "))
+        .chars()
+        .take(1024)
+        .collect()
 }
 
 /// Redacts untrusted text and shortens it to about two terminal lines.
-pub(super) fn shown(text: &str) -> String {
-    crash_log::shortened(&cleaned(text))
+pub(super) fn redact_and_shorten(text: &str) -> String {
+    crash_log::truncate_middle(&redact_text(text))
 }
 
 #[cfg(test)]
@@ -317,12 +323,12 @@ mod tests {
         let text = "dial https://ann:hunter2@proxy/a\n--password hunter2 {\"value\":\"hunter2\"} `apply FILE` -----BEGIN hunter2";
         let wanted =
             "dial https://(not shown)@proxy/a --password (not shown) {(not shown)} 'apply FILE' (not shown)";
-        assert_eq!(shown(text), wanted);
+        assert_eq!(redact_and_shorten(text), wanted);
         assert_eq!(
-            shown("a://b@`kubectl get pods`://b@c"),
+            redact_and_shorten("a://b@`kubectl get pods`://b@c"),
             "a://(not shown)@'kubectl get pods'://(not shown)@c"
         );
-        assert!(shown(&"word ".repeat(10_000)).len() < 240);
+        assert!(redact_and_shorten(&"word ".repeat(10_000)).len() < 240);
     }
 
     #[test]

@@ -7,7 +7,7 @@ use tokio::io::AsyncRead;
 
 use super::{
     Error, Writer,
-    error::innermost,
+    error::root_cause_message,
     request::{DEADLINE, Http},
 };
 use crate::{
@@ -23,7 +23,7 @@ impl Writer {
     /// If the script cannot be started or fails. The error includes the script's standard error.
     pub async fn run_in(&self, pod: &ObjectKey, container: &str, script: &str) -> Result<(), Error> {
         let failed = |reason| Error::Server(format!("cannot run a command in `{pod}`: {reason}"));
-        run(&self.http, pod, container, script, &[]).await.map(drop).map_err(|error| match error {
+        run_script(&self.http, pod, container, script, &[]).await.map(drop).map_err(|error| match error {
             Error::Server(reason) => failed(reason),
             other => other,
         })
@@ -31,7 +31,7 @@ impl Writer {
 }
 
 /// Runs a shell script and returns its standard output. Errors quote only standard error.
-pub(super) async fn run(
+pub(super) async fn run_script(
     http: &Http,
     pod: &ObjectKey,
     container: &str,
@@ -39,12 +39,12 @@ pub(super) async fn run(
     arguments: &[&str],
 ) -> Result<String, Error> {
     let namespace = pod.namespace.as_deref().unwrap_or_default();
-    let pods: Api<Pod> = Api::namespaced(http.upgrades(), namespace);
+    let pods: Api<Pod> = Api::namespaced(http.upgrade_client(), namespace);
     let params = AttachParams::default().container(container).stdout(true).stderr(true);
     let command = [&["/bin/sh", "-c", script, "sh"], arguments].concat();
     let run = async {
         let started = pods.exec(&pod.name, command, &params).await;
-        let mut process = started.map_err(|error| Error::Server(innermost(&error)))?;
+        let mut process = started.map_err(|error| Error::Server(root_cause_message(&error)))?;
         let status = process.take_status();
         let (output, errors) =
             tokio::try_join!(read_output(process.stdout()), read_output(process.stderr()))?;

@@ -38,9 +38,9 @@ impl Reader {
         };
         let (former, budgets, starts, policies, pvcs_without_fs_group) = tokio::try_join!(
             owners,
-            self.budgets(names),
+            self.foreign_disruption_budgets(names),
             self.their_options(set),
-            self.policies_applied_with(names, set),
+            self.prunable_policies(names, set),
             self.pvcs_without_fs_group(&names.namespace),
         )?;
         let starts = starts.into_iter().map(|(pod, start)| (pod, start.map(Started::for_plans))).collect();
@@ -55,22 +55,23 @@ impl Reader {
         let of_instance =
             |service: &Value| (service["metadata"]["labels"][INSTANCE] == instance).then(|| service.clone());
         let path = path::collection(Kind::Service, Some(&names.namespace));
-        let services = self.http.optional(&path, "Services", of_instance).await?;
-        Ok(services.found().map(|services| possible_parents(services)).unwrap_or_default())
+        let services = self.http.list_optional(&path, "Services", of_instance).await?;
+        Ok(services.found().map(|services| candidate_parent_charts(services)).unwrap_or_default())
     }
 
     /// Lists the members' NetworkPolicies that Argo CD or Flux could prune along with the StatefulSet.
-    async fn policies_applied_with(
+    async fn prunable_policies(
         &self,
         names: &Names,
         set: &Object,
     ) -> Result<Option<BTreeSet<String>>, Error> {
         let Some(mark) = Mark::of(set) else { return Ok(None) };
-        let Lookup::Found(policies) = self.policies(&names.namespace).await? else { return Ok(None) };
+        let Lookup::Found(policies) = self.network_policies(&names.namespace).await? else { return Ok(None) };
         let pod_labels = &set.body["spec"]["template"]["metadata"]["labels"];
         let mut needed = BTreeSet::new();
         for body in policies {
-            let key = ObjectKey::new(Kind::NetworkPolicy, &names.namespace, parse::metadata(&body, "name"));
+            let key =
+                ObjectKey::new(Kind::NetworkPolicy, &names.namespace, parse::metadata_field(&body, "name"));
             let policy = Object { key, body };
             if selects_labels(&policy.body["spec"]["podSelector"], pod_labels)
                 && Mark::of(&policy).as_ref() == Some(&mark)
@@ -82,10 +83,10 @@ impl Reader {
     }
 
     /// Lists the PodDisruptionBudgets that select the members' pods, except the stack's own.
-    async fn budgets(&self, names: &Names) -> Result<BTreeSet<String>, Error> {
+    async fn foreign_disruption_budgets(&self, names: &Names) -> Result<BTreeSet<String>, Error> {
         let labels: BTreeMap<String, String> = names.selector();
         let selects_members = |budget: &&Value| selects(&budget["spec"]["selector"]["matchLabels"], &labels);
-        let all = self.everything(Kind::PodDisruptionBudget, Some(&names.namespace)).await?;
+        let all = self.list_objects(Kind::PodDisruptionBudget, Some(&names.namespace)).await?;
         let budget_names =
             all.iter().filter(selects_members).filter_map(|budget| budget["metadata"]["name"].as_str());
         Ok(budget_names.filter(|name| *name != names.budget().name).map(str::to_owned).collect())
@@ -97,7 +98,7 @@ impl Reader {
 ///
 /// Bitnami has its own charts named `apisix` and `milvus`, with different values. Their Services have the label
 /// `part-of`, and are skipped.
-fn possible_parents(services: &[Value]) -> BTreeSet<String> {
+fn candidate_parent_charts(services: &[Value]) -> BTreeSet<String> {
     let is_for_etcd_peers = |service: &&Value| {
         service["spec"]["clusterIP"] == "None"
             && items(&service["spec"]["ports"]).any(|port| port["port"] == 2380)
@@ -123,9 +124,12 @@ mod tests {
     fn bitnami_parents_and_releases_with_two_etcd_clusters_are_not_recognised() {
         let peers = json!({ "spec": { "clusterIP": "None", "ports": [{ "port": 2380 }] } });
         let mut parent = json!({ "metadata": { "labels": { "helm.sh/chart": "milvus-4.0.0" } } });
-        assert_eq!(possible_parents(&[parent.clone(), peers.clone()]), ["milvus-4.0.0".to_owned()].into());
-        assert!(possible_parents(&[parent.clone(), peers.clone(), peers.clone()]).is_empty());
+        assert_eq!(
+            candidate_parent_charts(&[parent.clone(), peers.clone()]),
+            ["milvus-4.0.0".to_owned()].into()
+        );
+        assert!(candidate_parent_charts(&[parent.clone(), peers.clone(), peers.clone()]).is_empty());
         parent["metadata"]["labels"]["app.kubernetes.io/part-of"] = json!("milvus");
-        assert!(possible_parents(&[parent, peers]).is_empty());
+        assert!(candidate_parent_charts(&[parent, peers]).is_empty());
     }
 }

@@ -25,7 +25,7 @@ impl Reader {
         let as_manager = |resource: Value| {
             let text = |pointer: &str| resource.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
             let name = format!("{}/{}", text("/metadata/namespace")?, text("/metadata/name")?);
-            mark.is_held_by(&resource, &set.key)
+            mark.is_still_managed_by(&resource, &set.key)
                 .then(|| (GitOps::Applies(name), text("/status/storageNamespace")))
         };
         let mut state =
@@ -33,7 +33,7 @@ impl Reader {
         for version in versions {
             let group = mark.applier.group();
             let path = format!("/apis/{group}/{version}/{}{plural}", scope.as_deref().unwrap_or_default());
-            state = match self.http.pages(&path, Content::None, &as_manager).await {
+            state = match self.http.list_all_pages(&path, Content::None, &as_manager).await {
                 Ok(managers) if managers.is_empty() => GitOps::HasLetGo,
                 Ok(managers) => return managers.into_iter().next(),
                 Err(Error::NotFound(_)) => continue,

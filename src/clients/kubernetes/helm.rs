@@ -20,7 +20,7 @@ mod stored;
 
 use hooks::Hooks;
 use manifest::Manifest;
-use stored::{OWNER, revisions};
+use stored::{OWNER, list_revisions};
 
 impl Reader {
     /// Returns the release named in the StatefulSet's annotations, and its chart, such as `apisix-2.14.0`. Searches
@@ -33,11 +33,11 @@ impl Reader {
     ) -> Result<Option<(HelmRelease, String)>, Error> {
         let Some(name) = set.annotation("meta.helm.sh/release-name") else { return Ok(None) };
         let mut namespace = set.annotation("meta.helm.sh/release-namespace").unwrap_or(&names.namespace);
-        let mut history = revisions(&self.http, namespace, name, Content::None).await?;
+        let mut history = list_revisions(&self.http, namespace, name, Content::None).await?;
         if let Some(other) = storage_namespace.as_deref()
             && history.is_empty()
         {
-            history = match revisions(&self.http, other, name, Content::None).await {
+            history = match list_revisions(&self.http, other, name, Content::None).await {
                 Err(Error::Forbidden(_)) => return Ok(None),
                 listed => listed?,
             };
@@ -47,14 +47,14 @@ impl Reader {
         let manifests: Vec<Manifest<'_>> =
             releases.iter().map(|release| Manifest::of(release, names)).collect();
         let Some(last) = manifests.last() else { return Ok(None) };
-        let mut part = PartOfRelease { is_current: last.lists_etcd(), ..PartOfRelease::default() };
-        for manifest in manifests.iter().filter(|manifest| manifest.lists_etcd()) {
+        let mut part = PartOfRelease { is_current: last.contains_etcd(), ..PartOfRelease::default() };
+        for manifest in manifests.iter().filter(|manifest| manifest.contains_etcd()) {
             part.objects.extend(manifest.etcd_objects());
-            part.shared = manifest.shared();
+            part.shared = manifest.shared_objects();
             part.switch = manifest.subchart_condition();
         }
         for (release, manifest) in releases.iter().zip(&manifests) {
-            let Hooks { of_etcd, others } = Hooks::of(release, manifest.own_chart());
+            let Hooks { of_etcd, others } = Hooks::of(release, manifest.dedicated_chart());
             part.hooks.extend(of_etcd);
             part.other_hooks.extend(others);
         }
@@ -74,7 +74,7 @@ impl Writer {
     ///
     /// If a request fails.
     pub async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Error> {
-        for revision in revisions(&self.http, namespace, release, Content::Metadata).await? {
+        for revision in list_revisions(&self.http, namespace, release, Content::Metadata).await? {
             let without = json!({ "metadata": { "labels": { OWNER: null } } });
             self.http.send(Method::PATCH, &path::patch(&revision.key), Content::Merge(&without)).await?;
         }
@@ -82,14 +82,14 @@ impl Writer {
     }
 
     /// Removes `objects` and the hooks of etcd's chart from every revision that contains etcd.
-    pub(crate) async fn take_out(
+    pub(crate) async fn remove_from_release(
         &self,
         names: &Names,
         namespace: &str,
         release: &str,
         objects: &BTreeSet<String>,
     ) -> Result<(), Error> {
-        let history = revisions(&self.http, namespace, release, Content::None).await?;
+        let history = list_revisions(&self.http, namespace, release, Content::None).await?;
         // Helm would overwrite our edit of a pending revision with the version that it has in memory.
         if history.last().is_some_and(stored::Revision::is_pending) {
             return Err(Error::Server(format!(
@@ -99,12 +99,12 @@ impl Writer {
         for revision in history {
             let mut stored = revision.release()?;
             let manifest = Manifest::of(&stored, names);
-            let Some(rest) = manifest.without(objects) else { continue };
-            if let Some(chart) = manifest.own_chart().map(str::to_owned) {
+            let Some(rest) = manifest.text_without_objects(objects) else { continue };
+            if let Some(chart) = manifest.dedicated_chart().map(str::to_owned) {
                 hooks::remove(&mut stored, &chart);
             }
             stored["manifest"] = rest.into();
-            let patch = revision.patch(&stored)?;
+            let patch = revision.build_patch(&stored)?;
             self.http.send(Method::PATCH, &path::patch(&revision.key), Content::Merge(&patch)).await?;
         }
         Ok(())

@@ -40,11 +40,11 @@ impl Reader {
     ///
     /// [`Error::NewerJournal`], or a [fatal](Error::is_fatal) error.
     pub async fn journal(&self, names: &Names) -> Result<Lookup<(Journal, Version)>, Error> {
-        self.journal_in(&names.journal()).await
+        self.read_journal_at(&names.journal()).await
     }
 
     /// Lists stacks as `(namespace, name)`. `None` searches all namespaces.
-    pub(crate) async fn stacks(&self, namespace: Option<&str>) -> Result<Vec<(String, String)>, Error> {
+    pub(crate) async fn list_stacks(&self, namespace: Option<&str>) -> Result<Vec<(String, String)>, Error> {
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::ConfigMap, namespace));
         let stack_of_journal = |item: Value| {
             let text = |pointer: &str| item.pointer(pointer)?.as_str();
@@ -53,11 +53,11 @@ impl Reader {
             let is_journal = text("/metadata/name")? == Names::journal_of(namespace, stack).name;
             is_journal.then(|| (namespace.to_owned(), stack.to_owned()))
         };
-        self.http.pages(&path, Content::Metadata, stack_of_journal).await
+        self.http.list_all_pages(&path, Content::Metadata, stack_of_journal).await
     }
 
     /// Reads the journal in this ConfigMap.
-    pub(crate) async fn journal_in(&self, key: &ObjectKey) -> Result<Lookup<(Journal, Version)>, Error> {
+    pub(crate) async fn read_journal_at(&self, key: &ObjectKey) -> Result<Lookup<(Journal, Version)>, Error> {
         Ok(match self.get(key).await {
             Ok(Some(body)) => {
                 require_known_format(key, &body)?;
@@ -85,14 +85,14 @@ impl Reader {
     pub async fn root_password(&self, names: &Names) -> Result<Option<String>, String> {
         let Some((secret, key)) = names.root_password() else { return Ok(None) };
         let body = self.get(&secret).await.map_err(|error| error.to_string())?;
-        let mut values = secret::values(&body.ok_or_else(|| format!("`{secret}` does not exist"))?);
+        let mut values = secret::decode_data(&body.ok_or_else(|| format!("`{secret}` does not exist"))?);
         let password = values.remove(key).and_then(|value| String::from_utf8(value).ok());
         password.map(Some).ok_or_else(|| format!("`{secret}` has no password under the key `{key}`"))
     }
 
     /// Reads the credentials in a Secret.
     pub async fn credentials_in(&self, names: &Names, key: &ObjectKey) -> Lookup<Credentials> {
-        match self.certificate(names, key).await {
+        match self.read_certificate_secret(names, key).await {
             Ok(Some(body)) => match secret::credentials(&body) {
                 Some(found) => Lookup::Found(found),
                 None => Lookup::Failed(format!(
@@ -105,15 +105,16 @@ impl Reader {
         }
     }
 
-    async fn secret_of(&self, names: &Names, name: &str) -> Result<Option<Value>, Error> {
+    async fn read_secret(&self, names: &Names, name: &str) -> Result<Option<Value>, Error> {
         self.get(&ObjectKey::new(Kind::Secret, &names.namespace, name)).await
     }
 
     /// Builds an error suffix that lists the expected and actual keys of a `tls.existing` Secret.
     async fn describe_key_mismatch(&self, names: &Names, key: &ObjectKey) -> Option<String> {
         let provided = names.provided().get(key).copied()?;
-        let actual_keys =
-            Vec::from_iter(secret::values(&self.secret_of(names, &provided.secret).await.ok()??).into_keys());
+        let actual_keys = Vec::from_iter(
+            secret::decode_data(&self.read_secret(names, &provided.secret).await.ok()??).into_keys(),
+        );
         let table = if names.existing.client.as_ref() == Some(provided) { "keys" } else { "operator_keys" };
         Some(format!(
             " under {}, but its keys are {}. Set the correct key names in `tls.existing.{table}`",
@@ -123,16 +124,22 @@ impl Reader {
     }
 
     /// Reads a certificate's Secret. A `tls.existing` Secret is converted to the layout of our own Secrets.
-    pub(super) async fn certificate(&self, names: &Names, key: &ObjectKey) -> Result<Option<Value>, Error> {
+    pub(super) async fn read_certificate_secret(
+        &self,
+        names: &Names,
+        key: &ObjectKey,
+    ) -> Result<Option<Value>, Error> {
         let Some(provided) = names.provided().get(key).copied() else { return self.get(key).await };
-        let Some(provided_secret) = &self.secret_of(names, &provided.secret).await? else { return Ok(None) };
+        let Some(provided_secret) = &self.read_secret(names, &provided.secret).await? else {
+            return Ok(None);
+        };
         let trust = match &provided.trust {
             Some(trust) => self.get(&ObjectKey::new(trust.kind, &names.namespace, &trust.name)).await?,
             None => None,
         };
         // If the configured trust bundle is missing, report no CAs instead of using those in the Secret.
         let trust = trust.or_else(|| provided.trust.as_ref().map(|_| Value::Null));
-        Ok(Some(secret::as_ours(provided_secret, &provided.keys, trust.as_ref())))
+        Ok(Some(secret::to_standard_layout(provided_secret, &provided.keys, trust.as_ref())))
     }
 }
 

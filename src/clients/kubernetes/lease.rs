@@ -86,20 +86,20 @@ impl Reader {
     /// [`Error::AlreadyExists`] if the Lease does not belong to this stack.
     pub async fn held(&self, names: &Names) -> Result<Option<Held>, Error> {
         let Some(body) = self.get(&names.lease()).await? else { return Ok(None) };
-        is_ours(names, &body)?;
+        require_stack_label(names, &body)?;
         Ok(held(&body))
     }
 
     /// Reads the lock's holder, without checking that the Lease belongs to the stack.
     pub async fn lease(&self, names: &Names) -> Lookup<LeaseHolder> {
-        holder_in(&self.get(&names.lease()).await)
+        holder_from_response(&self.get(&names.lease()).await)
     }
 }
 
 /// Extracts the lock's holder from the result of reading the Lease.
-pub(super) fn holder_in(response: &Result<Option<Value>, Error>) -> Lookup<LeaseHolder> {
+pub(super) fn holder_from_response(response: &Result<Option<Value>, Error>) -> Lookup<LeaseHolder> {
     match response {
-        Ok(lease) => lease.as_ref().and_then(holder).map_or(Lookup::Absent, Lookup::Found),
+        Ok(lease) => lease.as_ref().and_then(parse_holder).map_or(Lookup::Absent, Lookup::Found),
         Err(error) => Lookup::Failed(error.to_string()),
     }
 }
@@ -141,8 +141,8 @@ impl Writer {
         let key = names.lease();
         let (method, path, mut body) = match self.http.get(&path::object(&key)).await {
             Ok(response) => {
-                is_ours(names, &response.body)?;
-                if let Some(held) = holder(&response.body).filter(|held| !is_dead(&held.identity)) {
+                require_stack_label(names, &response.body)?;
+                if let Some(held) = parse_holder(&response.body).filter(|held| !is_dead(&held.identity)) {
                     self.require_expired(&response.body, held, now, seconds)?;
                 }
                 (Method::PUT, path::object(&key), response.body)
@@ -207,7 +207,7 @@ impl Writer {
         let mut attempt = 0;
         loop {
             let mut body = self.http.get(&path::object(&key)).await.map_err(Error::stale_if_not_found)?.body;
-            is_ours(names, &body)?;
+            require_stack_label(names, &body)?;
             if !held(&body).is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken) {
                 return Err(Error::Stale(format!("`{key}` was released or taken by another run")));
             }
@@ -229,13 +229,13 @@ impl Writer {
     /// [`Error::Stale`] if another run has taken it.
     pub async fn renew(&self, lock: &mut Lock, now: Timestamp) -> Result<(), Error> {
         let seconds = lock.seconds;
-        lock.body = self.change(lock, |body| set_renewal(body, now, seconds)).await?;
+        lock.body = self.update_lease(lock, |body| set_renewal(body, now, seconds)).await?;
         Ok(())
     }
 
     /// Updates the Lease, retrying conflicts as long as we still hold the lock. The resource version can differ
     /// from ours if the response to the last renewal was lost, or if someone has paused the guard.
-    async fn change(&self, lock: &Lock, change: impl Fn(&mut Value)) -> Result<Value, Error> {
+    async fn update_lease(&self, lock: &Lock, change: impl Fn(&mut Value)) -> Result<Value, Error> {
         let mut body = lock.body.clone();
         let mut attempt = 0;
         loop {
@@ -264,7 +264,7 @@ impl Writer {
                 spec.remove("holderIdentity");
             }
         };
-        self.change(&lock, clear_holder).await.map(drop)
+        self.update_lease(&lock, clear_holder).await.map(drop)
     }
 
     pub(super) async fn replace(&self, key: &ObjectKey, body: &Value) -> Result<Value, Error> {
@@ -274,7 +274,7 @@ impl Writer {
 }
 
 /// Fails if the Lease lacks the stack's label. Such a Lease must never be modified.
-pub(super) fn is_ours(names: &Names, body: &Value) -> Result<(), Error> {
+pub(super) fn require_stack_label(names: &Names, body: &Value) -> Result<(), Error> {
     if body.pointer(&format!("/metadata/labels/{}", escaped_stack_label())) == Some(&json!(names.stack)) {
         return Ok(());
     }
@@ -319,7 +319,7 @@ fn format_micro_time(time: Timestamp) -> String {
 
 /// Parses the Lease's holder. An empty identity means that the lock is free, since that is how client-go releases a
 /// Lease.
-fn holder(body: &Value) -> Option<LeaseHolder> {
+fn parse_holder(body: &Value) -> Option<LeaseHolder> {
     let spec = body.get("spec")?;
     let identity = spec.get("holderIdentity")?.as_str().filter(|identity| !identity.is_empty())?;
     let renewed: Timestamp = spec.get("renewTime")?.as_str()?.parse().ok()?;
@@ -329,7 +329,7 @@ fn holder(body: &Value) -> Option<LeaseHolder> {
 }
 
 fn held(body: &Value) -> Option<Held> {
-    let LeaseHolder { identity, until } = holder(body)?;
+    let LeaseHolder { identity, until } = parse_holder(body)?;
     let since = body.pointer("/spec/acquireTime").and_then(Value::as_str).and_then(|time| time.parse().ok());
     let taken = ["/metadata/uid", "/spec/acquireTime"];
     let taken = taken.map(|field| body.pointer(field).cloned().unwrap_or_default());
@@ -387,7 +387,7 @@ mod tests {
                 }
             });
             let client = kube::Client::new(service, "default");
-            Writer { http: Http::of_a_test(client), watch: Watch::default() }
+            Writer { http: Http::for_test(client), watch: Watch::default() }
         }
     }
 
@@ -396,7 +396,7 @@ mod tests {
     }
 
     async fn lock(writer: &Writer, who: &str, now: Timestamp) -> Result<Lock, Error> {
-        writer.lock(&Names::of_a_test(), who, now, 1, |_| false).await
+        writer.lock(&Names::for_tests(), who, now, 1, |_| false).await
     }
 
     #[tokio::test]

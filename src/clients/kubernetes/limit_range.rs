@@ -19,7 +19,8 @@ impl Reader {
 impl Http {
     async fn limit_ranges(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         let path = format!("/api/v1/namespaces/{namespace}/limitranges");
-        let listed = self.optional(&path, "LimitRanges", |range| range["spec"]["limits"].as_array().cloned());
+        let listed =
+            self.list_optional(&path, "LimitRanges", |range| range["spec"]["limits"].as_array().cloned());
         Ok(self.once(&path, listed).await?.map(|ranges| ranges.concat()))
     }
 
@@ -27,11 +28,11 @@ impl Http {
     /// pod to retry with. `None` for any other object or error, and if the LimitRanges cannot be listed.
     pub(super) async fn fit_refused_pod(&self, pod: &Object, refusal: &Error) -> Option<Value> {
         let is_short_lived = pod.key.kind == Kind::Pod && pod.body["spec"]["restartPolicy"] == "Never";
-        if !is_short_lived || !limit_range::can_fit(&refusal.to_string()) {
+        if !is_short_lived || !limit_range::is_fixable_rejection(&refusal.to_string()) {
             return None;
         }
         let ranges = self.limit_ranges(pod.key.namespace.as_deref()?).await.ok()?;
         let mut body = pod.body.clone();
-        limit_range::fit(&mut body["spec"], ranges.found()?).then_some(body)
+        limit_range::fit_to_limit_ranges(&mut body["spec"], ranges.found()?).then_some(body)
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use http::Method;
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, path, read::lookup, request::Http};
+use super::{Error, Reader, content::Content, path, read::to_lookup_unless_fatal, request::Http};
 use crate::{
     value::{
         limit,
@@ -33,14 +33,18 @@ impl Reader {
             }
             Some(ObjectKey::new(Kind::Pod, namespace, pod["metadata"]["name"].as_str()?))
         };
-        Ok(self.http.pages(&path::pods_with(namespace, labels), Content::None, running).await?.pop())
+        Ok(self
+            .http
+            .list_all_pages(&path::pods_with_labels(namespace, labels), Content::None, running)
+            .await?
+            .pop())
     }
 }
 
 impl Http {
     /// Fetches all pages of a list and filter-maps the items through `keep`. Never returns a partial list, and
     /// buffers only one page of JSON at a time.
-    pub async fn pages<T>(
+    pub async fn list_all_pages<T>(
         &self,
         path: &str,
         content: Content<'_>,
@@ -64,24 +68,24 @@ impl Http {
     }
 
     /// Fetches all items of a list. Errors that are not [fatal](Error::is_fatal) are reported in the `Lookup`.
-    pub async fn items(&self, path: &str) -> Result<Lookup<Vec<Value>>, Error> {
-        lookup(self.pages(path, Content::None, Some).await.map(Some), |all| all)
+    pub async fn list_items(&self, path: &str) -> Result<Lookup<Vec<Value>>, Error> {
+        to_lookup_unless_fatal(self.list_all_pages(path, Content::None, Some).await.map(Some), |all| all)
     }
 
     /// Fetches a list that planning can do without. A timeout is not fatal here, because in a large cluster one
     /// list may time out while all other requests succeed.
-    pub async fn optional<T>(
+    pub async fn list_optional<T>(
         &self,
         path: &str,
         what: &str,
         keep: impl Fn(&Value) -> Option<T>,
     ) -> Result<Lookup<Vec<T>>, Error> {
-        match self.pages(path, Content::None, |item| keep(&item)).await {
+        match self.list_all_pages(path, Content::None, |item| keep(&item)).await {
             Err(Error::Forbidden(_)) => Ok(Lookup::Failed(format!("not allowed to list {what}"))),
             Err(timeout @ Error::Timeout { .. }) => {
                 Ok(Lookup::Failed(format!("cannot list {what}: {timeout}")))
             }
-            listed => lookup(listed.map(Some), |all| all),
+            listed => to_lookup_unless_fatal(listed.map(Some), |all| all),
         }
     }
 }

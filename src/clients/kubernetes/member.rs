@@ -7,13 +7,15 @@ use std::{
 
 use serde_json::{Value, json};
 
-use super::{Error, Reader, content::Content, dry_run, path, permissions::may, quoted, read, secret};
+use super::{
+    Error, Reader, content::Content, dry_run, path, permissions::has_permission, quoted, read, secret,
+};
 use crate::{
     desired::{Names, pod_from},
     value::{
         member::Id,
         object::{CONTAINER, Object, ObjectKey, items},
-        shell::inert,
+        shell::sanitize_untrusted,
         vitals::{self, RECENT_SECONDS, Recent, WINDOW_SECONDS},
     },
     world::observed::{Eviction, Lookup, Proposal, SecretFacts},
@@ -53,15 +55,16 @@ impl Reader {
         }]);
         let response = self.dry_run_create(&pod).await;
         let mut results =
-            [(pod.key.clone(), response.map_or_else(dry_run::refused, |_| Proposal::Exists))].into();
-        self.name_webhooks(&mut results).await;
+            [(pod.key.clone(), response.map_or_else(dry_run::proposal_from_error, |_| Proposal::Exists))]
+                .into();
+        self.explain_webhook_failures(&mut results).await;
         results.into_values().next().unwrap_or(Proposal::Exists)
     }
 
     /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.
     pub(crate) async fn peers_logged_unreachable(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
-        let log = self.log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
-        vitals::unreached(&log.unwrap_or_default())
+        let log = self.read_log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
+        vitals::parse_unreachable_peers(&log.unwrap_or_default())
     }
 
     /// Returns the `peers` that this member has not recently warned about. Empty if the log is unreadable or
@@ -71,7 +74,7 @@ impl Reader {
         pod: &ObjectKey,
         mut peers: BTreeSet<Id>,
     ) -> BTreeSet<Id> {
-        let log = self.log(pod, &format!("sinceSeconds=40&tailLines={LOG_LINES}")).await;
+        let log = self.read_log(pod, &format!("sinceSeconds=40&tailLines={LOG_LINES}")).await;
         let is_lost = |line: &str, id: &Id| {
             line.contains("\"warn\"")
                 && line.contains("\"error\":")
@@ -84,14 +87,14 @@ impl Reader {
     }
 
     /// Summarizes what a member recently logged about elections and its disk.
-    pub(crate) async fn recent(&self, pod: &ObjectKey) -> Option<Recent> {
+    pub(crate) async fn summarize_recent_log(&self, pod: &ObjectKey) -> Option<Recent> {
         let log =
-            self.log(pod, &format!("sinceSeconds={WINDOW_SECONDS}&tailLines={LOG_LINES}")).await.ok()?;
+            self.read_log(pod, &format!("sinceSeconds={WINDOW_SECONDS}&tailLines={LOG_LINES}")).await.ok()?;
         Some(Recent { is_partial: is_truncated(&log), ..Recent::of_log(&log) })
     }
 
     /// Reads the part of a member's log that `query` selects.
-    pub(crate) async fn log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
+    pub(crate) async fn read_log(&self, pod: &ObjectKey, query: &str) -> Result<String, Error> {
         let path = format!("{}/log?container={CONTAINER}&{query}&limitBytes={LOG_BYTES}", path::object(pod));
         let response = tokio::time::timeout(KUBELET_TIMEOUT, self.http.get(&path)).await;
         Ok(log_text(response.map_err(|_| Error::Timeout { seconds: KUBELET_TIMEOUT.as_secs() })??.body))
@@ -102,7 +105,7 @@ impl Reader {
         let pod = self.pod(names, ordinal).await;
         let (uid, node) =
             pod.found().and_then(|pod| Some((&pod.uid, pod.node.as_ref()?))).ok_or("the pod has no node")?;
-        if !may(&self.http, "get", "nodes/proxy", None, node).await {
+        if !has_permission(&self.http, "get", "nodes/proxy", None, node).await {
             return Err(
                 "reading volume usage needs permission to get `nodes/proxy`. This optional permission is \
                  dangerous, because it allows running commands in any pod on the node"
@@ -135,15 +138,15 @@ impl Reader {
             if !["Evicted", "Preempted"].contains(&event["reason"].as_str()?) {
                 return None;
             }
-            let message = quoted::without_values(event["message"].as_str()?.trim(), &Content::None);
-            Some(Eviction { at: read::last_seen(event).parse().ok()?, message: inert(&message) })
+            let message = quoted::redact_values(event["message"].as_str()?.trim(), &Content::None);
+            Some(Eviction { at: read::last_seen(event).parse().ok()?, message: sanitize_untrusted(&message) })
         };
         items(&response.ok()?.body["items"]).filter_map(eviction).max_by_key(|eviction| eviction.at)
     }
 
     /// Reads the current facts about a certificate's Secret.
     pub(crate) async fn secret_facts(&self, names: &Names, key: &ObjectKey) -> Lookup<SecretFacts> {
-        read::one(self.certificate(names, key).await, |body| secret::facts(&body))
+        read::to_lookup(self.read_certificate_secret(names, key).await, |body| secret::facts(&body))
     }
 }
 

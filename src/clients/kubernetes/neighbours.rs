@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::{
     Error, Reader,
     content::Content,
-    parse::{metadata, owners},
+    parse::{metadata_field, owners},
     path,
 };
 use crate::{
@@ -50,8 +50,10 @@ impl Reader {
     pub async fn neighbours(&self, names: &Names, ours: &[ObjectKey]) -> Result<Neighbours, Error> {
         let records = [names.journal(), names.lease()];
         let ours = StackObjects::of(names, ours.iter().chain(&records));
-        let (resources, mut unread) = self.resources(&names.namespace).await?;
-        let lists = resources.iter().map(|resource| self.http.pages(&resource.path, Content::Metadata, Some));
+        let (resources, mut unread) = self.discover_resources(&names.namespace).await?;
+        let lists = resources
+            .iter()
+            .map(|resource| self.http.list_all_pages(&resource.path, Content::Metadata, Some));
         let lists = run_throttled(lists.collect()).await?;
         let mut all = Vec::new();
         for (resource, result) in resources.iter().zip(lists) {
@@ -82,7 +84,8 @@ impl Reader {
         let path = format!("{}?labelSelector={STACK_LABEL}", path::collection(Kind::Pod, Some(namespace)));
         let stack_of = |pod: Value| pod["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned);
         let find = async {
-            let stacks = self.http.pages(&path, Content::Metadata, stack_of).await.unwrap_or_default();
+            let stacks =
+                self.http.list_all_pages(&path, Content::Metadata, stack_of).await.unwrap_or_default();
             let mut adopted = BTreeSet::new();
             for stack in BTreeSet::from_iter(stacks) {
                 if self.was_adopted(namespace, &stack).await == Some(true) {
@@ -98,13 +101,13 @@ impl Reader {
 
     /// Returns whether a stack was adopted, or `None` if its journal cannot be read.
     async fn was_adopted(&self, namespace: &str, stack: &str) -> Option<bool> {
-        let journal = self.journal(&Names::by_default(stack, namespace)).await.ok()?;
+        let journal = self.journal(&Names::with_default_settings(stack, namespace)).await.ok()?;
         let applied = applied_stack(&journal.found()?.0.run.as_ref()?.stack)?;
         Some(!Names::of(&applied).inherited.is_nothing())
     }
 
     /// Discovers the namespaced kinds, without duplicates. Also returns the API paths where discovery failed.
-    async fn resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
+    async fn discover_resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
         let groups = self.http.get("/apis").await?.body;
         let mut roots = vec!["/api/v1".to_owned()];
         roots.extend(items(&groups["groups"]).flat_map(versions).map(|version| format!("/apis/{version}")));
@@ -191,21 +194,21 @@ impl<'a> StackObjects<'a> {
         StackObjects { stack: &names.stack, objects: objects.map(named).collect() }
     }
 
-    fn has(&self, kind: &str, item: &Value) -> bool {
+    fn contains_object(&self, kind: &str, item: &Value) -> bool {
         let labelled = item["metadata"]["labels"][STACK_LABEL] == *self.stack;
         (labelled && DERIVED_KINDS.contains(&kind))
-            || self.objects.contains(&(kind.to_owned(), metadata(item, "name")))
+            || self.objects.contains(&(kind.to_owned(), metadata_field(item, "name")))
     }
 }
 
 /// The objects in the namespace that do not belong to the stack.
 fn neighbours_among(all: &[(&str, Value)], ours: &StackObjects<'_>) -> Neighbours {
     let mut neighbours = Neighbours::default();
-    let namespace_uids: BTreeSet<&str> = all.iter().map(|(_, item)| metadata(item, "uid")).collect();
-    let of_stack = all.iter().filter(|(kind, item)| ours.has(kind, item));
-    let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| metadata(item, "uid")).collect();
+    let namespace_uids: BTreeSet<&str> = all.iter().map(|(_, item)| metadata_field(item, "uid")).collect();
+    let of_stack = all.iter().filter(|(kind, item)| ours.contains_object(kind, item));
+    let of_stack: BTreeSet<&str> = of_stack.map(|(_, item)| metadata_field(item, "uid")).collect();
     for (kind, item) in all.iter().filter(|(kind, item)| is_foreign(kind, item, ours, &namespace_uids)) {
-        let name = metadata(item, "name").to_owned();
+        let name = metadata_field(item, "name").to_owned();
         if owners(item).any(|owner| owner["uid"].as_str().is_some_and(|uid| of_stack.contains(uid))) {
             neighbours.owned.insert(format!("{kind}/{name}"));
         }
@@ -223,7 +226,9 @@ fn is_foreign(kind: &str, item: &Value, ours: &StackObjects<'_>, namespace_uids:
     let is_in_namespace =
         |owner: &Value| owner["uid"].as_str().is_some_and(|uid| namespace_uids.contains(uid));
     let derived = owners(item).any(|owner| owner["controller"] == true && is_in_namespace(owner));
-    !(ours.has(kind, item) || namespace_defaults.contains(&(kind, metadata(item, "name"))) || derived)
+    !(ours.contains_object(kind, item)
+        || namespace_defaults.contains(&(kind, metadata_field(item, "name")))
+        || derived)
 }
 
 #[cfg(test)]
@@ -234,7 +239,7 @@ mod tests {
 
     #[test]
     fn a_copied_label_does_not_make_an_object_part_of_the_stack() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let mine = [names.server_secret(), names.stateful_set(), names.claim(0), names.journal()];
         let ours = StackObjects::of(&names, mine.iter());
         let others = |kind: &str, name: &str| {
@@ -262,7 +267,7 @@ mod tests {
 
     #[test]
     fn a_derived_object_is_left_out_unless_its_owner_is_elsewhere() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let mine = [names.stateful_set()];
         let item = |kind, name: &str, owner: Option<(&str, bool)>| {
             let owners: Vec<Value> = owner

@@ -9,7 +9,7 @@ use futures::future::join_all;
 use jiff::Timestamp;
 use serde_json::Value;
 
-use super::{Error, Reader, content::Content, evidence::shown, parse, path};
+use super::{Error, Reader, content::Content, evidence::redact_and_shorten, parse, path};
 use crate::{
     desired::{Desired, Names},
     value::object::{Kind, ObjectKey},
@@ -24,21 +24,21 @@ const MAX_POD_LOOKUPS: usize = 5;
 
 impl Reader {
     /// Lists the EndpointSlices of the client and peer Services, regardless of who created them.
-    pub(crate) async fn slices(&self, names: &Names) -> Result<Lookup<Vec<Value>>, Error> {
+    pub(crate) async fn endpoint_slices(&self, names: &Names) -> Result<Lookup<Vec<Value>>, Error> {
         let path = format!(
             "/apis/discovery.k8s.io/v1/namespaces/{}/endpointslices?labelSelector=kubernetes.io/service-name+in+({},{})",
             names.namespace,
             names.client_service().name,
             names.peer_service().name
         );
-        self.http.optional(&path, "EndpointSlices", |slice| Some(slice.clone())).await
+        self.http.list_optional(&path, "EndpointSlices", |slice| Some(slice.clone())).await
     }
 
     /// Lists the NetworkPolicies in a namespace.
-    pub(crate) async fn policies(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
+    pub(crate) async fn network_policies(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         let path = path::collection(Kind::NetworkPolicy, Some(namespace));
         self.http
-            .once(&path, self.http.optional(&path, "NetworkPolicies", |policy| Some(policy.clone())))
+            .once(&path, self.http.list_optional(&path, "NetworkPolicies", |policy| Some(policy.clone())))
             .await
     }
 
@@ -53,12 +53,13 @@ impl Reader {
 
     /// Returns the clients that running members recently rejected, newest first. `Lookup::Failed` if every log
     /// request failed.
-    pub(crate) async fn rejections(&self, desired: &Desired, pods: &[Pod]) -> Lookup<Vec<Rejection>> {
+    pub(crate) async fn rejected_clients(&self, desired: &Desired, pods: &[Pod]) -> Lookup<Vec<Rejection>> {
         let names = &desired.names;
-        let ordinals = pods.iter().filter(|pod| pod.runs()).filter_map(|pod| names.ordinal_named(&pod.name));
+        let ordinals =
+            pods.iter().filter(|pod| pod.is_running()).filter_map(|pod| names.ordinal_named(&pod.name));
         let logs = join_all(ordinals.map(async |ordinal| {
-            let log = self.log(&names.pod(ordinal), RECENT_LOG_QUERY).await?;
-            Ok::<_, Error>(Rejection::in_log(&names.member(ordinal), &log, shown))
+            let log = self.read_log(&names.pod(ordinal), RECENT_LOG_QUERY).await?;
+            Ok::<_, Error>(Rejection::in_log(&names.member(ordinal), &log, redact_and_shorten))
         }));
         let logs = logs.await;
         if let Some(Err(error)) = logs.first()
@@ -66,7 +67,7 @@ impl Reader {
         {
             return Lookup::Failed(match error {
                 Error::Forbidden(_) => "not allowed to read logs".to_owned(),
-                other => shown(&other.to_string()),
+                other => redact_and_shorten(&other.to_string()),
             });
         }
         let mut rejections: Vec<Rejection> = logs.into_iter().flatten().flatten().collect();
@@ -92,11 +93,16 @@ impl Reader {
     /// namespaces of the stack and its applications.
     async fn find_pod_by_address(&self, desired: &Desired, address: IpAddr, at: Timestamp) -> Option<String> {
         let qualified_name = |pod: Value| {
-            let existed = parse::metadata(&pod, "creationTimestamp")
+            let existed = parse::metadata_field(&pod, "creationTimestamp")
                 .parse()
                 .is_ok_and(|created: Timestamp| created <= at);
-            (existed && pod["spec"]["hostNetwork"] != true)
-                .then(|| format!("{}/{}", parse::metadata(&pod, "namespace"), parse::metadata(&pod, "name")))
+            (existed && pod["spec"]["hostNetwork"] != true).then(|| {
+                format!(
+                    "{}/{}",
+                    parse::metadata_field(&pod, "namespace"),
+                    parse::metadata_field(&pod, "name")
+                )
+            })
         };
         let known = desired.application_namespaces().into_iter().chain([desired.names.namespace.as_str()]);
         for namespace in [None].into_iter().chain(known.map(Some)) {
@@ -105,7 +111,7 @@ impl Reader {
                 "{}?resourceVersion=0&fieldSelector=status.phase%3DRunning%2Cstatus.podIP%3D{address}",
                 path::collection(Kind::Pod, namespace)
             );
-            match self.http.pages(&path, Content::None, qualified_name).await {
+            match self.http.list_all_pages(&path, Content::None, qualified_name).await {
                 Ok(mut pods) if namespace.is_none() || !pods.is_empty() => return pods.pop(),
                 Ok(_) | Err(_) => {}
             }

@@ -20,17 +20,17 @@ use crate::{
 /// The termination reason of a container that exceeded its memory limit.
 const OUT_OF_MEMORY: &str = "OOMKilled";
 
-fn text(value: &Value, pointer: &str) -> Option<String> {
+fn string_at(value: &Value, pointer: &str) -> Option<String> {
     value.pointer(pointer)?.as_str().map(str::to_owned)
 }
 
 /// Returns a string field of an object's metadata, or an empty string if the field is missing.
-pub fn metadata<'a>(object: &'a Value, field: &str) -> &'a str {
+pub fn metadata_field<'a>(object: &'a Value, field: &str) -> &'a str {
     object["metadata"][field].as_str().unwrap_or_default()
 }
 
 fn name(value: &Value) -> String {
-    metadata(value, "name").to_owned()
+    metadata_field(value, "name").to_owned()
 }
 
 fn condition<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
@@ -45,23 +45,23 @@ fn is_condition_true(value: &Value, kind: &str) -> bool {
 pub fn pod(value: &Value) -> Pod {
     Pod {
         name: name(value),
-        uid: metadata(value, "uid").to_owned(),
-        created: text(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
-        ip: text(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
-        node: text(value, "/spec/nodeName"),
-        phase: text(value, "/status/phase").unwrap_or_default(),
+        uid: metadata_field(value, "uid").to_owned(),
+        created: string_at(value, "/metadata/creationTimestamp").and_then(|time| time.parse().ok()),
+        ip: string_at(value, "/status/podIP").and_then(|ip| ip.parse().ok()),
+        node: string_at(value, "/spec/nodeName"),
+        phase: string_at(value, "/status/phase").unwrap_or_default(),
         ready: is_condition_true(value, "Ready"),
         unready_since: unready_since(value),
         exited_at: etcd_container(value, STATES)
             .and_then(last_termination)
-            .and_then(|ended| text(ended, "/finishedAt")?.parse().ok()),
+            .and_then(|ended| string_at(ended, "/finishedAt")?.parse().ok()),
         readiness_changed: condition(value, "Ready")
-            .and_then(|ready| text(ready, "/lastTransitionTime")?.parse().ok()),
+            .and_then(|ready| string_at(ready, "/lastTransitionTime")?.parse().ok()),
         missing_labels: Vec::new(),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
-        image: etcd_container(value, CONTAINERS).and_then(|container| text(container, "/image")),
-        client_port: port(value, "client").or_else(|| listening_port(value, "listen-client-urls")),
-        plain: Side::BOTH.into_iter().filter(|side| is_plain(value, *side)).collect(),
+        image: etcd_container(value, CONTAINERS).and_then(|container| string_at(container, "/image")),
+        client_port: named_port(value, "client").or_else(|| listening_port(value, "listen-client-urls")),
+        plain: Side::BOTH.into_iter().filter(|side| listens_without_tls(value, *side)).collect(),
         stop_hook: stop_hook(value),
         foreign: None,
         mounts_no_claim: !mounts_own_pvc(value),
@@ -69,11 +69,11 @@ pub fn pod(value: &Value) -> Pod {
             .and_then(|state| state["restartCount"].as_i64())
             .and_then(|count| i32::try_from(count).ok())
             .unwrap_or(0),
-        killed_for_memory: killed_for_memory(value),
+        killed_for_memory: last_oom_kill(value),
         evicted: None,
         counted: resource_totals(&value["spec"]),
         finalizers: foreign_finalizers(value),
-        revision: text(value, "/metadata/labels/controller-revision-hash"),
+        revision: string_at(value, "/metadata/labels/controller-revision-hash"),
         owner: controller_uid(value),
         trouble: trouble(value),
     }
@@ -87,8 +87,8 @@ fn unready_since(pod: &Value) -> Option<Timestamp> {
     }
     let since = match condition(pod, "Ready") {
         Some(ready) if ready["status"] == "True" => None,
-        Some(ready) => text(ready, "/lastTransitionTime"),
-        None => text(pod, "/metadata/creationTimestamp"),
+        Some(ready) => string_at(ready, "/lastTransitionTime"),
+        None => string_at(pod, "/metadata/creationTimestamp"),
     };
     since?.parse().ok()
 }
@@ -134,13 +134,13 @@ pub fn owners(value: &Value) -> impl Iterator<Item = &Value> {
 }
 
 fn describe_owner(owner: &Value) -> String {
-    let part = |field: &str| text(owner, field).unwrap_or_default();
+    let part = |field: &str| string_at(owner, field).unwrap_or_default();
     format!("{}/{}", part("/kind"), part("/name"))
 }
 
 /// Returns the UID of the object's controlling owner.
 fn controller_uid(value: &Value) -> Option<String> {
-    text(owners(value).find(|owner| owner["controller"] == true)?, "/uid")
+    string_at(owners(value).find(|owner| owner["controller"] == true)?, "/uid")
 }
 
 const CONTAINERS: &str = "/spec/containers";
@@ -149,7 +149,7 @@ const CONTAINERS: &str = "/spec/containers";
 pub const STATES: &str = "/status/containerStatuses";
 
 /// Looks up a named port of the etcd container.
-fn port(value: &Value, name: &str) -> Option<u16> {
+fn named_port(value: &Value, name: &str) -> Option<u16> {
     let ports = etcd_container(value, CONTAINERS)?.get("ports")?.as_array()?;
     let port = ports.iter().find(|port| port["name"] == name)?;
     u16::try_from(port["containerPort"].as_u64()?).ok()
@@ -194,7 +194,7 @@ fn stop_hook(value: &Value) -> Option<StopHook> {
     } else {
         (reads_its_id && !asks_for_its_id).then_some(Needs::MemberId)
     };
-    let command = super::secret::without_passwords(&command);
+    let command = super::secret::redact_command_line(&command);
     let container = etcd["name"].as_str().unwrap_or_default().to_owned();
     Some(StopHook { container, command, needs })
 }
@@ -219,7 +219,7 @@ fn listening_port(value: &Value, name: &str) -> Option<u16> {
 
 /// Whether all of etcd's listen URLs for `side` (client or peer) use plain HTTP. One `https` URL is enough for us
 /// to use TLS.
-fn is_plain(value: &Value, side: Side) -> bool {
+fn listens_without_tls(value: &Value, side: Side) -> bool {
     let name = match side {
         Side::Client => "listen-client-urls",
         Side::Peer => "listen-peer-urls",
@@ -229,10 +229,10 @@ fn is_plain(value: &Value, side: Side) -> bool {
 }
 
 /// Returns the time of the etcd container's last exit, if that was an OOM kill.
-fn killed_for_memory(pod: &Value) -> Option<Timestamp> {
+fn last_oom_kill(pod: &Value) -> Option<Timestamp> {
     let ended =
         last_termination(etcd_container(pod, STATES)?).filter(|ended| ended["reason"] == OUT_OF_MEMORY)?;
-    text(ended, "/finishedAt")?.parse().ok()
+    string_at(ended, "/finishedAt")?.parse().ok()
 }
 
 /// Returns a container's most recent `terminated` state, even if the container has since restarted.
@@ -257,8 +257,9 @@ fn trouble(value: &Value) -> Option<Trouble> {
     let status = etcd_container(value, STATES)?;
     let now = status.pointer("/state/terminated");
     let terminated = last_termination(status);
-    let last_words =
-        terminated.and_then(|terminated| text(terminated, "/message")).map(|words| words.trim().to_owned());
+    let last_words = terminated
+        .and_then(|terminated| string_at(terminated, "/message"))
+        .map(|words| words.trim().to_owned());
     let exit_code = terminated.and_then(|terminated| terminated["exitCode"].as_i64());
     // A crash-looping container runs briefly on each restart. If its last exit showed data loss, keep reporting
     // that until the container has passed its startup probe.
@@ -266,17 +267,17 @@ fn trouble(value: &Value) -> Option<Trouble> {
         let reason = "Restarting".to_owned();
         let message = "it has not passed its startup probe".to_owned();
         let trouble = Trouble { reason, message, last_words: last_words.clone(), exit_code };
-        Some(trouble).filter(|trouble| status["started"] == false && trouble.shows_loss())
+        Some(trouble).filter(|trouble| status["started"] == false && trouble.shows_data_loss())
     };
     if let Some(waiting) = status.pointer("/state/waiting") {
-        let reason = text(waiting, "/reason").unwrap_or_default();
+        let reason = string_at(waiting, "/reason").unwrap_or_default();
         // Every pod goes through these states as it starts.
         if reason == "ContainerCreating" || reason == "PodInitializing" {
             return restarting();
         }
         let oom_killed = terminated.is_some_and(|terminated| terminated["reason"] == OUT_OF_MEMORY);
         let reason = if oom_killed { OUT_OF_MEMORY.to_owned() } else { reason };
-        let message = text(waiting, "/message").unwrap_or_default();
+        let message = string_at(waiting, "/message").unwrap_or_default();
         return Some(Trouble { reason, message, last_words, exit_code });
     }
     let Some(ended) = now else { return restarting() };
@@ -286,14 +287,14 @@ fn trouble(value: &Value) -> Option<Trouble> {
         return None;
     }
     let message = format!("exit code {}", ended["exitCode"]);
-    Some(Trouble { reason: text(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
+    Some(Trouble { reason: string_at(ended, "/reason").unwrap_or_default(), message, last_words, exit_code })
 }
 
 /// Builds a `Trouble` from a pod's status or condition, neither of which has an exit code.
 fn pod_level_trouble(value: &Value) -> Trouble {
     Trouble {
-        reason: text(value, "/reason").unwrap_or_default(),
-        message: text(value, "/message").unwrap_or_default(),
+        reason: string_at(value, "/reason").unwrap_or_default(),
+        message: string_at(value, "/message").unwrap_or_default(),
         last_words: None,
         exit_code: None,
     }
@@ -304,18 +305,18 @@ pub fn claim(value: &Value) -> Claim {
     let annotation = |name: &str| value["metadata"]["annotations"][name].as_str();
     Claim {
         name: name(value),
-        uid: metadata(value, "uid").to_owned(),
-        version: metadata(value, "resourceVersion").to_owned(),
-        phase: text(value, "/status/phase").unwrap_or_default(),
+        uid: metadata_field(value, "uid").to_owned(),
+        version: metadata_field(value, "resourceVersion").to_owned(),
+        phase: string_at(value, "/status/phase").unwrap_or_default(),
         cluster_id: annotation(CLUSTER_ID).and_then(|id| id.parse().ok()),
         folder: annotation(FOLDER).map(str::to_owned),
         own_folder: annotation(OWN_FOLDER).map(str::to_owned),
         record: annotation(VOLUME_RECORD).map(str::to_owned),
         terminating: value.pointer("/metadata/deletionTimestamp").is_some(),
         owners: owners(value).map(describe_owner).collect(),
-        class: text(value, "/spec/storageClassName"),
-        requested: amount(value, "/spec/resources/requests/storage"),
-        capacity: amount(value, "/status/capacity/storage"),
+        class: string_at(value, "/spec/storageClassName"),
+        requested: quantity_at(value, "/spec/resources/requests/storage"),
+        capacity: quantity_at(value, "/status/capacity/storage"),
         growing: ["Resizing", "FileSystemResizePending"]
             .into_iter()
             .find(|kind| is_condition_true(value, kind))
@@ -323,13 +324,13 @@ pub fn claim(value: &Value) -> Claim {
         prunable: !missing_protection(value).is_empty(),
         is_exclusive: items(&value["spec"]["accessModes"]).any(|mode| mode == "ReadWriteOncePod"),
         finalizers: foreign_finalizers(value),
-        volume: text(value, "/spec/volumeName"),
-        metadata: ClaimMetadata::of(value),
+        volume: string_at(value, "/spec/volumeName"),
+        metadata: ClaimMetadata::from_pvc(value),
     }
 }
 
-fn amount(value: &Value, pointer: &str) -> Option<Quantity> {
-    text(value, pointer)?.parse().ok()
+fn quantity_at(value: &Value, pointer: &str) -> Option<Quantity> {
+    string_at(value, pointer)?.parse().ok()
 }
 
 /// Parses a StorageClass.
@@ -338,7 +339,7 @@ pub fn storage_class(value: &Value) -> StorageClass {
         name: name(value),
         is_default: value["metadata"]["annotations"]["storageclass.kubernetes.io/is-default-class"] == "true",
         expandable: value["allowVolumeExpansion"] == true,
-        binding_mode: text(value, "/volumeBindingMode").unwrap_or_else(|| "Immediate".to_owned()),
+        binding_mode: string_at(value, "/volumeBindingMode").unwrap_or_else(|| "Immediate".to_owned()),
     }
 }
 
@@ -367,15 +368,16 @@ pub fn volume(value: &Value) -> Volume {
     let modes = items(&value["spec"]["accessModes"]);
     Volume {
         name: name(value),
-        claim: claim
-            .and_then(|claim| Some(format!("{}/{}", text(claim, "/namespace")?, text(claim, "/name")?))),
-        released: matches!(text(value, "/status/phase").as_deref(), Some("Released" | "Failed")),
+        claim: claim.and_then(|claim| {
+            Some(format!("{}/{}", string_at(claim, "/namespace")?, string_at(claim, "/name")?))
+        }),
+        released: matches!(string_at(value, "/status/phase").as_deref(), Some("Released" | "Failed")),
         free: value.pointer("/status/phase") == Some(&json!("Available")) && claim.is_none(),
         on_demand: false,
         emptied: value.pointer("/spec/persistentVolumeReclaimPolicy") == Some(&json!("Delete")),
-        capacity: amount(value, "/spec/capacity/storage"),
+        capacity: quantity_at(value, "/spec/capacity/storage"),
         access_modes: modes.filter_map(Value::as_str).map(str::to_owned).collect(),
-        mode: text(value, "/spec/volumeMode").unwrap_or_else(|| "Filesystem".to_owned()),
+        mode: string_at(value, "/spec/volumeMode").unwrap_or_else(|| "Filesystem".to_owned()),
         nodes: value.pointer("/spec/nodeAffinity/required").cloned().unwrap_or_default(),
     }
 }
@@ -436,7 +438,7 @@ mod tests {
             let status = json!({ "name": "etcd", "state": state, "lastState": last, "started": started });
             pod(&json!({ "status": { "containerStatuses": [status] } }))
                 .trouble
-                .map(|trouble| trouble.shows_loss())
+                .map(|trouble| trouble.shows_data_loss())
         };
         let runs = json!({ "running": {} });
         let empty = "couldn't find local name";

@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// The discovery URL that lists the resources in this kind's API group and version.
-pub fn group(kind: Kind) -> String {
+pub fn group_discovery(kind: Kind) -> String {
     match kind.group_version() {
         ("", version) => format!("/api/{version}"),
         (group, version) => format!("/apis/{group}/{version}"),
@@ -17,7 +17,7 @@ pub fn group(kind: Kind) -> String {
 
 /// The URL of a collection.
 pub fn collection(kind: Kind, namespace: Option<&str>) -> String {
-    let root = group(kind);
+    let root = group_discovery(kind);
     match namespace {
         Some(namespace) => format!("{root}/namespaces/{namespace}/{}", kind.plural()),
         None => format!("{root}/{}", kind.plural()),
@@ -25,7 +25,7 @@ pub fn collection(kind: Kind, namespace: Option<&str>) -> String {
 }
 
 /// The URL that lists the pods with all of these labels.
-pub fn pods_with(namespace: &str, labels: &BTreeMap<String, String>) -> String {
+pub fn pods_with_labels(namespace: &str, labels: &BTreeMap<String, String>) -> String {
     let labels: Vec<String> = labels.iter().map(|(name, value)| format!("{name}%3D{value}")).collect();
     format!("{}?labelSelector={}", collection(Kind::Pod, Some(namespace)), labels.join("%2C"))
 }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{
     Error, Reader, Writer, backup_test,
-    lease::{holder_in, is_ours},
+    lease::{holder_from_response, require_stack_label},
     path,
 };
 use crate::{
@@ -32,7 +32,11 @@ impl Reader {
     ) -> (Lookup<LeaseHolder>, Option<Pause>, Option<FailedTest>) {
         let answer = self.get(&names.lease()).await;
         let lease = answer.as_ref().ok().and_then(Option::as_ref);
-        (holder_in(&answer), lease.and_then(parse_pause), lease.and_then(backup_test::read))
+        (
+            holder_from_response(&answer),
+            lease.and_then(parse_pause),
+            lease.and_then(backup_test::parse_failed_test),
+        )
     }
 }
 
@@ -51,7 +55,7 @@ impl Writer {
         let mut attempt = 0;
         loop {
             let mut body = self.http.get(&path::object(&key)).await?.body;
-            is_ours(names, &body)?;
+            require_stack_label(names, &body)?;
             let before = parse_pause(&body);
             let after = change(parse_pause(&body));
             let annotations = &mut body["metadata"]["annotations"];

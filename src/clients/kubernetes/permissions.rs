@@ -79,7 +79,11 @@ impl Reader {
     }
 
     /// Returns the permissions in `rules` that we lack. If a rule names several objects, only the first is checked.
-    pub(crate) async fn lacking(&self, names: &Names, rules: &[Rule]) -> Result<Vec<Permission>, Error> {
+    pub(crate) async fn missing_permissions(
+        &self,
+        names: &Names,
+        rules: &[Rule],
+    ) -> Result<Vec<Permission>, Error> {
         let requested = rules.iter().flat_map(|rule| {
             let wanted = |verb: &&str| permission(verb, rule.group, rule.resource, Some(&names.namespace));
             rule.verbs
@@ -206,7 +210,7 @@ async fn review_own_access(http: &Http, requested: Permission) -> Result<Permiss
 }
 
 /// Checks whether an optional request would be allowed. Just sending it could leave a denial in the audit log.
-pub(super) async fn may(
+pub(super) async fn has_permission(
     http: &Http,
     verb: &str,
     resource: &str,

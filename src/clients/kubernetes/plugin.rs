@@ -64,13 +64,13 @@ impl Plugin {
 
     /// Runs the plugin. Dropping the future kills the process.
     pub async fn run(&self) -> Result<Issued, Error> {
-        let run_error = |error: io::Error| self.failed(&format!("cannot be run: {error}"));
+        let run_error = |error: io::Error| self.failure_error(&format!("cannot be run: {error}"));
         let has_terminal = io::stdin().is_terminal();
         let mut child = self.command(has_terminal).spawn().map_err(run_error)?;
         drop(child.stdin.take());
         let (printed, stderr) =
             tokio::try_join!(read_pipe(child.stdout.take()), read_pipe(child.stderr.take()))
-                .map_err(|error| self.failed(&format!("produced unreadable output: {error}")))?;
+                .map_err(|error| self.failure_error(&format!("produced unreadable output: {error}")))?;
         let status = child.wait().await.map_err(run_error)?;
         if !status.success() {
             let stderr = String::from_utf8_lossy(&stderr);
@@ -82,12 +82,12 @@ impl Plugin {
                 ("", _) => "see the plugin's output above, if any",
                 (stderr, _) => stderr,
             };
-            return Err(self.failed(&format!("failed with {status}: {stderr}")));
+            return Err(self.failure_error(&format!("failed with {status}: {stderr}")));
         }
         // kubectl accepts YAML too. Discard the parser's error, because it would quote the output.
         let printed: ExecCredential = serde_saphyr::from_slice(&printed)
-            .map_err(|_| self.failed("did not print a valid ExecCredential"))?;
-        printed.status.ok_or_else(|| self.failed("returned no credentials"))
+            .map_err(|_| self.failure_error("did not print a valid ExecCredential"))?;
+        printed.status.ok_or_else(|| self.failure_error("returned no credentials"))
     }
 
     fn command(&self, has_terminal: bool) -> Command {
@@ -124,7 +124,7 @@ impl Plugin {
     }
 
     /// Builds an error from the plugin's name and a phrase such as "returned no credentials".
-    pub fn failed(&self, how: &str) -> Error {
+    pub fn failure_error(&self, how: &str) -> Error {
         Error::Plugin(format!("{} {how}", describe_plugin(Some(self.name()))))
     }
 }
@@ -137,7 +137,7 @@ async fn read_pipe(pipe: Option<impl AsyncRead + Unpin>) -> io::Result<Vec<u8>> 
 }
 
 /// Converts kube's error from reading a token file or running an `auth-provider`.
-pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
+pub fn convert_auth_error(plugin: Option<&str>, error: &AuthError) -> Error {
     let name = describe_plugin(plugin);
     Error::Plugin(match error {
         AuthError::AuthExecRun { cmd: _, out } => {
@@ -152,7 +152,7 @@ pub fn refused(plugin: Option<&str>, error: &AuthError) -> Error {
 }
 
 /// Builds the error for a plugin that timed out.
-pub fn silent(plugin: Option<&str>, waited: Duration) -> Error {
+pub fn timeout_error(plugin: Option<&str>, waited: Duration) -> Error {
     Error::Plugin(format!(
         "{} returned no credentials within {} s",
         describe_plugin(plugin),
@@ -232,6 +232,9 @@ mod tests {
         ];
         let expected =
             Error::Plugin("the credential plugin `login` printed credentials that cannot be read".to_owned());
-        assert_eq!(errors.map(|error| refused(Some("login"), &error)), [expected.clone(), expected]);
+        assert_eq!(
+            errors.map(|error| convert_auth_error(Some("login"), &error)),
+            [expected.clone(), expected]
+        );
     }
 }

@@ -22,7 +22,7 @@ use tokio::{
     sync::oneshot,
 };
 
-use super::{Reader, error::innermost, request::DEADLINE};
+use super::{Reader, error::root_cause_message, request::DEADLINE};
 use crate::value::object::ObjectKey;
 
 /// The channel that carries the forwarded bytes. The other channel carries the kubelet's error message.
@@ -46,7 +46,7 @@ impl Reader {
         let namespace = pod.namespace.as_deref().unwrap_or_default();
         let pods = kube::core::Request::new(format!("/api/v1/namespaces/{namespace}/pods"));
         let request = pods.portforward(&pod.name, &[port]).map_err(io::Error::other)?;
-        let opening = tokio::time::timeout(DEADLINE, self.http.upgrades().connect(request)).await;
+        let opening = tokio::time::timeout(DEADLINE, self.http.upgrade_client().connect(request)).await;
         let socket = opening
             .map_err(|_| timeout_error(pod))?
             .map_err(|error| connect_error(pod, error))?
@@ -108,7 +108,7 @@ struct Forwarded {
 impl Forwarded {
     /// Takes the kubelet's error. Call this after the stream has closed: any error has arrived by then, because it
     /// is sent over the same connection.
-    fn reason(&mut self, cx: &mut Context<'_>) -> Option<io::Error> {
+    fn take_kubelet_error(&mut self, cx: &mut Context<'_>) -> Option<io::Error> {
         let Poll::Ready(reason) = self.reason.poll_unpin(cx) else { return None };
         self.reason = pending().boxed();
         let text = describe_kubelet_error(&self.pod, self.port, reason?.trim());
@@ -126,7 +126,7 @@ impl AsyncRead for Forwarded {
         let room = buffer.remaining();
         let read = Pin::new(&mut self.stream).poll_read(cx, buffer);
         let ended = matches!(read, Poll::Ready(Ok(()))) && room > 0 && buffer.filled().len() == before;
-        if ended && let Some(reason) = self.reason(cx) {
+        if ended && let Some(reason) = self.take_kubelet_error(cx) {
             return Poll::Ready(Err(reason));
         }
         read
@@ -136,7 +136,7 @@ impl AsyncRead for Forwarded {
 impl AsyncWrite for Forwarded {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         match Pin::new(&mut self.stream).poll_write(cx, bytes) {
-            Poll::Ready(Err(error)) => Poll::Ready(Err(self.reason(cx).unwrap_or(error))),
+            Poll::Ready(Err(error)) => Poll::Ready(Err(self.take_kubelet_error(cx).unwrap_or(error))),
             written => written,
         }
     }
@@ -162,7 +162,7 @@ fn connect_error(pod: &ObjectKey, error: kube::Error) -> io::Error {
             format!("`{pod}` has not been assigned to a node yet")
         }
         kube::Error::Api(status) => format!("cannot forward a port of `{pod}`: {}", status.message),
-        other => format!("cannot get `{pod}` from the API server: {}", innermost(&other)),
+        other => format!("cannot get `{pod}` from the API server: {}", root_cause_message(&other)),
     };
     io::Error::other(text)
 }

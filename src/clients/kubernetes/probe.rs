@@ -8,10 +8,10 @@ use tokio::time::{Instant, sleep};
 
 use super::{
     Error, Reader, Writer,
-    evidence::{cleaned, shown},
+    evidence::{redact_and_shorten, redact_text},
     member::log_text,
     parse, path,
-    permissions::may,
+    permissions::has_permission,
 };
 use crate::{
     desired::probe::{DEADLINE, DELAY},
@@ -48,7 +48,7 @@ impl Reader {
     pub(crate) async fn missing_probe_permissions(&self, namespace: &str) -> Vec<String> {
         let needed = [("create", "pods"), ("get", "pods"), ("delete", "pods"), ("get", "pods/log")];
         let asked = needed.map(async |(verb, resource)| {
-            (!may(&self.http, verb, resource, Some(namespace), "").await)
+            (!has_permission(&self.http, verb, resource, Some(namespace), "").await)
                 .then(|| format!("{verb} {resource}"))
         });
         join_all(asked).await.into_iter().flatten().collect()
@@ -87,7 +87,7 @@ impl Reader {
             }
             if ended.len() == containers.len()
                 || pod["status"]["phase"] == "Failed"
-                || states().chain(delay_status(&pod)).any(is_stuck)
+                || states().chain(delay_container_status(&pod)).any(is_stuck)
                 || began.elapsed() > limit
             {
                 return Err(self.describe_pod_failure(key, &pod).await);
@@ -103,7 +103,7 @@ impl Reader {
                 ))
                 .await;
             let log = log.map_err(|error| format!("the pod's log cannot be read: {error}"))?;
-            Ok::<_, String>((name.clone(), cleaned_log(&log_text(log.body))))
+            Ok::<_, String>((name.clone(), redact_log(&log_text(log.body))))
         });
         let logs = join_all(logs).await.into_iter().collect::<Result<_, _>>()?;
         Ok(Printed { node: pod["spec"]["nodeName"].as_str().map(str::to_owned), logs })
@@ -112,7 +112,7 @@ impl Reader {
     /// Explains why a pod did not finish, using its status or, failing that, an Event.
     async fn describe_pod_failure(&self, key: &ObjectKey, pod: &Value) -> String {
         let status = &pod["status"];
-        let starting = delay_status(pod).map(|delay| &delay["state"]["waiting"]);
+        let starting = delay_container_status(pod).map(|delay| &delay["state"]["waiting"]);
         let containers = items(&status["containerStatuses"])
             .flat_map(|container| [&container["state"]["waiting"], &container["state"]["terminated"]]);
         let scheduling = items(&status["conditions"]).filter(|condition| condition["type"] == "PodScheduled");
@@ -121,10 +121,14 @@ impl Reader {
                 let reason = part["reason"].as_str().filter(|reason| {
                     !["ContainerCreating", "PodInitializing", "Completed", "Error"].contains(reason)
                 })?;
-                Some(shown(&format!("{reason}: {}", part["message"].as_str().unwrap_or("no message"))))
+                Some(redact_and_shorten(&format!(
+                    "{reason}: {}",
+                    part["message"].as_str().unwrap_or("no message")
+                )))
             });
-        let event =
-            || async { self.events(key, parse::metadata(pod, "uid")).await.first().map(ToString::to_string) };
+        let event = || async {
+            self.events(key, parse::metadata_field(pod, "uid")).await.first().map(ToString::to_string)
+        };
         match cause {
             Some(cause) => format!("the pod cannot run: {cause}"),
             None => format!(
@@ -136,20 +140,20 @@ impl Reader {
 }
 
 /// Returns the status of the delay init container. It starts first, so image pull errors appear there.
-fn delay_status(pod: &Value) -> Option<&Value> {
+fn delay_container_status(pod: &Value) -> Option<&Value> {
     items(&pod["status"]["initContainerStatuses"]).find(|status| status["name"] == DELAY)
 }
 
 /// Sanitises etcdctl's output in the same way as member logs. JSON lines keep only the cluster and member IDs, or
 /// the error.
-fn cleaned_log(log: &str) -> String {
+fn redact_log(log: &str) -> String {
     let clean_line = |line: &str| match serde_json::from_str::<Value>(line) {
         Ok(entry) if entry["header"].is_object() => {
             let id = |field: &str| entry["header"][field].as_u64();
             json!({ "header": { "cluster_id": id("cluster_id"), "member_id": id("member_id") } }).to_string()
         }
-        Ok(entry) => json!({ "error": entry["error"].as_str().map(cleaned) }).to_string(),
-        Err(_) => cleaned(line),
+        Ok(entry) => json!({ "error": entry["error"].as_str().map(redact_text) }).to_string(),
+        Err(_) => redact_text(line),
     };
     log.lines().map(clean_line).collect::<Vec<_>>().join("\n")
 }
@@ -158,8 +162,8 @@ impl Writer {
     /// Deletes a pod by name, if it exists. The caller may not know the UID, because the response to the create
     /// request may have been lost.
     pub(crate) async fn delete_if_created(&self, key: &ObjectKey) -> Result<(), Error> {
-        let Some(pod) = self.find(key).await? else { return Ok(()) };
-        self.delete(key, parse::metadata(&pod, "uid")).await
+        let Some(pod) = self.get_if_exists(key).await? else { return Ok(()) };
+        self.delete(key, parse::metadata_field(&pod, "uid")).await
     }
 }
 
@@ -175,6 +179,6 @@ Error: run `kubectl delete ns a`"#;
         let expected = r#"{"error":"dial https://(not shown)@proxy"}
 {"header":{"cluster_id":1,"member_id":2}}
 Error: run 'kubectl delete ns a'"#;
-        assert_eq!(cleaned_log(log), expected);
+        assert_eq!(redact_log(log), expected);
     }
 }

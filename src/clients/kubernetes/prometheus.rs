@@ -9,10 +9,11 @@ use crate::world::observed::{Lookup, Prometheus, Selection};
 impl Reader {
     /// Lists the Prometheus, ThanosRuler and PrometheusAgent objects in all namespaces. The whole lookup fails if
     /// any of these kinds cannot be listed.
-    pub(crate) async fn prometheuses(&self) -> Lookup<Vec<Prometheus>> {
+    pub(crate) async fn list_prometheus_instances(&self) -> Lookup<Vec<Prometheus>> {
         let list = async |kind: &'static str, resource: &str| {
             let path = format!("/apis/monitoring.coreos.com/{resource}");
-            let listed = self.http.pages(&path, Content::None, |body| Some(prometheus(kind, &body)));
+            let listed =
+                self.http.list_all_pages(&path, Content::None, |body| Some(parse_prometheus(kind, &body)));
             match self.http.once(&path, listed).await {
                 // The ThanosRuler and PrometheusAgent CRDs are optional. If the Prometheus CRD is missing, a
                 // different operator reads the rules, and its selectors are unknown.
@@ -32,15 +33,15 @@ impl Reader {
     }
 }
 
-fn prometheus(kind: &'static str, body: &Value) -> Prometheus {
+fn parse_prometheus(kind: &'static str, body: &Value) -> Prometheus {
     let selection = |of: &str| Selection {
         objects: body["spec"][format!("{of}Selector")].clone(),
         namespaces: body["spec"][format!("{of}NamespaceSelector")].clone(),
     };
     Prometheus {
         kind,
-        namespace: parse::metadata(body, "namespace").to_owned(),
-        name: parse::metadata(body, "name").to_owned(),
+        namespace: parse::metadata_field(body, "namespace").to_owned(),
+        name: parse::metadata_field(body, "name").to_owned(),
         rules: selection("rule"),
         monitors: selection("podMonitor"),
     }

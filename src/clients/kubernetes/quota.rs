@@ -14,7 +14,7 @@ impl Reader {
     /// Lists the quotas of a namespace, if we have permission.
     pub(super) async fn quotas(&self, namespace: &str) -> Result<Lookup<Vec<Quota>>, Error> {
         let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
-        self.http.once(&path, self.http.optional(&path, "quotas", |body| Some(parse_quota(body)))).await
+        self.http.once(&path, self.http.list_optional(&path, "quotas", |body| Some(parse_quota(body)))).await
     }
 }
 
@@ -35,13 +35,13 @@ fn parse_quota(body: &Value) -> Quota {
     });
     Quota {
         name: text(&body["metadata"]["name"]),
-        hard: amounts(&body["spec"]["hard"]),
-        used: amounts(&body["status"]["used"]),
+        hard: parse_quantities(&body["spec"]["hard"]),
+        used: parse_quantities(&body["status"]["used"]),
         scopes: plain.chain(selected).collect(),
     }
 }
 
-fn amounts(table: &Value) -> BTreeMap<String, Quantity> {
+fn parse_quantities(table: &Value) -> BTreeMap<String, Quantity> {
     let all = table.as_object().into_iter().flatten();
     all.filter_map(|(name, amount)| Some((name.clone(), amount.as_str()?.parse().ok()?))).collect()
 }

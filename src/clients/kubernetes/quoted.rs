@@ -23,13 +23,13 @@ const MATCH_BYTES: usize = 12;
 const MIN_SECRET_BYTES: usize = 4;
 
 /// Redacts quoted objects from a server message. If the request contained a Secret, also redacts its values.
-pub fn without_values(text: &str, sent: &Content<'_>) -> String {
-    without_secrets(&without_objects(text), &secret_values(sent))
+pub fn redact_values(text: &str, sent: &Content<'_>) -> String {
+    redact_secrets(&redact_objects(text), &secret_values(sent))
 }
 
 /// Redacts the text between braces if it contains a string. If the closing brace was truncated, redacts the rest of
 /// the message.
-fn without_objects(text: &str) -> String {
+fn redact_objects(text: &str) -> String {
     let mut shown = String::new();
     let mut rest = text;
     while let Some(start) = rest.find('{') {
@@ -81,7 +81,7 @@ fn secret_values(sent: &Content<'_>) -> Vec<Vec<u8>> {
         return Vec::new();
     }
     let encoded = body["data"].as_object().into_iter().flatten().filter_map(|(_, value)| value.as_str());
-    encoded.map(|text| text.as_bytes().to_vec()).chain(secret::values(&body).into_values()).collect()
+    encoded.map(|text| text.as_bytes().to_vec()).chain(secret::decode_data(&body).into_values()).collect()
 }
 
 /// Builds an object from the fields that a JSON Patch sets.
@@ -95,7 +95,7 @@ fn patched_fields(patch: &Value) -> Value {
         .into()
 }
 
-fn without_secrets(text: &str, secrets: &[Vec<u8>]) -> String {
+fn redact_secrets(text: &str, secrets: &[Vec<u8>]) -> String {
     let length = |secret: &Vec<u8>| secret.len().min(MATCH_BYTES);
     let known = secrets.iter().filter(|secret| secret.len() >= MIN_SECRET_BYTES);
     let parts: BTreeSet<&[u8]> = known.flat_map(|secret| secret.windows(length(secret))).collect();
@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     fn redacted(text: &str) -> String {
-        without_values(text, &Content::None)
+        redact_values(text, &Content::None)
     }
 
     #[test]
@@ -165,11 +165,11 @@ mod tests {
         let text = r#"orders: "line one of it\nline two of it\n", b25lIG9mIGl0CmxpbmUg, hunter2 — a"#;
         let expected = r#"orders: "(not shown)\n(not shown)\n", b25lIG9mIGl0CmxpbmUg, (not shown) — a"#;
         for sent in [Content::Apply(&secret), Content::JsonPatch(&patch)] {
-            assert_eq!(without_values(text, &sent), expected);
+            assert_eq!(redact_values(text, &sent), expected);
         }
         let quoted = "data: bmUgb2YgaXQKbGluZS: no";
-        assert_eq!(without_values(quoted, &Content::Json(&secret)), "data: (not shown): no");
+        assert_eq!(redact_values(quoted, &Content::Json(&secret)), "data: (not shown): no");
         let map = json!({ "kind": "ConfigMap", "data": { "state": "existing" } });
-        assert_eq!(without_values("existing", &Content::Apply(&map)), "existing");
+        assert_eq!(redact_values("existing", &Content::Apply(&map)), "existing");
     }
 }

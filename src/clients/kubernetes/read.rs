@@ -31,7 +31,7 @@ impl Reader {
     pub async fn target(&self) -> Result<Target, Error> {
         let found = self.get(&ObjectKey::cluster_wide(Kind::Namespace, "kube-system")).await;
         let uid = |body: Value| body["metadata"]["uid"].as_str().unwrap_or_default().to_owned();
-        Ok(Target { context: self.context.clone(), cluster_uid: lookup(found, uid)? })
+        Ok(Target { context: self.context.clone(), cluster_uid: to_lookup_unless_fatal(found, uid)? })
     }
 
     /// Lists a stack's pods by label, sorted by name.
@@ -40,9 +40,9 @@ impl Reader {
     ///
     /// As [`Reader::live`].
     pub async fn pods(&self, names: &Names) -> Result<Lookup<Vec<Pod>>, Error> {
-        Ok(match self.http.items(&pods_of(names)).await? {
+        Ok(match self.http.list_items(&pod_list_path(names)).await? {
             Lookup::Found(all) => {
-                Lookup::Found(join_all(all.into_iter().map(|pod| self.member_pod(names, pod))).await)
+                Lookup::Found(join_all(all.into_iter().map(|pod| self.parse_member_pod(names, pod))).await)
             }
             other => other.map(|_| Vec::new()),
         })
@@ -68,11 +68,11 @@ impl Reader {
         let all = path::collection(Kind::Pod, Some(&names.namespace));
         let paths: Vec<String> =
             missing.map(|name| format!("{all}?fieldSelector=metadata.name%3D{name}")).collect();
-        for found in join_all(paths.iter().map(|path| self.http.items(path))).await {
+        for found in join_all(paths.iter().map(|path| self.http.list_items(path))).await {
             match found? {
                 Lookup::Found(bodies) => {
                     for body in bodies.into_iter().filter(|body| is_from_our_template(names, body)) {
-                        pods.push(self.member_pod(names, body).await);
+                        pods.push(self.parse_member_pod(names, body).await);
                     }
                 }
                 unread => return Ok(unread.map(|_| Vec::new())),
@@ -100,14 +100,20 @@ impl Reader {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
         let objects = self.get_all(keys.clone());
-        let (objects, pods, claims, journal, (lease, pause, failed_backup_test)) =
-            tokio::join!(objects, pods, self.claims(names), self.journal(names), self.lease_and_pause(names));
+        let (objects, pods, claims, journal, (lease, pause, failed_backup_test)) = tokio::join!(
+            objects,
+            pods,
+            self.list_pvcs(names),
+            self.journal(names),
+            self.lease_and_pause(names)
+        );
         let journal = journal?.map(|(journal, _)| journal);
         let leftovers = self.get_all(unread_inventory(names, &journal, &keys)).await;
         let objects: Vec<_> = objects.into_iter().chain(leftovers).collect();
         let provided: Vec<ObjectKey> = names.provided().into_keys().chain(names.imported()).collect();
-        let provided =
-            join_all(provided.iter().map(async |key| (key.clone(), self.provided(names, key).await)));
+        let provided = join_all(
+            provided.iter().map(async |key| (key.clone(), self.external_secret_facts(names, key).await)),
+        );
         let provided = provided.await.into_iter().filter_map(|(key, facts)| Some((key, facts?)));
         let secrets =
             objects.iter().filter_map(|(key, found)| secret_facts(key, found)).chain(provided).collect();
@@ -116,7 +122,7 @@ impl Reader {
             |key: &ObjectKey| wanted.iter().find(|object| object.key == *key).map(|object| &object.body);
         let objects = objects.into_iter().map(|(key, found)| {
             let object = |body| secret::object(&key, body, sent(&key).unwrap_or(&Value::Null));
-            let found = lookup(found, object)?;
+            let found = to_lookup_unless_fatal(found, object)?;
             Ok((key, found))
         });
         let objects = objects.collect::<Result<BTreeMap<_, _>, Error>>()?;
@@ -139,8 +145,8 @@ impl Reader {
     }
 
     /// Describes a certificate Secret that is managed outside the stack. Returns `None` if it does not exist.
-    async fn provided(&self, names: &Names, key: &ObjectKey) -> Option<SecretFacts> {
-        match self.certificate(names, key).await {
+    async fn external_secret_facts(&self, names: &Names, key: &ObjectKey) -> Option<SecretFacts> {
+        match self.read_certificate_secret(names, key).await {
             Ok(body) => Some(secret::facts(&body?)),
             Err(error) => {
                 let certificate = Some(Err(format!("it cannot be read: {error}")));
@@ -157,7 +163,7 @@ impl Reader {
     pub async fn unknown_kinds(&self, desired: &Desired) -> Result<BTreeSet<Kind>, Error> {
         let kinds: BTreeSet<Kind> = desired.monitoring.iter().map(|object| object.key.kind).collect();
         let Some(first) = kinds.first() else { return Ok(kinds) };
-        let known = match self.get_shared(&path::group(*first)).await {
+        let known = match self.get_shared(&path::group_discovery(*first)).await {
             Ok(body) => body["resources"].as_array().cloned().unwrap_or_default(),
             Err(Error::NotFound(_)) => Vec::new(),
             Err(error) if error.is_fatal() => return Err(error),
@@ -182,12 +188,16 @@ impl Reader {
             auth.users.values().filter_map(|user| user.password_secret.as_ref()).collect();
         let keys = names.into_iter().map(|name| ObjectKey::new(Kind::Secret, namespace, name));
         let found = self.get_all(keys.collect()).await.into_iter();
-        found.map(|(key, found)| Ok((key.name, lookup(found, |body| secret::password(&body).0)?))).collect()
+        found
+            .map(|(key, found)| {
+                Ok((key.name, to_lookup_unless_fatal(found, |body| secret::password(&body).0)?))
+            })
+            .collect()
     }
 
     /// Reads one password Secret, including the password.
     pub async fn password(&self, key: &ObjectKey) -> Lookup<(Password, Option<String>)> {
-        one(self.get(key).await, |body| secret::password(&body))
+        to_lookup(self.get(key).await, |body| secret::password(&body))
     }
 
     /// Reads the permissions, StorageClasses, nodes, quotas, ControllerRevisions and Kubernetes version into
@@ -207,7 +217,7 @@ impl Reader {
         desired: &Desired,
     ) -> Result<impl FnOnce(&mut Live) + use<>, Error> {
         let (revisions, storage_classes, nodes, quotas, kubernetes, mut rights) = tokio::try_join!(
-            self.revisions(desired),
+            self.controller_revisions(desired),
             self.list(Kind::StorageClass, "StorageClasses", parse::storage_class),
             self.nodes(),
             self.quotas(&desired.names.namespace),
@@ -257,14 +267,14 @@ impl Reader {
 
     /// Reads one object, without Secret values.
     pub async fn object(&self, key: &ObjectKey) -> Lookup<Object> {
-        one(self.get(key).await, |body| secret::object(key, body, &Value::Null))
+        to_lookup(self.get(key).await, |body| secret::object(key, body, &Value::Null))
     }
 
     /// Reads the pod of the member with this ordinal.
     pub async fn pod(&self, names: &Names, ordinal: usize) -> Lookup<Pod> {
         match self.get(&names.pod(ordinal)).await {
-            Ok(Some(body)) => Lookup::Found(self.member_pod(names, body).await),
-            other => one(other, |body| parse::pod(&body)),
+            Ok(Some(body)) => Lookup::Found(self.parse_member_pod(names, body).await),
+            other => to_lookup(other, |body| parse::pod(&body)),
         }
     }
 
@@ -273,7 +283,7 @@ impl Reader {
         if names.data_in_pods {
             return self.pod(names, ordinal).await.map(|pod| Claim::of_pod(&pod));
         }
-        one(self.get(&names.claim(ordinal)).await, |body| parse::claim(&body))
+        to_lookup(self.get(&names.claim(ordinal)).await, |body| parse::claim(&body))
     }
 
     /// Reads a node. Uses a field selector, so that the `list` permission is enough.
@@ -322,11 +332,14 @@ impl Reader {
         T: Clone + Send + Sync + 'static,
     {
         let path = path::collection(kind, None);
-        self.http.once(&path, self.http.optional(&path, what, |item| Some(parse(item)))).await
+        self.http.once(&path, self.http.list_optional(&path, what, |item| Some(parse(item)))).await
     }
 
     /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if we have permission.
-    pub(crate) async fn revisions(&self, desired: &Desired) -> Result<Lookup<Vec<Revision>>, Error> {
+    pub(crate) async fn controller_revisions(
+        &self,
+        desired: &Desired,
+    ) -> Result<Lookup<Vec<Revision>>, Error> {
         let names = &desired.names;
         let path = format!(
             "/apis/apps/v1/namespaces/{}/controllerrevisions?labelSelector={STACK_LABEL}%3D{}",
@@ -336,7 +349,7 @@ impl Reader {
             secret::hide(&mut item["data"], &desired.stateful_set.body);
             parse::revision(&item)
         };
-        let list = self.http.items(&path).await?;
+        let list = self.http.list_items(&path).await?;
         Ok(list.map(|all| all.into_iter().filter_map(revision).collect()))
     }
 
@@ -345,7 +358,7 @@ impl Reader {
     ///
     /// The stack's PVCs are matched by name instead of by label, because the StatefulSet would also mount a PVC
     /// that another tool left under the same name.
-    async fn claims(&self, names: &Names) -> Result<(Lookup<Vec<Claim>>, BTreeMap<String, usize>), Error> {
+    async fn list_pvcs(&self, names: &Names) -> Result<(Lookup<Vec<Claim>>, BTreeMap<String, usize>), Error> {
         let path = path::collection(Kind::PersistentVolumeClaim, Some(&names.namespace));
         let wanted: Vec<String> =
             (0..crate::desired::ORDINALS).map(|ordinal| names.claim(ordinal).name).collect();
@@ -354,7 +367,7 @@ impl Reader {
             stack: body["metadata"]["labels"][STACK_LABEL].as_str().map(str::to_owned),
         };
         let parsed = |all: Vec<Value>| all.iter().map(owned).collect::<Arc<[LabelledPvc]>>();
-        let list = async { Ok::<_, Error>(self.http.items(&path).await?.map(parsed)) };
+        let list = async { Ok::<_, Error>(self.http.list_items(&path).await?.map(parsed)) };
         let list = self.http.once(&path, list).await?;
         let stacks = list.found().map(|all| count_other_stacks_pvcs(names, all)).unwrap_or_default();
         let is_wanted = |claim: &&Claim| wanted.contains(&claim.name);
@@ -369,10 +382,10 @@ struct LabelledPvc {
 }
 
 /// The URL that lists the pods of a stack.
-pub(super) fn pods_of(names: &Names) -> String {
+pub(super) fn pod_list_path(names: &Names) -> String {
     let own = [(STACK_LABEL.to_owned(), names.stack.clone())].into();
     let labels = if names.inherited.labels.is_empty() { &own } else { &names.inherited.labels };
-    path::pods_with(&names.namespace, labels)
+    path::pods_with_labels(&names.namespace, labels)
 }
 
 /// Whether a pod with a member's name really belongs to the stack. It does if it references the bootstrap
@@ -402,13 +415,13 @@ fn unread_inventory(names: &Names, journal: &Lookup<Journal>, already_read: &[Ob
 }
 
 /// Converts the result of a read into a [`Lookup`]. Returns an error only if every other request would fail too.
-pub(super) fn lookup<B, T>(
+pub(super) fn to_lookup_unless_fatal<B, T>(
     found: Result<Option<B>, Error>,
     parse: impl FnOnce(B) -> T,
 ) -> Result<Lookup<T>, Error> {
     match found {
         Err(error) if error.is_fatal() => Err(error),
-        found => Ok(one(found, parse)),
+        found => Ok(to_lookup(found, parse)),
     }
 }
 
@@ -423,7 +436,7 @@ pub(super) fn last_seen(event: &Value) -> &str {
     times.iter().find_map(|pointer| event.pointer(pointer)?.as_str()).unwrap_or_default()
 }
 
-pub(super) fn one<B, T>(found: Result<Option<B>, Error>, parse: impl FnOnce(B) -> T) -> Lookup<T> {
+pub(super) fn to_lookup<B, T>(found: Result<Option<B>, Error>, parse: impl FnOnce(B) -> T) -> Lookup<T> {
     match found {
         Ok(Some(body)) => Lookup::Found(parse(body)),
         Ok(None) => Lookup::Absent,

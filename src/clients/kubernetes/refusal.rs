@@ -23,10 +23,10 @@ const LABEL: &str = "etcdctl-stack/refused";
 impl Reader {
     /// Returns the recorded reasons for one stack, or for every stack in the namespace. They only add detail to a
     /// status report, so errors give an empty list.
-    pub(crate) async fn refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
+    pub(crate) async fn read_refusals(&self, namespace: &str, stack: Option<&str>) -> Vec<String> {
         let reason = |body: Value| {
             body["metadata"]["labels"].get(LABEL)?;
-            body["data"]["reason"].as_str().map(shell::inert)
+            body["data"]["reason"].as_str().map(shell::sanitize_untrusted)
         };
         match stack {
             Some(stack) => {
@@ -35,7 +35,7 @@ impl Reader {
             None => {
                 let path =
                     format!("{}?labelSelector={LABEL}", path::collection(Kind::ConfigMap, Some(namespace)));
-                self.http.pages(&path, Content::None, reason).await.unwrap_or_default()
+                self.http.list_all_pages(&path, Content::None, reason).await.unwrap_or_default()
             }
         }
     }
@@ -61,7 +61,7 @@ impl Writer {
     }
 
     /// Deletes the recorded refusal if `is_obsolete` returns true for the hash of the refused stack file.
-    pub(crate) async fn forget_refusal(
+    pub(crate) async fn delete_obsolete_refusal(
         &self,
         namespace: &str,
         stack: &str,
@@ -69,7 +69,7 @@ impl Writer {
     ) -> Result<(), Error> {
         let key = refusal_key(namespace, stack);
         let body = self
-            .find(&key)
+            .get_if_exists(&key)
             .await?
             .filter(|body| body["metadata"]["labels"][LABEL] == stack)
             .unwrap_or_default();

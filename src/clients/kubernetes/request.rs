@@ -63,7 +63,7 @@ pub struct Answer {
 impl Http {
     /// Sends everything through this client.
     #[cfg(test)]
-    pub fn of_a_test(client: kube::Client) -> Self {
+    pub fn for_test(client: kube::Client) -> Self {
         let clients = super::session::Clients::new(client.clone(), client, None, None);
         let session = Arc::new(Session::new(clients, |_| unreachable!("no test answers 401")));
         let server = "https://in-process.invalid/".to_owned();
@@ -76,7 +76,7 @@ impl Http {
     }
 
     /// Sends a GET request and returns the body, or `None` on 404.
-    pub async fn find(&self, path: &str) -> Result<Option<Value>, Error> {
+    pub async fn get_if_exists(&self, path: &str) -> Result<Option<Value>, Error> {
         match self.get(path).await {
             Err(Error::NotFound(_)) => Ok(None),
             answer => Ok(Some(answer?.body)),
@@ -127,7 +127,7 @@ impl Http {
         let began = tokio::time::Instant::now();
         let mut attempt = 1;
         loop {
-            let answer = self.exchange(method, path, content).await;
+            let answer = self.send_attempt(method, path, content).await;
             let Err(FailedAttempt { retry: Retry::Throttled(wait), .. }) = answer else { return answer };
             tokio::time::sleep(retry_delay(attempt, wait)).await;
             if began.elapsed() >= retry_window {
@@ -151,7 +151,7 @@ impl Http {
 
     /// Returns a client for requests that upgrade their connection. It limits the size of response bodies, because
     /// kube reads the body itself when an upgrade is rejected.
-    pub fn upgrades(&self) -> kube::Client {
+    pub fn upgrade_client(&self) -> kube::Client {
         let session = self.session.clone();
         let service = tower::service_fn(move |request| {
             let session = session.clone();
@@ -161,7 +161,7 @@ impl Http {
         kube::Client::new(service, "")
     }
 
-    async fn exchange(
+    async fn send_attempt(
         &self,
         method: &Method,
         path: &str,
@@ -173,12 +173,12 @@ impl Http {
             let sent_at = Instant::now();
             let response = self.session.send(request).await.map_err(|error| self.transport_error(&*error))?;
             let (parts, body) = response.into_parts();
-            if let Some(date) = date(&parts.headers) {
+            if let Some(date) = parse_date(&parts.headers) {
                 if let Some(heard) = self.heard {
                     heard(date, sent_at.elapsed());
                 }
                 if let Some(clock) = &self.clock {
-                    clock.follow(date, sent_at.elapsed());
+                    clock.update_correction(date, sent_at.elapsed());
                 }
             }
             let bytes = input::body(body, limit::KUBERNETES_REPLY).await.map_err(|cut| match cut {
@@ -191,9 +191,9 @@ impl Http {
             let mut body = serde_json::from_slice(&bytes)
                 .unwrap_or_else(|_| Value::String(String::from_utf8_lossy(&bytes).into_owned()));
             let code = parts.status.as_u16();
-            let redact = |text: &String| quoted::without_values(text, content);
+            let redact = |text: &String| quoted::redact_values(text, content);
             if parts.status.is_success() {
-                let warnings = warnings(&parts.headers).iter().map(redact).collect();
+                let warnings = parse_warnings(&parts.headers).iter().map(redact).collect();
                 return Ok(Answer { code, warnings, body });
             }
             if let Some(message) = error::words(&mut body) {
@@ -216,7 +216,7 @@ impl Http {
                 return error.clone();
             }
             if let Some(error) = innermost.downcast_ref::<AuthError>() {
-                return plugin::refused(self.plugin.as_deref(), error);
+                return plugin::convert_auth_error(self.plugin.as_deref(), error);
             }
             let Some(source) = innermost.source() else { break };
             innermost = source;
@@ -295,19 +295,19 @@ fn build_request(method: &Method, path: &str, content: &Content<'_>) -> Result<R
 }
 
 /// Returns the admission and validation warnings from a response's headers.
-fn warnings(headers: &HeaderMap) -> Vec<String> {
+fn parse_warnings(headers: &HeaderMap) -> Vec<String> {
     let values = headers.get_all(header::WARNING).iter();
-    values.filter_map(|value| warning(std::str::from_utf8(value.as_bytes()).ok()?)).collect()
+    values.filter_map(|value| parse_warning(std::str::from_utf8(value.as_bytes()).ok()?)).collect()
 }
 
 /// Extracts the text from a `Warning` header such as `299 - "text"`.
-fn warning(header: &str) -> Option<String> {
+fn parse_warning(header: &str) -> Option<String> {
     let text = header.split_once('"')?.1;
     Some(text.strip_suffix('"').unwrap_or(text).replace("\\\"", "\"").replace("\\\\", "\\"))
 }
 
 /// Parses the `Date` header, which has a resolution of one second.
-fn date(headers: &HeaderMap) -> Option<Timestamp> {
+fn parse_date(headers: &HeaderMap) -> Option<Timestamp> {
     let text = headers.get(header::DATE)?.to_str().ok()?;
     Some(rfc2822::parse(text).ok()?.timestamp())
 }
@@ -346,7 +346,7 @@ mod tests {
             *response.headers_mut() = next.headers().clone();
             async move { Ok::<_, Infallible>(response) }
         });
-        (Http::of_a_test(kube::Client::new(service, "default")), asked)
+        (Http::for_test(kube::Client::new(service, "default")), asked)
     }
 
     fn answer(code: u16, body: &'static str) -> Response<&'static str> {

@@ -19,38 +19,42 @@ use crate::{
 };
 
 /// The values of a Secret's `data`, decoded.
-pub fn values(body: &Value) -> BTreeMap<String, Vec<u8>> {
+pub fn decode_data(body: &Value) -> BTreeMap<String, Vec<u8>> {
     let data = body.get("data").cloned().unwrap_or_default();
     let decoded: BTreeMap<String, ByteString> = serde_json::from_value(data).unwrap_or_default();
     decoded.into_iter().map(|(key, value)| (key, value.0)).collect()
 }
 
 /// Encodes values in base64 for a Secret's `data`.
-pub fn encoded(values: BTreeMap<String, Vec<u8>>) -> Value {
+pub fn encode_data(values: BTreeMap<String, Vec<u8>>) -> Value {
     json!(values.into_iter().map(|(key, value)| (key, ByteString(value))).collect::<BTreeMap<_, _>>())
 }
 
 /// Converts an externally managed Secret to our keys: `ca.crt`, `tls.crt` and `tls.key`. If `trust` is given, the
 /// CA certificates come from that ConfigMap or Secret instead.
-pub fn as_ours(body: &Value, [ca, certificate, key]: &[String; 3], trust: Option<&Value>) -> Value {
-    let mut their_values = values(body);
+pub fn to_standard_layout(
+    body: &Value,
+    [ca, certificate, key]: &[String; 3],
+    trust: Option<&Value>,
+) -> Value {
+    let mut their_values = decode_data(body);
     let authorities = match trust {
         None => their_values.remove(ca),
         // The values of a ConfigMap are plain text.
         Some(trust) if trust["kind"] == "ConfigMap" => {
             trust["data"]["ca.crt"].as_str().map(|text| text.as_bytes().to_vec())
         }
-        Some(trust) => values(trust).remove("ca.crt"),
+        Some(trust) => decode_data(trust).remove("ca.crt"),
     };
     let [certificate, key] = [certificate, key].map(|name| their_values.remove(name));
     let all = [("ca.crt", authorities), ("tls.crt", certificate), ("tls.key", key)];
     let all = all.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
-    json!({ "data": encoded(all.collect()) })
+    json!({ "data": encode_data(all.collect()) })
 }
 
 /// Describes a Secret's keys and certificates, without any secret values.
 pub fn facts(body: &Value) -> SecretFacts {
-    let values = values(body);
+    let values = decode_data(body);
     let authority = values.get("ca.crt").map(Vec::as_slice);
     let trusts = authority.map(pki::authorities).unwrap_or_default();
     let key = values.get("tls.key").map(Vec::as_slice);
@@ -85,7 +89,7 @@ fn next_ca(values: &BTreeMap<String, Vec<u8>>) -> Option<Authority> {
 
 /// The credentials in an operator's or user's Secret.
 pub fn credentials(body: &Value) -> Option<Credentials> {
-    let mut values = values(body);
+    let mut values = decode_data(body);
     let mut text = |key: &str| String::from_utf8(values.remove(key)?).ok();
     Some(Credentials {
         ca_pem: text("ca.crt")?,
@@ -97,7 +101,7 @@ pub fn credentials(body: &Value) -> Option<Credentials> {
 
 /// Returns the certificate and key in a CA's Secret, where `ca.crt` is optional.
 pub fn authority(body: &Value) -> Option<Credentials> {
-    let mut values = values(body);
+    let mut values = decode_data(body);
     let mut text = |key: &str| String::from_utf8(values.remove(key)?).ok();
     let ca_pem = text("ca.crt").unwrap_or_default();
     let next = text("next.crt").zip(text("next.key"));
@@ -108,7 +112,7 @@ pub fn authority(body: &Value) -> Option<Credentials> {
 /// Returns a description of an etcd user's password Secret, and the password if one is set.
 pub fn password(body: &Value) -> (Password, Option<String>) {
     let metadata = |field: &str| body["metadata"][field].as_str().unwrap_or_default().to_owned();
-    let password = values(body).remove("password").and_then(|password| String::from_utf8(password).ok());
+    let password = decode_data(body).remove("password").and_then(|password| String::from_utf8(password).ok());
     let password = password.filter(|password| !password.is_empty());
     let secret = SecretVersion { uid: metadata("uid"), version: metadata("resourceVersion") };
     let is_too_long = password.as_ref().is_some_and(|password| password.len() > Password::LONGEST);
@@ -164,7 +168,7 @@ fn hide_passwords(value: &mut Value) {
                 *value = if is_credential(&previous_word, &word) {
                     NOT_SHOWN.into()
                 } else {
-                    without_passwords(&word).into()
+                    redact_command_line(&word).into()
                 };
                 previous_word = word;
             }
@@ -188,7 +192,7 @@ fn is_credential(name: &str, value: &str) -> bool {
 }
 
 /// Redacts etcdctl credentials, such as the values of `--user` and `--password`, from a command line.
-pub fn without_passwords(command: &str) -> String {
+pub fn redact_command_line(command: &str) -> String {
     let mut shown = String::new();
     let mut previous_word = "";
     // The opening quote character, while we are inside a quoted secret.
@@ -313,7 +317,7 @@ mod tests {
     #[test]
     fn quoted_and_attached_passwords_are_redacted_completely() {
         for login in ["--password 'hunter2 hunter2'", "--user=\"root:a hunter2\"", "-uroot:hunter2"] {
-            let shown = without_passwords(&format!("etcdctl {login} member list"));
+            let shown = redact_command_line(&format!("etcdctl {login} member list"));
             assert!(!shown.contains("hunter2") && shown.ends_with(" member list"), "{shown}");
         }
     }
@@ -331,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_sees_the_options_that_an_adoption_depends_on() {
+    fn options_needed_for_adoption_are_not_redacted() {
         let seen = |name: &str| {
             let env = json!([{ "name": name, "value": "/theirs" }]);
             let containers = json!([{ "name": "etcd", "args": ["--data-dir=$(BASE)/data"], "env": env }]);

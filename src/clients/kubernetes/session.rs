@@ -120,7 +120,7 @@ impl Session {
     }
 
     /// Opens `count` connections in advance for upgrade requests. Does nothing while credentials are being renewed.
-    pub fn expect_upgrades(&self, count: usize) {
+    pub fn preconnect_for_upgrades(&self, count: usize) {
         if let Some(Ok(clients)) = self.current_login().0.now_or_never()
             && let Some(spares) = &clients.spares
         {
@@ -130,12 +130,12 @@ impl Session {
 
     /// Waits for a login that is under way; `None` if there is none.
     pub async fn wait_for_login(&self) -> Option<Result<(), Error>> {
-        let login = self.latest().0.clone();
+        let login = self.lock_latest_login().0.clone();
         if login.peek().is_some() { None } else { Some(login.await.map(drop)) }
     }
 
     fn current_login(&self) -> (Login, u64) {
-        let mut latest = self.latest();
+        let mut latest = self.lock_latest_login();
         let needs_login = match latest.0.clone().now_or_never() {
             Some(Ok(clients)) => clients.needs_renewal(),
             Some(Err(_)) => true,
@@ -150,7 +150,7 @@ impl Session {
 
     /// Returns the login that replaces generation `rejected`. Starts that login if no other request has started it.
     fn login_after_rejection(&self, rejected: u64) -> Login {
-        let mut latest = self.latest();
+        let mut latest = self.lock_latest_login();
         if latest.1 == rejected {
             *latest = (self.spawn_login(Need::Rejected), rejected + 1);
         }
@@ -165,7 +165,7 @@ impl Session {
         task.map(move |result| result.map_err(join_error)?.map(Arc::new)).boxed().shared()
     }
 
-    fn latest(&self) -> MutexGuard<'_, (Login, u64)> {
+    fn lock_latest_login(&self) -> MutexGuard<'_, (Login, u64)> {
         self.latest.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

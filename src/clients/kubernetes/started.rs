@@ -70,19 +70,20 @@ const ADVERTISED_PEER_URLS: &str = "initial-advertise-peer-urls";
 
 impl Reader {
     /// Returns the options that etcd was started with in each pod.
-    pub(super) async fn starts(&self, pods: &[Value]) -> Starts {
-        let inspections = pods.iter().map(async |pod| (pod_key(pod).name, self.started(pod).await));
+    pub(super) async fn read_startup_options(&self, pods: &[Value]) -> Starts {
+        let inspections =
+            pods.iter().map(async |pod| (pod_key(pod).name, self.inspect_member_cached(pod).await));
         join_all(inspections).await.into_iter().collect()
     }
 
     /// Parses one of a stack's pods. If another tool created the pod, its spec may not show how etcd listens, so
     /// the options are read from the running member.
-    pub(super) async fn member_pod(&self, names: &Names, mut pod: Value) -> Pod {
+    pub(super) async fn parse_member_pod(&self, names: &Names, mut pod: Value) -> Pod {
         let is_theirs = !names.inherited.is_nothing() && pod["metadata"]["labels"][STACK_LABEL].is_null();
         let mut peer_urls = None;
         if is_theirs
             && names.ordinal_named(&pod_key(&pod).name).is_some()
-            && let Ok(started) = self.started(&pod).await
+            && let Ok(started) = self.inspect_member_cached(&pod).await
         {
             pod["spec"] = started.pod(&pod["spec"]);
             peer_urls = started.options.get(ADVERTISED_PEER_URLS).cloned();
@@ -94,8 +95,8 @@ impl Reader {
         Pod { missing_labels: missing_labels.collect(), foreign, ..parse::pod(&pod) }
     }
 
-    async fn started(&self, pod: &Value) -> Result<Started, Unseen> {
-        let (member, id) = Member::of(pod).ok_or(Unseen::NotRunning)?;
+    async fn inspect_member_cached(&self, pod: &Value) -> Result<Started, Unseen> {
+        let (member, id) = Member::from_running_pod(pod).ok_or(Unseen::NotRunning)?;
         let cache = || INSPECTION_CACHE.lock().unwrap_or_else(PoisonError::into_inner);
         let cached = cache().get(id).cloned();
         let now = Instant::now();
@@ -110,49 +111,52 @@ impl Reader {
     }
 
     async fn inspect_member(&self, member: &Member<'_>) -> Result<Started, Unseen> {
-        let (sources, seen) =
-            tokio::join!(self.sources(member, sources::variable_sources(member)), self.process(member));
+        let (sources, seen) = tokio::join!(
+            self.read_sources(member, sources::variable_sources(member)),
+            self.read_process(member)
+        );
         let (process, shell) = match seen {
             Ok((process, shell)) => (process, Ok(shell)),
-            Err(reason) => match self.logged(member).await {
+            Err(reason) => match self.process_from_log(member).await {
                 Ok(process) => (process, Err(reason)),
                 Err(log_error) => {
                     let inspection_failure =
                         |source| member.inspection_failure(source, format!("{reason}, and {log_error}"));
-                    (sources.process().map_err(inspection_failure)?, Err(reason))
+                    (sources.process_from_spec().map_err(inspection_failure)?, Err(reason))
                 }
             },
         };
         let mut secrets = sources
-            .secrets(&process)
+            .secret_values(&process)
             .map_err(|(source, reason)| member.inspection_failure(source, reason))?;
         let mut options = process.options();
         // With a configuration file, etcd ignores all other arguments and variables.
         if let Some(path) = options.get("config-file").cloned() {
             let is_secret;
-            (options, is_secret) = self.config_file(member, &path, shell).await?;
+            (options, is_secret) = self.read_config_file(member, &path, shell).await?;
             if is_secret {
                 secrets.extend(options.values().cloned());
             }
         }
         let path = data_path::of(&options, &process.links, member.etcd);
-        let data_mounts = Some(data_path::mounts(member.etcd, &path));
+        let data_mounts = Some(data_path::mounts_containing(member.etcd, &path));
         options.insert("data-dir".to_owned(), path);
         Ok(Started {
             options: redact_and_add_defaults(options, &secrets),
             variables: sources.other_variables(&process),
             data_mounts,
-            user: process.user(),
+            user: process.effective_user_id(),
         })
     }
 
     /// Reads etcd's process from `/proc`, trying each container that can see it. Returns the last error if all
     /// fail.
-    async fn process<'a>(&self, member: &Member<'a>) -> Result<(Process, Shell<'a>), String> {
+    async fn read_process<'a>(&self, member: &Member<'a>) -> Result<(Process, Shell<'a>), String> {
         let mut reason = String::new();
-        for container in member.shells() {
+        for container in member.containers_that_see_etcd() {
             let scope = if container == member.container() { "own" } else { "any" };
-            let output = exec::run(&self.http, &member.key, container, process::SCRIPT, &[scope]).await;
+            let output =
+                exec::run_script(&self.http, &member.key, container, process::SCRIPT, &[scope]).await;
             match output
                 .map_err(|error| describe_exec_error(&error))
                 .and_then(|text| Process::from_script_output(&text))
@@ -165,19 +169,19 @@ impl Reader {
     }
 
     /// Reconstructs etcd's arguments and variables from its log.
-    async fn logged(&self, member: &Member<'_>) -> Result<Process, String> {
+    async fn process_from_log(&self, member: &Member<'_>) -> Result<Process, String> {
         let query = format!("container={}&limitBytes={LOG_BYTES}", member.container());
         let log = match self.http.get(&format!("{}/log?{query}", path::object(&member.key))).await {
             Ok(answer) => answer.body,
             Err(Error::Forbidden(_)) => return Err("you have no permission to read its log".to_owned()),
             Err(error) => return Err(format!("its log cannot be read ({error})")),
         };
-        Process::logged(log.as_str().unwrap_or_default())
+        Process::from_log(log.as_str().unwrap_or_default())
             .ok_or("its log does not contain etcd's startup lines".to_owned())
     }
 
     /// Returns the options in etcd's configuration file, and whether the file may come from a Secret.
-    async fn config_file(
+    async fn read_config_file(
         &self,
         member: &Member<'_>,
         path: &str,
@@ -187,13 +191,13 @@ impl Reader {
             |reason: String| member.inspection_failure("a configuration file".to_owned(), reason);
         let places = sources::file_sources(member, path);
         let is_secret = places.iter().any(|(object, _)| object.kind == Kind::Secret);
-        let sources = self.sources(member, places.iter().map(|(object, _)| object.clone())).await;
+        let sources = self.read_sources(member, places.iter().map(|(object, _)| object.clone())).await;
         let text = match (sources.file(&places)?, shell) {
             (Some(text), _) => text,
             (None, Ok(Shell { container, proc_dir })) => {
                 let file =
                     format!("{proc_dir}/{}/{path}", if path.starts_with('/') { "root" } else { "cwd" });
-                let read = exec::run(&self.http, &member.key, container, "cat \"$1\"", &[&file]).await;
+                let read = exec::run_script(&self.http, &member.key, container, "cat \"$1\"", &[&file]).await;
                 read.map_err(|error| inspection_failure(format!("that file cannot be read ({error})")))?
             }
             (None, Err(reason)) => return Err(inspection_failure(reason)),
@@ -203,7 +207,7 @@ impl Reader {
         Ok((options?, is_secret))
     }
 
-    async fn sources<'a>(
+    async fn read_sources<'a>(
         &self,
         member: &'a Member<'a>,
         keys: impl Iterator<Item = ObjectKey>,
@@ -219,7 +223,7 @@ impl Reader {
 
 impl<'a> Member<'a> {
     /// Returns the pod's etcd container and its container ID, or `None` if it is not running.
-    fn of(pod: &'a Value) -> Option<(Self, &'a str)> {
+    fn from_running_pod(pod: &'a Value) -> Option<(Self, &'a str)> {
         let etcd = etcd_container(pod, "/spec/containers")?;
         let status =
             items(&pod["status"]["containerStatuses"]).find(|container| container["name"] == etcd["name"])?;
@@ -233,7 +237,7 @@ impl<'a> Member<'a> {
 
     /// Lists the containers that can see etcd's process: the etcd container, then any running `kubectl debug`
     /// containers that target it.
-    fn shells(&self) -> Vec<&'a str> {
+    fn containers_that_see_etcd(&self) -> Vec<&'a str> {
         let is_running = |name: &&str| {
             let mut all = items(&self.pod["status"]["ephemeralContainerStatuses"]);
             all.any(|container| container["name"] == *name && container["state"]["running"].is_object())

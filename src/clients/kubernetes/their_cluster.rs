@@ -33,9 +33,9 @@ impl Reader {
         let Some(body) = self.get(key).await? else { return Ok(None) };
         let stateful_set = Object { key: key.clone(), body };
         let (services, pods, claims) = tokio::join!(
-            self.everything(Kind::Service, key.namespace.as_deref()),
-            self.their_pods(&stateful_set),
-            self.everything(Kind::PersistentVolumeClaim, key.namespace.as_deref()),
+            self.list_objects(Kind::Service, key.namespace.as_deref()),
+            self.list_owned_pods(&stateful_set),
+            self.list_objects(Kind::PersistentVolumeClaim, key.namespace.as_deref()),
         );
         let service = |body: Value| {
             let name = body["metadata"]["name"].as_str().unwrap_or_default().to_owned();
@@ -56,17 +56,21 @@ impl Reader {
     ///
     /// If its pods cannot be listed.
     pub async fn their_options(&self, stateful_set: &Object) -> Result<Starts, Error> {
-        Ok(self.starts(&self.their_pods(stateful_set).await?).await)
+        Ok(self.read_startup_options(&self.list_owned_pods(stateful_set).await?).await)
     }
 
-    async fn their_pods(&self, stateful_set: &Object) -> Result<Vec<Value>, Error> {
-        let mut pods = self.everything(Kind::Pod, stateful_set.key.namespace.as_deref()).await?;
+    async fn list_owned_pods(&self, stateful_set: &Object) -> Result<Vec<Value>, Error> {
+        let mut pods = self.list_objects(Kind::Pod, stateful_set.key.namespace.as_deref()).await?;
         pods.retain(|pod| parse::pod(pod).owner.as_deref() == stateful_set.uid());
         Ok(pods)
     }
 
-    pub(super) async fn everything(&self, kind: Kind, namespace: Option<&str>) -> Result<Vec<Value>, Error> {
-        match self.http.items(&path::collection(kind, namespace)).await? {
+    pub(super) async fn list_objects(
+        &self,
+        kind: Kind,
+        namespace: Option<&str>,
+    ) -> Result<Vec<Value>, Error> {
+        match self.http.list_items(&path::collection(kind, namespace)).await? {
             Lookup::Found(all) => Ok(all),
             Lookup::Absent => Ok(Vec::new()),
             Lookup::Failed(reason) => Err(Error::Server(reason)),

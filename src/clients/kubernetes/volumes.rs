@@ -31,7 +31,7 @@ impl Reader {
         if desired.claim.is_none() {
             return Ok(Lookup::Absent);
         }
-        let classes = self.http.optional(CLASSES, "StorageClasses", |class| Some(class.clone()));
+        let classes = self.http.list_optional(CLASSES, "StorageClasses", |class| Some(class.clone()));
         let class = match desired.stack.storage.class.as_deref() {
             Some("") => String::new(),
             named => match self.http.once("whole StorageClasses", classes).await? {
@@ -40,34 +40,36 @@ impl Reader {
                         Some(class) if class["provisioner"] == NO_PROVISIONER => {
                             class["metadata"]["name"].as_str().unwrap_or_default().to_owned()
                         }
-                        _ => return self.provisioned(&desired.names.namespace).await,
+                        _ => return self.volumes_bound_in_namespace(&desired.names.namespace).await,
                     }
                 }
                 Lookup::Absent => return Ok(Lookup::Absent),
                 Lookup::Failed(reason) => return Ok(Lookup::Failed(reason)),
             },
         };
-        self.volumes_with(|listed| listed.class == class).await
+        self.list_volumes_matching(|listed| listed.class == class).await
     }
 
     /// Lists the PVCs in a namespace that are bound to hostPath or NFS volumes. The kubelet does not apply a pod's
     /// `fsGroup` to such volumes. Empty if volumes cannot be listed.
     pub(super) async fn pvcs_without_fs_group(&self, namespace: &str) -> Result<BTreeSet<String>, Error> {
-        let volumes = self.volumes_with(|listed| listed.ignores_fs_group && !listed.volume.released).await?;
+        let volumes =
+            self.list_volumes_matching(|listed| listed.ignores_fs_group && !listed.volume.released).await?;
         let prefix = format!("{namespace}/");
         let pvc = |volume: &Volume| volume.claim.as_ref()?.strip_prefix(&prefix).map(str::to_owned);
         Ok(volumes.found().into_iter().flatten().filter_map(pvc).collect())
     }
 
-    async fn provisioned(&self, namespace: &str) -> Result<Lookup<Vec<Volume>>, Error> {
-        let here = self.volumes_with(|listed| listed.namespace.as_deref() == Some(namespace)).await?;
+    async fn volumes_bound_in_namespace(&self, namespace: &str) -> Result<Lookup<Vec<Volume>>, Error> {
+        let here =
+            self.list_volumes_matching(|listed| listed.namespace.as_deref() == Some(namespace)).await?;
         if here.found().is_some_and(Vec::is_empty) {
             return Ok(Lookup::Absent);
         }
         Ok(here.map(|all| all.into_iter().map(|volume| Volume { on_demand: true, ..volume }).collect()))
     }
 
-    async fn volumes_with(
+    async fn list_volumes_matching(
         &self,
         is_wanted: impl Fn(&ListedVolume) -> bool,
     ) -> Result<Lookup<Vec<Volume>>, Error> {
@@ -77,8 +79,10 @@ impl Reader {
             volume: parse::volume(item),
             ignores_fs_group: ["hostPath", "nfs"].iter().any(|kind| item["spec"][kind].is_object()),
         };
-        let all =
-            self.http.optional(VOLUMES, "volumes", |item| Some(listed(item))).map_ok(|all| all.map(Arc::new));
+        let all = self
+            .http
+            .list_optional(VOLUMES, "volumes", |item| Some(listed(item)))
+            .map_ok(|all| all.map(Arc::new));
         let wanted = |all: Arc<Vec<ListedVolume>>| {
             all.iter().filter(|item| is_wanted(item)).map(|item| item.volume.clone()).collect()
         };

@@ -13,7 +13,7 @@ use super::Reader;
 use crate::{value::object::ObjectKey, world::observed::Proposal};
 
 /// Whether the server's message says that a webhook could not be called or does not support dry runs.
-pub fn is_silent(message: &str) -> bool {
+pub fn is_webhook_failure(message: &str) -> bool {
     message.contains("failed calling webhook") || message.contains("does not support dry run")
 }
 
@@ -25,9 +25,9 @@ fn webhook_name(message: &str) -> Option<&str> {
 impl Reader {
     /// Adds the webhook's name and a suggested fix to each dry-run result that failed because a webhook was
     /// unresponsive or does not support dry runs.
-    pub(super) async fn name_webhooks(&self, answers: &mut BTreeMap<ObjectKey, Proposal>) {
+    pub(super) async fn explain_webhook_failures(&self, answers: &mut BTreeMap<ObjectKey, Proposal>) {
         let failed = answers.values_mut().filter_map(|answer| match answer {
-            Proposal::Failed(reason) if is_silent(reason) => Some(reason),
+            Proposal::Failed(reason) if is_webhook_failure(reason) => Some(reason),
             _ => None,
         });
         let mut failed: Vec<&mut String> = failed.collect();
@@ -80,7 +80,9 @@ mod tests {
                     Post \"https://127.0.0.1:1/\": dial tcp 127.0.0.1:1: connect: connection refused";
         let old = "admission webhook \"old.example.test\" does not support dry run";
         assert!(
-            is_silent(dead) && is_silent(old) && !is_silent("admission webhook \"x\" denied the request: no")
+            is_webhook_failure(dead)
+                && is_webhook_failure(old)
+                && !is_webhook_failure("admission webhook \"x\" denied the request: no")
         );
         let words = describe_failure(dead, Some("ValidatingWebhookConfiguration/guard"));
         assert!(

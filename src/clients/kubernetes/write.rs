@@ -107,12 +107,17 @@ impl Writer {
         if resource_version.as_ref().is_some_and(|expected| version != expected.as_str()) {
             return Err(Error::Stale(format!("`{}` was modified", object.key)));
         }
-        self.send_taking(&object.key, secret::apply_body(object, &live), take).await
+        self.apply_with_allowed_conflicts(&object.key, secret::apply_body(object, &live), take).await
     }
 
     /// Applies `body`, which must include the UID and resource version. Forces the apply only if a dry run reports
     /// conflicts and all of them are in `take`.
-    async fn send_taking(&self, key: &ObjectKey, body: Value, take: &[Conflict]) -> Result<Object, Error> {
+    async fn apply_with_allowed_conflicts(
+        &self,
+        key: &ObjectKey,
+        body: Value,
+        take: &[Conflict],
+    ) -> Result<Object, Error> {
         let force = match self.http.ask(Method::PATCH, &path::dry_run(key), Content::Apply(&body)).await {
             Ok(_) => "",
             Err(Error::Conflict(conflicts)) if conflicts.iter().all(|conflict| take.contains(conflict)) => {
@@ -147,7 +152,7 @@ impl Writer {
             options["gracePeriodSeconds"] = json!(seconds);
         }
         match self.send_delete(key, options).await {
-            Err(error @ Error::Stale(_)) => match self.find(key).await? {
+            Err(error @ Error::Stale(_)) => match self.get_if_exists(key).await? {
                 Some(live) if live["metadata"]["uid"] == uid => Err(error),
                 _ => Ok(()),
             },
@@ -252,7 +257,7 @@ impl Writer {
         if uid.is_some_and(|uid| uid != text("uid")) {
             return Err(Error::Stale(format!("`{key}` was recreated")));
         }
-        let holds_a_certificate = secret::values(&body).contains_key("tls.crt");
+        let holds_a_certificate = secret::decode_data(&body).contains_key("tls.crt");
         Ok(Claimed { uid: text("uid"), resource_version: text("resourceVersion"), holds_a_certificate })
     }
 
@@ -269,19 +274,19 @@ impl Writer {
         claimed: &Claimed,
         take: &[Conflict],
     ) -> Result<Object, Error> {
-        if crate::value::binding::copy_of(object).as_ref() == Some(&object.key) {
+        if crate::value::binding::annotated_copy_key(object).as_ref() == Some(&object.key) {
             // This Secret also holds the address and password that an application reads, so keep its other keys.
-            values = secret::values(&self.find(&object.key).await?.unwrap_or_default())
+            values = secret::decode_data(&self.get_if_exists(&object.key).await?.unwrap_or_default())
                 .into_iter()
                 .chain(values)
                 .collect();
         }
         let mut body = object.body.clone();
-        body["data"] = secret::encoded(values);
+        body["data"] = secret::encode_data(values);
         if !take.is_empty() {
             body["metadata"]["uid"] = json!(claimed.uid);
             body["metadata"]["resourceVersion"] = json!(claimed.resource_version);
-            return self.send_taking(&object.key, body, take).await;
+            return self.apply_with_allowed_conflicts(&object.key, body, take).await;
         }
         let expect = Expect::Present {
             uid: claimed.uid.clone(),
@@ -308,7 +313,7 @@ impl Writer {
             // to detect a concurrent creation. That race overwrites nothing, because an apply without force
             // conflicts with foreign fields.
             Expect::Absent => {
-                if self.find(key).await?.is_some() {
+                if self.get_if_exists(key).await?.is_some() {
                     return Err(Error::AlreadyExists(format!("`{key}` already exists")));
                 }
             }
@@ -328,8 +333,8 @@ impl Writer {
         Ok(secret::object(key, answer.body, &body))
     }
 
-    pub(super) async fn find(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
-        self.http.find(&path::object(key)).await
+    pub(super) async fn get_if_exists(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
+        self.http.get_if_exists(&path::object(key)).await
     }
 }
 

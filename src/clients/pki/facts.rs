@@ -37,14 +37,14 @@ pub fn facts(
         CertificateDer::pem_slice_iter(certificate_pem).filter_map(Result::ok).skip(1).collect();
     let certificate = parse(der)?;
     let key_matches = match key_pem {
-        Some(pem) => key::matches_certificate(&key::read(pem, &certificate)?, &certificate),
+        Some(pem) => key::matches_certificate(&key::parse_private_key(pem, &certificate)?, &certificate),
         None => false,
     };
     let (dns_names, ip_addresses) = subject_alt_names(&certificate)?;
     Ok(Facts {
         subject: common_name(certificate.subject()),
         issuer: common_name(certificate.issuer()),
-        usage: usage(&certificate)?,
+        usage: classify_usage(&certificate)?,
         dns_names,
         ip_addresses,
         not_before: timestamp(certificate.validity().not_before)?,
@@ -59,13 +59,13 @@ pub fn facts(
 /// Parses the certificates in a CA bundle, stopping at the first invalid certificate.
 pub fn authorities(bundle_pem: &[u8]) -> Vec<Authority> {
     let blocks = CertificateDer::pem_slice_iter(bundle_pem);
-    blocks.map_while(|der| authority(&der.ok()?).ok()).collect()
+    blocks.map_while(|der| parse_ca(&der.ok()?).ok()).collect()
 }
 
-pub(crate) fn authority(der: &CertificateDer<'_>) -> Result<Authority, Error> {
+pub(crate) fn parse_ca(der: &CertificateDer<'_>) -> Result<Authority, Error> {
     let certificate = parse(der)?;
     Ok(Authority {
-        name: full_name(certificate.subject()),
+        name: format_distinguished_name(certificate.subject()),
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
         not_before: timestamp(certificate.validity().not_before)?,
@@ -81,11 +81,11 @@ pub fn handshake(
     refused: Option<Refused>,
 ) -> Handshake {
     let read = |name: &Vec<u8>| match X509Name::from_der(name) {
-        Ok((_, name)) => full_name(&name),
+        Ok((_, name)) => format_distinguished_name(&name),
         Err(_) => "an unreadable name".to_owned(),
     };
     let issuer = |der: &[u8]| match X509Certificate::from_der(der) {
-        Ok((_, certificate)) => full_name(certificate.issuer()),
+        Ok((_, certificate)) => format_distinguished_name(certificate.issuer()),
         Err(_) => "an unreadable name".to_owned(),
     };
     Handshake {
@@ -105,11 +105,11 @@ pub(super) fn first_certificate(pem: &[u8]) -> Result<CertificateDer<'static>, E
 }
 
 pub(super) fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'a>, Error> {
-    X509Certificate::from_der(der).map(|(_, certificate)| certificate).map_err(not_certificate)
+    X509Certificate::from_der(der).map(|(_, certificate)| certificate).map_err(invalid_certificate_error)
 }
 
 pub(super) fn timestamp(time: ASN1Time) -> Result<Timestamp, Error> {
-    Timestamp::from_second(time.timestamp()).map_err(not_certificate)
+    Timestamp::from_second(time.timestamp()).map_err(invalid_certificate_error)
 }
 
 fn common_name(name: &X509Name<'_>) -> String {
@@ -117,7 +117,7 @@ fn common_name(name: &X509Name<'_>) -> String {
 }
 
 /// Formats a distinguished name. Omits `CN=` if the common name is the only attribute, as in the CAs we generate.
-fn full_name(name: &X509Name<'_>) -> String {
+fn format_distinguished_name(name: &X509Name<'_>) -> String {
     let all = name.to_string();
     match name.iter_attributes().count() {
         1 => all.strip_prefix("CN=").unwrap_or(&all).to_owned(),
@@ -131,7 +131,7 @@ fn subject_alt_names(
 ) -> Result<(BTreeSet<String>, BTreeSet<IpAddr>), Error> {
     let mut dns = BTreeSet::new();
     let mut addresses = BTreeSet::new();
-    let Some(extension) = certificate.subject_alternative_name().map_err(not_certificate)? else {
+    let Some(extension) = certificate.subject_alternative_name().map_err(invalid_certificate_error)? else {
         return Ok((dns, addresses));
     };
     for name in &extension.value.general_names {
@@ -155,11 +155,11 @@ fn parse_ip_address(bytes: &[u8]) -> Result<IpAddr, Error> {
 }
 
 /// Classifies a certificate by its usage. Without an extended key usage, any use is allowed (RFC 5280, 4.2.1.12).
-fn usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
+fn classify_usage(certificate: &X509Certificate<'_>) -> Result<Usage, Error> {
     if certificate.is_ca() {
         return Ok(Usage::Authority);
     }
-    let Some(extension) = certificate.extended_key_usage().map_err(not_certificate)? else {
+    let Some(extension) = certificate.extended_key_usage().map_err(invalid_certificate_error)? else {
         return Ok(Usage::ServerAndClient);
     };
     let ExtendedKeyUsage { any, server_auth, client_auth, .. } = extension.value;
@@ -213,10 +213,10 @@ fn key_hash_if_signed_by(
 fn certificate_pem_error(error: pem::Error) -> Error {
     match error {
         pem::Error::NoItemsFound => Error::NoCertificate,
-        other => not_certificate(other),
+        other => invalid_certificate_error(other),
     }
 }
 
-pub(super) fn not_certificate(error: impl std::fmt::Display) -> Error {
+pub(super) fn invalid_certificate_error(error: impl std::fmt::Display) -> Error {
     Error::NotCertificate(error.to_string())
 }

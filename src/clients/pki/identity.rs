@@ -12,7 +12,7 @@ const KEY_TYPES: &str = "this tool cannot sign with a private key of this type: 
                          4096 bits, ECDSA P-256 or P-384, or Ed25519";
 
 /// Loads a certificate chain and its private key from PEM. Fails if the key is unsupported or does not match.
-pub(crate) fn identity(certificate_pem: &[u8], key_pem: &[u8]) -> Result<CertifiedKey, String> {
+pub(crate) fn load_client_identity(certificate_pem: &[u8], key_pem: &[u8]) -> Result<CertifiedKey, String> {
     let first = first_certificate(certificate_pem).map_err(|error| format!("{error} of the client"))?;
     let public = parse(&first).map_err(|error| error.to_string())?.public_key().raw.to_vec();
     let key = PrivateKeyDer::from_pem_slice(key_pem).map_err(|error| format!("private key: {error}"))?;

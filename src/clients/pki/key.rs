@@ -19,7 +19,7 @@ const P384: &[u8] = &[0x2b, 0x81, 0x04, 0x00, 0x22];
 
 /// Reads the first private key in a PEM text. The curve of a SEC1 key is taken from its certificate, because the
 /// key need not name its curve.
-pub(super) fn read(pem: &[u8], certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
+pub(super) fn parse_private_key(pem: &[u8], certificate: &X509Certificate<'_>) -> Result<KeyPair, Error> {
     if is_encrypted(pem) {
         return Err(Error::EncryptedKey);
     }

@@ -9,9 +9,9 @@ use rustls_pki_types::{CertificateDer, pem::PemObject};
 use x509_parser::{asn1_rs::Any, certificate::X509Certificate, prelude::FromDer};
 
 use super::{
-    Credentials, Error, Pair, Request, facts, issue_error,
+    Credentials, Error, Pair, Request, certificate_params, facts, issue_error,
     key::{self, der_element},
-    params, requested_expiry,
+    requested_expiry,
 };
 
 /// A renewal is skipped if it would extend the CA's validity by less than this. This makes it harmless to retry a
@@ -37,7 +37,8 @@ pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair
     if not_before? <= now && not_after? > requested_expiry - MIN_EXTENSION {
         return Ok(authority.clone());
     }
-    let fresh = params(request, &key, now, requested_expiry)?.self_signed(&key).map_err(issue_error)?;
+    let fresh =
+        certificate_params(request, &key, now, requested_expiry)?.self_signed(&key).map_err(issue_error)?;
     let old = tbs_fields(&old)?;
     let fresh = tbs_fields(fresh.der())?;
     let ([version, _, _, name, _, rest @ ..], [_, serial, algorithm, _, validity, ..]) =
@@ -58,7 +59,7 @@ pub(super) fn ca_signing_key(authority: &Pair, certificate: &X509Certificate<'_>
     if !certificate.is_ca() {
         return Err(Error::NotAuthority);
     }
-    let key = key::read(authority.key_pem.as_bytes(), certificate)?;
+    let key = key::parse_private_key(authority.key_pem.as_bytes(), certificate)?;
     if !key::matches_certificate(&key, certificate) {
         return Err(Error::KeyMismatch);
     }
@@ -81,7 +82,7 @@ pub(super) fn trust_bundle(authority: &Credentials, now: Timestamp) -> Result<St
 
 pub(super) fn is_self_signed(certificate_pem: &str) -> Result<bool, Error> {
     let der = facts::first_certificate(certificate_pem.as_bytes())?;
-    Ok(parent_name(&facts::parse(&der)?).is_none())
+    Ok(parent_ca_name(&facts::parse(&der)?).is_none())
 }
 
 /// Returns true if both certificates have the same public key.
@@ -104,7 +105,7 @@ pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
         let der = facts::first_certificate(pem.as_bytes())?;
         let certificate = facts::parse(&der)?;
         keys.push(certificate.public_key().raw.to_vec());
-        issuers.extend(parent_name(&certificate));
+        issuers.extend(parent_ca_name(&certificate));
     }
     let stored = [authority.certificate_pem.as_str(), &authority.ca_pem].join("\n");
     let mut all = String::new();
@@ -115,7 +116,7 @@ pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
             if certificate.is_ca() && certificate.subject().as_raw() == name && !keys.contains(&key) {
                 all.push_str(&to_pem(&der));
                 keys.push(key);
-                issuers.extend(parent_name(&certificate));
+                issuers.extend(parent_ca_name(&certificate));
             }
         }
     }
@@ -123,7 +124,7 @@ pub(super) fn parent_cas(authority: &Credentials) -> Result<String, Error> {
 }
 
 /// Returns the DER-encoded name of the certificate's issuer, or `None` for a root CA.
-fn parent_name(certificate: &X509Certificate<'_>) -> Option<Vec<u8>> {
+fn parent_ca_name(certificate: &X509Certificate<'_>) -> Option<Vec<u8>> {
     let name = certificate.issuer().as_raw();
     (name != certificate.subject().as_raw()).then(|| name.to_vec())
 }
@@ -164,7 +165,7 @@ fn tbs_fields(certificate: &[u8]) -> Result<Vec<&[u8]>, Error> {
 
 /// Splits a DER element into its children, each including its tag and length.
 fn der_children(outer: &[u8]) -> Result<Vec<&[u8]>, Error> {
-    let read = |bytes| Any::from_der(bytes).map_err(facts::not_certificate);
+    let read = |bytes| Any::from_der(bytes).map_err(facts::invalid_certificate_error);
     let mut rest = read(outer)?.1.data;
     let mut all = Vec::new();
     while !rest.is_empty() {

@@ -21,13 +21,13 @@ fn new_authority(subject: &str) -> Pair {
 /// Creates an intermediate CA signed by `root`.
 fn intermediate_ca(root: &Pair, request: &Request) -> Pair {
     let key = new_key().unwrap();
-    let (issuer, _) = issuer(root).unwrap();
-    let mut params = params(request, &key, NOW, requested_expiry(request, NOW).unwrap()).unwrap();
+    let (issuer, _) = load_issuer(root).unwrap();
+    let mut params = certificate_params(request, &key, NOW, requested_expiry(request, NOW).unwrap()).unwrap();
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     Pair { certificate_pem: params.signed_by(&key, &issuer).unwrap().pem(), key_pem: key.serialize_pem() }
 }
 
-fn server() -> Request {
+fn server_request() -> Request {
     Request {
         dns_names: ["localhost", "*.orders-peer.shop.svc"].map(str::to_owned).into(),
         ip_addresses: ["127.0.0.1", "::1"].map(|text| text.parse::<IpAddr>().unwrap()).into(),
@@ -51,7 +51,7 @@ fn serial_of(pair: &Pair) -> Vec<u8> {
 #[test]
 fn an_issued_leaf_matches_its_request() {
     let authority = new_authority("orders-client-ca");
-    let request = server();
+    let request = server_request();
     let got = facts_of(&leaf(&request, &authority, NOW).unwrap(), Some(&authority)).unwrap();
     let whole_second = Timestamp::from_second(NOW.as_second()).unwrap();
     let wanted = Facts {
@@ -95,7 +95,7 @@ fn a_client_leaf_is_for_clients_only() {
 #[test]
 fn authority_key_identifiers_point_to_the_ca_key() {
     let authority = new_authority("ca");
-    let leaf = leaf(&server(), &authority, NOW).unwrap();
+    let leaf = leaf(&server_request(), &authority, NOW).unwrap();
     let identifiers = |pair: &Pair| {
         use x509_parser::extensions::ParsedExtension as E;
         let der = facts::first_certificate(pair.certificate_pem.as_bytes()).unwrap();
@@ -122,7 +122,7 @@ fn authority_key_identifiers_point_to_the_ca_key() {
 fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
     let ours = new_authority("ca");
     let theirs = new_authority("ca");
-    let leaf = leaf(&server(), &ours, NOW).unwrap();
+    let leaf = leaf(&server_request(), &ours, NOW).unwrap();
     assert!(facts_of(&leaf, Some(&ours)).unwrap().signed_by.is_some());
     assert_eq!(facts_of(&leaf, Some(&theirs)).unwrap().signed_by, None);
     assert_eq!(facts_of(&leaf, None).unwrap().signed_by, None);
@@ -132,7 +132,7 @@ fn a_leaf_does_not_verify_against_another_ca_with_the_same_name() {
 fn a_leaf_verifies_if_any_ca_in_the_bundle_signed_it() {
     let old = new_authority("old");
     let new = new_authority("new");
-    let leaf = leaf(&server(), &new, NOW).unwrap();
+    let leaf = leaf(&server_request(), &new, NOW).unwrap();
     let bundle = Pair { certificate_pem: old.certificate_pem + &new.certificate_pem, ..new };
     assert!(facts_of(&leaf, Some(&bundle)).unwrap().signed_by.is_some());
 }
@@ -140,9 +140,9 @@ fn a_leaf_verifies_if_any_ca_in_the_bundle_signed_it() {
 #[test]
 fn a_leaf_cannot_sign_another() {
     let authority = new_authority("ca");
-    let leaf = leaf(&server(), &authority, NOW).unwrap();
+    let leaf = leaf(&server_request(), &authority, NOW).unwrap();
     assert_eq!(facts_of(&leaf, Some(&leaf)).unwrap().signed_by, None);
-    assert_eq!(super::leaf(&server(), &leaf, NOW), Err(Error::NotAuthority));
+    assert_eq!(super::leaf(&server_request(), &leaf, NOW), Err(Error::NotAuthority));
 }
 
 #[test]
@@ -151,14 +151,14 @@ fn a_mismatched_private_key_is_detected() {
     let other = new_authority("other");
     let mixed = Pair { key_pem: other.key_pem, ..authority };
     assert!(!facts_of(&mixed, None).unwrap().key_matches);
-    assert_eq!(leaf(&server(), &mixed, NOW), Err(Error::KeyMismatch));
+    assert_eq!(leaf(&server_request(), &mixed, NOW), Err(Error::KeyMismatch));
 }
 
 #[test]
 fn the_serial_changes_on_renewal_and_is_positive() {
     let authority = new_authority("ca");
     let serials: Vec<Vec<u8>> =
-        (0..40).map(|_| serial_of(&leaf(&server(), &authority, NOW).unwrap())).collect();
+        (0..40).map(|_| serial_of(&leaf(&server_request(), &authority, NOW).unwrap())).collect();
     let distinct: std::collections::BTreeSet<_> = serials.iter().collect();
     assert_eq!(distinct.len(), 40);
     assert!(serials.iter().all(|serial| serial[0] & 0x80 == 0));
@@ -167,7 +167,7 @@ fn the_serial_changes_on_renewal_and_is_positive() {
 #[test]
 fn a_leaf_never_outlives_its_ca() {
     let short = authority(&request("ca", Usage::Authority, 10), NOW).unwrap();
-    let leaf_of = |now| leaf(&server(), &short, now);
+    let leaf_of = |now| leaf(&server_request(), &short, now);
     let ends = facts_of(&short, None).unwrap().not_after;
     assert_eq!(facts_of(&leaf_of(NOW).unwrap(), None).unwrap().not_after, ends);
     assert_eq!(leaf_of(ends), Err(Error::AuthorityEnded(ends)));
@@ -182,7 +182,7 @@ fn an_expiry_after_the_year_9999_is_rejected() {
 #[test]
 fn issuing_a_ca_or_leaf_with_the_wrong_usage_fails() {
     let pair = new_authority("ca");
-    assert_eq!(authority(&server(), NOW), Err(Error::WrongUsage(Usage::ServerAndClient)));
+    assert_eq!(authority(&server_request(), NOW), Err(Error::WrongUsage(Usage::ServerAndClient)));
     let wanted = Err(Error::WrongUsage(Usage::Authority));
     assert_eq!(leaf(&request("x", Usage::Authority, 1), &pair, NOW), wanted);
 }
@@ -196,7 +196,7 @@ fn imported_cas_can_sign_with_rsa_ecdsa_and_ed25519_keys() {
         ("imported Ed25519", include_str!("fixtures/ed25519.crt"), include_str!("fixtures/ed25519.key")),
     ] {
         let imported = Pair { certificate_pem: certificate_pem.to_owned(), key_pem: key_pem.to_owned() };
-        let got = facts_of(&leaf(&server(), &imported, NOW).unwrap(), Some(&imported)).unwrap();
+        let got = facts_of(&leaf(&server_request(), &imported, NOW).unwrap(), Some(&imported)).unwrap();
         assert_eq!((got.issuer.as_str(), got.signed_by.is_some()), (name, true));
     }
 }
@@ -263,7 +263,7 @@ fn a_renewed_ca_keeps_its_key_subject_and_usage() {
         assert_eq!(is, wanted);
         // A leaf signed with either CA certificate verifies against the other.
         for (signs, trusts) in [(&old, &new), (&new, &old)] {
-            let leaf = leaf(&server(), signs, NOW).unwrap();
+            let leaf = leaf(&server_request(), signs, NOW).unwrap();
             assert!(facts_of(&leaf, Some(trusts)).unwrap().signed_by.is_some());
         }
         // Retrying the renewal, as after a lost response, changes nothing.
@@ -323,7 +323,7 @@ fn bundles_hold_the_old_and_new_ca_certificates_after_renewal() {
     // Retrying the renewal, as after a lost response, changes nothing.
     assert!(issue(&ca, Signer::Again(new.clone(), None)).is_none());
 
-    let leaf = issue(&server(), Signer::Authority(new.clone())).unwrap();
+    let leaf = issue(&server_request(), Signer::Authority(new.clone())).unwrap();
     assert_eq!(leaf.ca_pem, new.ca_pem);
     let [certificate, key, authority] =
         [&leaf.certificate_pem, &leaf.key_pem, &old.certificate_pem].map(|pem| pem.as_bytes());
@@ -349,14 +349,14 @@ fn both_cas_are_trusted_until_the_rotation_finishes() {
     assert!(issue(&next, Signer::Next(both.clone(), None)).is_none());
 
     let [before, after] = [Signer::Authority(both.clone()), Signer::ByNext(both.clone())]
-        .map(|signer| issue(&server(), signer).unwrap());
+        .map(|signer| issue(&server_request(), signer).unwrap());
     assert_eq!([signer(&before), signer(&after)], ["ca", "ca 2"]);
     assert_eq!([&before.ca_pem, &after.ca_pem], [&both.ca_pem; 2]);
 
     let alone = issue(&ca, Signer::TakesOver(both)).unwrap();
     assert_eq!((&alone.certificate_pem, &alone.ca_pem), (&created.certificate_pem, &created.certificate_pem));
     assert!(alone.next.is_none() && issue(&ca, Signer::TakesOver(alone.clone())).is_none());
-    let leaf = issue(&server(), Signer::ByNext(alone.clone())).unwrap();
+    let leaf = issue(&server_request(), Signer::ByNext(alone.clone())).unwrap();
     assert_eq!((signer(&leaf), leaf.ca_pem), ("ca 2".to_owned(), alone.ca_pem));
 }
 
@@ -376,7 +376,7 @@ fn only_clients_trust_the_root_of_an_imported_ca() {
     assert!(issue(&ca, Signer::Again(ours.clone(), Some(copied.clone()))).is_none());
     let rootless = issue(&ca, Signer::Itself(Some(credentials(&issuing, String::new())))).unwrap();
     assert_eq!(issue(&ca, Signer::Again(rootless, Some(copied.clone()))).unwrap().ca_pem, whole);
-    let [client, member] = [request("app", Usage::Client, 30), server()]
+    let [client, member] = [request("app", Usage::Client, 30), server_request()]
         .map(|request| issue(&request, Signer::Authority(ours.clone())).unwrap().ca_pem);
     assert_eq!([client, member], [whole.clone(), issuing.certificate_pem.clone()]);
 

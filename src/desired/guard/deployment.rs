@@ -41,7 +41,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     let pods = BucketPods {
         image: image(guard),
         secret: guard.bucket_secret.clone(),
-        service_account: uses_identity(stack, guard).then(|| account.clone()),
+        service_account: uses_workload_identity(stack, guard).then(|| account.clone()),
     };
     let mut pod = long_running_pod(stack, names, pod_labels(names));
     if !guard.service_account_annotations.is_empty() {
@@ -63,7 +63,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
     spec["containers"] = json!([container]);
     if backup.is_some() {
         disk::request(spec, disk::needed(spec, stack.etcd.quota));
-        disk::reserve_nothing(spec);
+        disk::clear_disk_request(spec);
     }
     json!({
         "replicas": u8::from(!stack.hibernate),
@@ -77,7 +77,7 @@ pub fn spec(stack: &Stack, names: &Names, guard: &Guard) -> Value {
 
 /// Returns true if the guard authenticates to the bucket with its ServiceAccount. On Azure, the pod then gets a label
 /// that makes a webhook inject environment variables. Those variables would conflict with credentials from a Secret.
-fn uses_identity(stack: &Stack, guard: &Guard) -> bool {
+fn uses_workload_identity(stack: &Stack, guard: &Guard) -> bool {
     let backup_account = stack.backup.as_ref().and_then(|backup| backup.pods()?.service_account);
     guard.bucket_secret.is_none() || backup_account.is_some() || !guard.service_account_annotations.is_empty()
 }

@@ -17,7 +17,7 @@ use crate::{
 const HASH_KEY: &str = "stack-sha256";
 const SEMANTICS_KEY: &str = "plan-semantics";
 
-pub fn data(stack: &Stack, guard: &Guard) -> Value {
+pub fn config_map_data(stack: &Stack, guard: &Guard) -> Value {
     let mut data = Map::new();
     data.insert("mode".to_owned(), json!(guard.mode_name()));
     data.insert(format!("{MAY}read"), json!("may read all data in etcd and the keys of the authorities"));

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{Desired, labels::set_if_any},
+    desired::{Desired, labels::set_unless_empty},
     stack::Guard,
     value::{
         object::{Kind, ObjectKey},
@@ -30,7 +30,10 @@ impl Rule {
     }
 
     /// Returns one rule per kind, limited to the objects in `keys`.
-    fn named(verbs: &'static [&'static str], keys: impl IntoIterator<Item = ObjectKey>) -> Vec<Self> {
+    fn for_named_objects(
+        verbs: &'static [&'static str],
+        keys: impl IntoIterator<Item = ObjectKey>,
+    ) -> Vec<Self> {
         let mut kinds: BTreeMap<Kind, BTreeSet<String>> = BTreeMap::new();
         for key in keys {
             kinds.entry(key.kind).or_default().insert(key.name);
@@ -38,10 +41,10 @@ impl Rule {
         kinds.into_iter().map(|(kind, names)| Rule { names, ..Rule::for_all_objects(kind, verbs) }).collect()
     }
 
-    pub(super) fn body(&self) -> Value {
+    pub(super) fn to_json(&self) -> Value {
         let mut body =
             json!({ "apiGroups": [self.group], "resources": [self.resource], "verbs": self.verbs });
-        set_if_any(&mut body, "resourceNames", &self.names);
+        set_unless_empty(&mut body, "resourceNames", &self.names);
         body
     }
 }
@@ -50,8 +53,8 @@ impl Rule {
 pub fn rules(desired: &Desired, guard: &Guard) -> Vec<Rule> {
     let names = &desired.names;
     let events = Rule { group: "", resource: "events", verbs: &["create"], names: BTreeSet::new() };
-    let mut all = Rule::named(&["get"], objects_read_by_name(desired));
-    all.extend(Rule::named(&["list", "watch"], [names.journal(), names.stateful_set()]));
+    let mut all = Rule::for_named_objects(&["get"], objects_read_by_name(desired));
+    all.extend(Rule::for_named_objects(&["list", "watch"], [names.journal(), names.stateful_set()]));
     all.push(Rule::for_all_objects(Kind::Pod, &["get", "list", "watch"]));
     all.extend([Rule::for_all_objects(Kind::PersistentVolumeClaim, &["get", "list"]), events]);
     all.extend(rules_to_repair(desired, guard.allowed()));
@@ -110,5 +113,5 @@ pub fn rules_to_repair(desired: &Desired, repairs: impl IntoIterator<Item = Repa
         }
     }
     let all: [(&[&str], _); 3] = [(&["update"], update), (&["patch"], patch), (&["delete"], delete)];
-    all.into_iter().flat_map(|(verbs, keys)| Rule::named(verbs, keys)).collect()
+    all.into_iter().flat_map(|(verbs, keys)| Rule::for_named_objects(verbs, keys)).collect()
 }

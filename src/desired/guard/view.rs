@@ -17,7 +17,7 @@ pub fn repairs_needing_cluster_view(stack: &Stack) -> impl Iterator<Item = Repai
 
 /// Returns a sentence with the commands that grant the permissions. The commands create a separate ClusterRole for
 /// this stack, so they work even if `deploy/guard.yaml` was applied for another stack.
-pub fn how_to_grant(names: &Names) -> String {
+pub fn describe_grant_commands(names: &Names) -> String {
     let namespace = &names.namespace;
     let account = names.guard(Kind::ServiceAccount).name;
     let name = format!("etcdctl-stack:{namespace}:{account}");

@@ -71,25 +71,25 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
         // Don't retry after finding damage. A retry would check the change log against a later snapshot, and pass.
         let codes = json!({ "containerName": "store", "operator": "In", "values": [DAMAGED] });
         spec["podFailurePolicy"] = json!({ "rules": [{ "action": "FailJob", "onExitCodes": codes }] });
-        tool::with_memory_for_all_keys(&mut spec["template"]["spec"]["containers"][0], stack);
+        tool::raise_memory_for_key_index(&mut spec["template"]["spec"]["containers"][0], stack);
     }
     // The CronJob is not updated as the database grows, so its default disk limit allows for a full database. That
     // is too much to reserve, so we only request disk space if the user sets a size.
     let pod = &mut spec["template"]["spec"];
     disk::request(pod, schedule.disk.unwrap_or_else(|| disk::needed(pod, stack.etcd.quota)));
     if schedule.disk.is_none() {
-        disk::reserve_nothing(pod);
+        disk::clear_disk_request(pod);
     }
     Some(job)
 }
 
 /// The key of the pod that saves a run's snapshot.
-pub fn saver(names: &Names) -> ObjectKey {
+pub fn snapshot_pod_key(names: &Names) -> ObjectKey {
     key(names, SAVER_SUFFIX)
 }
 
 /// Builds a pod that saves one snapshot and reports the result. Returns `None` without a bucket or an image.
-pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) -> Option<Object> {
+pub fn snapshot_save_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut save = connection_arguments(stack, names, &[schedule::endpoint(stack, names, saving.ordinal)]);
     save.push("--report".to_owned());
@@ -97,7 +97,7 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
     save.extend((!saving.has_quorum).then(|| "--no-quorum".to_owned()));
     let store_options = Vec::from_iter((!saving.is_proven).then(|| "--no-drill".to_owned()));
     let mut spec = json!({ "activeDeadlineSeconds": schedule::DEADLINE_SECONDS });
-    schedule::run_once(&mut spec, stack);
+    schedule::configure_to_run_once(&mut spec, stack);
     let mut pod = schedule::pod(stack, names, key, spec);
     BackupContainers { save, store, store_options, is_proven: saving.is_proven }.add_to(
         &mut pod.body,
@@ -112,11 +112,13 @@ pub fn saving_pod(stack: &Stack, names: &Names, key: ObjectKey, saving: Saving) 
 
 /// Builds a pod that receives a snapshot of size `bytes` from this tool and uploads it as `name`. Returns `None`
 /// without a bucket or an image.
-pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
+pub fn snapshot_upload_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut pod = receive::pod(stack, names, SAVER_SUFFIX);
     let pods = backup.pods()?;
-    let arguments = [format!("--to={}", backup.address_of(name))].into_iter().chain(tool::encoding(backup));
+    let arguments = [format!("--to={}", backup.new_snapshot_address(name))]
+        .into_iter()
+        .chain(tool::encoding_arguments(backup));
     let mut store = tool::container(stack, &pods, "forward", arguments.collect());
     store["name"] = json!("store");
     tool::add_bucket_access(&mut pod.body, &mut store, backup, &pods);
@@ -126,14 +128,14 @@ pub fn storing_pod(stack: &Stack, names: &Names, name: &str, bytes: u64) -> Opti
 
 /// Builds a pod that records in the bucket which data the user has chosen for the cluster. It uses the same
 /// credentials as the backup pods.
-pub fn recording_pod(stack: &Stack, names: &Names, choice: &Value) -> Option<Object> {
+pub fn choice_recording_pod(stack: &Stack, names: &Names, choice: &Value) -> Option<Object> {
     let arguments = [format!("--choice={choice}")].into_iter().chain(connection_arguments(stack, names, &[]));
-    bucket_pod(stack, saver(names), stack.backup.as_ref()?, "record", arguments.collect())
+    bucket_pod(stack, snapshot_pod_key(names), stack.backup.as_ref()?, "record", arguments.collect())
 }
 
 /// Builds a pod that tests the backup setup, with the same labels, certificate and credentials as the CronJob's
 /// pods.
-pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
+pub fn backup_test_pod(stack: &Stack, names: &Names) -> Option<Object> {
     let backup = stack.backup.as_ref()?;
     let mut arguments = connection_arguments(stack, names, &endpoints(stack, names));
     arguments.extend((!stack.hibernate).then(|| "--ask-members".to_owned()));
@@ -141,9 +143,9 @@ pub fn testing_pod(stack: &Stack, names: &Names) -> Option<Object> {
     // Only test the encryption keys if the stack has a streamer, because only a streamer has to decrypt.
     let is_streamed = backup.schedule.as_ref().is_some_and(|schedule| schedule.continuous.is_some());
     if is_streamed {
-        arguments.extend(tool::public_keys(backup));
+        arguments.extend(tool::encryption_arguments(backup));
     }
-    let mut pod = bucket_pod(stack, saver(names), backup, "test", arguments)?;
+    let mut pod = bucket_pod(stack, snapshot_pod_key(names), backup, "test", arguments)?;
     let spec = &mut pod.body["spec"];
     append(&mut spec["containers"][0]["volumeMounts"], [schedule::operator_mount(stack)]);
     append(&mut spec["volumes"], [schedule::operator_volume(stack, names)]);
@@ -155,7 +157,7 @@ pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> O
     let key = key(&Names::of(stack), &format!("store-{number}"));
     let mut pod = bucket_pod(stack, key, backup, "relay", vec![format!("--hash={hash}")])?;
     pod.body["spec"]["activeDeadlineSeconds"] = json!(schedule::DEADLINE_SECONDS);
-    disk::reserve_nothing(&mut pod.body["spec"]);
+    disk::clear_disk_request(&mut pod.body["spec"]);
     let volumes = pod.body["spec"]["volumes"].as_array_mut()?;
     for claim in volumes.iter_mut().filter_map(|volume| volume.get_mut("persistentVolumeClaim")) {
         claim["readOnly"] = json!(stack.is_read_only_pvc(&backup.bucket));
@@ -173,7 +175,7 @@ fn bucket_pod(
     let pods = backup.pods()?;
     let mut spec = json!({ "activeDeadlineSeconds": 600, "terminationGracePeriodSeconds": 1 });
     spec["volumes"] = json!([{ "name": "incoming", "emptyDir": {} }]);
-    schedule::run_once(&mut spec, stack);
+    schedule::configure_to_run_once(&mut spec, stack);
     let mut pod = schedule::pod(stack, &Names::of(stack), key, spec);
     arguments.push(format!("--bucket={}", backup.bucket));
     let mut store = tool::container(stack, &pods, subcommand, arguments);
@@ -220,7 +222,8 @@ impl BackupContainers {
             append(&mut spec["initContainers"], [restore, serve]);
             append(&mut spec["volumes"], volumes);
         }
-        let destination = [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::encoding(backup));
+        let destination =
+            [format!("--bucket={}", backup.bucket)].into_iter().chain(tool::encoding_arguments(backup));
         let mut store = tool_container(
             "store",
             self.store.into_iter().chain(destination).chain(self.store_options).collect(),

@@ -51,7 +51,7 @@ pub fn request(spec: &mut Value, size: Quantity) {
 
 /// Sets a pod's `ephemeral-storage` request to zero, and keeps the limit. A rootless kubelet reports no disk
 /// capacity, so its node cannot satisfy any request.
-pub fn reserve_nothing(spec: &mut Value) {
+pub fn clear_disk_request(spec: &mut Value) {
     if let Some(request) = spec.pointer_mut(&format!("/containers/0/resources/requests/{DISK}")) {
         *request = json!("0");
     }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 use super::{
     SHARED, append, disk,
-    receive::{container, pod, received_file, shared_mount},
+    receive::{container, pod, received_snapshot_path, shared_mount},
     restore::restore_arguments,
 };
 use crate::{
@@ -32,7 +32,7 @@ const WAL_VOLUME_SIZE: Quantity = Quantity::mebi(128);
 /// ```
 pub fn drill_pod(stack: &Stack, names: &Names, run: &str) -> Object {
     let mut pod = pod(stack, names, &format!("drill-{run}"));
-    let RestoredCluster { restore, serve, volumes } = copy(stack, names, &received_file());
+    let RestoredCluster { restore, serve, volumes } = copy(stack, names, &received_snapshot_path());
     let spec = &mut pod.body["spec"];
     append(&mut spec["volumes"], volumes);
     append(&mut spec["initContainers"], [restore]);

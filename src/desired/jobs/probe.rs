@@ -58,13 +58,13 @@ pub struct Sender<'a> {
 impl<'a> Sender<'a> {
     /// Chooses the probe's user among those with a Secret in `namespace`. Without `named`, there must be only one such
     /// user. Returns `Ok(None)` if the probe needs no user, and an error message if no user matches or several do.
-    pub fn choose(
+    pub fn choose_user(
         desired: &'a Desired,
         namespace: &'a str,
         named: Option<&str>,
     ) -> Result<Option<&'a User>, String> {
         let is_stack_namespace = namespace == desired.names.namespace;
-        let mut candidates = desired.users_in(namespace);
+        let mut candidates = desired.users_with_secret_in(namespace);
         // In the stack's namespace, the probe can also mount a user's certificate Secret. That Secret has no password,
         // so the user must log in by certificate.
         let by_certificate =
@@ -121,13 +121,13 @@ impl<'a> Sender<'a> {
     pub fn readable_prefixes(&self, desired: &Desired) -> BTreeSet<Key> {
         let as_prefix = |Keys { start, end }| {
             let prefix = if start == b"\0" { Key::default() } else { Key(start) };
-            (prefix.range().1 == end).then_some(prefix)
+            (prefix.prefix_range().1 == end).then_some(prefix)
         };
         self.readable_ranges(desired).into_iter().filter_map(as_prefix).collect()
     }
 
     fn readable_ranges(&self, desired: &Desired) -> Vec<Keys> {
-        let (start, end) = Key::default().range();
+        let (start, end) = Key::default().prefix_range();
         let everything = vec![Keys { start, end }];
         let auth = desired.stack.auth.as_ref().filter(|auth| auth.enabled);
         let Some((auth, user)) = auth.zip(self.user) else { return everything };
@@ -141,7 +141,7 @@ impl<'a> Sender<'a> {
 }
 
 /// The name of the container that connects to the member with this ordinal.
-pub fn to_member(ordinal: usize) -> String {
+pub fn member_container_name(ordinal: usize) -> String {
     format!("member-{ordinal}")
 }
 
@@ -156,9 +156,11 @@ pub fn pod(
 ) -> Object {
     let Desired { stack, names, .. } = desired;
     // Read the address from the Secret, as the application does.
-    let service = if sender.mounted().is_some() { "$(ADDRESS)".to_owned() } else { desired.address() };
-    let members =
-        ordinals.iter().map(|ordinal| (to_member(*ordinal), schedule::endpoint(stack, names, *ordinal)));
+    let service =
+        if sender.mounted().is_some() { "$(ADDRESS)".to_owned() } else { desired.client_service_url() };
+    let members = ordinals
+        .iter()
+        .map(|ordinal| (member_container_name(*ordinal), schedule::endpoint(stack, names, *ordinal)));
     let targets = [(TO_SERVICE.to_owned(), service)].into_iter().chain(members);
     let volume = match sender.user.and(sender.secret(desired)) {
         Some(secret) => application_volume(&secret.name),
@@ -199,10 +201,10 @@ pub fn pod(
 /// containers have exited.
 /// <https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#sidecar-containers-and-pod-lifecycle>
 fn delay_sidecar(desired: &Desired) -> Value {
-    let [dial, command] = timeouts(DEADLINE);
+    let [dial, command] = timeout_flags(DEADLINE);
     let mut container = etcdctl(desired, DELAY, &[], "");
     container["args"] = json!(["get", ANY_KEY, "--endpoints=unix:///nowhere", dial, command]);
-    container["env"] = json!(Vec::from_iter(api_version(desired)));
+    container["env"] = json!(Vec::from_iter(api_version_variable(desired)));
     container["volumeMounts"] = json!([]);
     container["restartPolicy"] = json!("Always");
     container["startupProbe"] = json!({
@@ -225,7 +227,7 @@ fn etcdctl(desired: &Desired, name: &str, command: &[&str], url: &str) -> Value 
     container
 }
 
-fn timeouts(limit: Duration) -> [String; 2] {
+fn timeout_flags(limit: Duration) -> [String; 2] {
     ["dial", "command"].map(|kind| format!("--{kind}-timeout={}s", limit.as_secs()))
 }
 
@@ -242,7 +244,7 @@ pub fn image(desired: &Desired) -> String {
 }
 
 fn container(desired: &Desired, sender: &Sender<'_>, name: &str, url: &str, mounts: &[Value]) -> Value {
-    let [dial, command] = timeouts(REQUEST_TIMEOUT);
+    let [dial, command] = timeout_flags(REQUEST_TIMEOUT);
     let get = ["get", "--keys-only", "--write-out=json", &dial, &command];
     let mut container = etcdctl(desired, name, &get, url);
     // The kubelet would expand `$(NAME)` in a key.
@@ -266,10 +268,10 @@ fn environment(desired: &Desired, sender: &Sender<'_>) -> Vec<Value> {
                 .flatten(),
         );
     }
-    all.extend(api_version(desired));
+    all.extend(api_version_variable(desired));
     all
 }
 
-fn api_version(desired: &Desired) -> Option<Value> {
+fn api_version_variable(desired: &Desired) -> Option<Value> {
     desired.stack.version.is_before_3_5().then(|| json!({ "name": "ETCDCTL_API", "value": "3" }))
 }

@@ -23,13 +23,19 @@ use crate::{
 };
 
 /// The key of the reader pod. One name is enough, because volumes are read one at a time.
-pub fn volume_reader(names: &Names) -> ObjectKey {
+pub fn volume_reader_key(names: &Names) -> ObjectKey {
     key(names, "read")
 }
 
 /// Builds a pod that serves the database in the data directory `folder`. Set `is_mounted` if the member's pod has
 /// the volume mounted, so that both pods run on the same node.
-pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, is_mounted: bool) -> Object {
+pub fn volume_reader_pod(
+    stack: &Stack,
+    names: &Names,
+    ordinal: usize,
+    folder: &str,
+    is_mounted: bool,
+) -> Object {
     let RestoredCluster { mut restore, mut serve, volumes } =
         copy(stack, names, &format!("{}/member/snap/db", names.data_path(&names.member(ordinal), folder)));
     // Unlike a snapshot, a database file has no trailing hash.
@@ -52,12 +58,12 @@ pub fn reading_pod(stack: &Stack, names: &Names, ordinal: usize, folder: &str, i
     // The pod holds one restored database of unknown size, so allow for the full quota.
     let disk_limit = disk::needed(&spec, stack.etcd.quota);
     disk::request(&mut spec, disk_limit);
-    disk::reserve_nothing(&mut spec);
+    disk::clear_disk_request(&mut spec);
     spec["initContainers"] = json!([restore]);
     append(&mut spec["volumes"], volumes);
-    schedule::run_once(&mut spec, stack);
+    schedule::configure_to_run_once(&mut spec, stack);
     if is_mounted {
         colocate_with_member(&mut spec, names, ordinal);
     }
-    schedule::pod(stack, names, volume_reader(names), spec)
+    schedule::pod(stack, names, volume_reader_key(names), spec)
 }

@@ -29,12 +29,12 @@ pub fn for_snapshot(mut pod: Object, sha256: &str) -> Object {
 }
 
 /// The path at which the receiver stores the snapshot.
-pub fn received_file() -> String {
+pub fn received_snapshot_path() -> String {
     snapshot_path(SNAPSHOT_INDEX)
 }
 
 /// The path of the empty file that signals `mark`.
-pub fn mark_file(mark: Mark) -> String {
+pub fn signal_file_path(mark: Mark) -> String {
     snapshot_path(mark.index())
 }
 
@@ -77,14 +77,14 @@ pub fn pod(stack: &Stack, names: &Names, suffix: &str) -> Object {
         "initContainers": [blocking_sidecar(receiver, Mark::Arrived)],
         "volumes": [{ "name": "incoming", "emptyDir": {} }, log],
     });
-    schedule::run_once(&mut spec, stack);
+    schedule::configure_to_run_once(&mut spec, stack);
     schedule::pod(stack, names, key(names, suffix), spec)
 }
 
 /// Turns a container into a sidecar that blocks later containers until the file for `mark` exists.
 pub fn blocking_sidecar(mut container: Value, mark: Mark) -> Value {
     // The image has no `test` command, but `etcdctl` fails if its `--cacert` file is missing.
-    let file = format!("--cacert={}", mark_file(mark));
+    let file = format!("--cacert={}", signal_file_path(mark));
     let command = ["/usr/local/bin/etcdctl", "--endpoints=http://127.0.0.1:2379", &file, "member", "list"];
     container["restartPolicy"] = json!("Always");
     container["startupProbe"] = json!({

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::{
     append,
-    receive::{container, key, pod, received_file, shared_mount},
+    receive::{container, key, pod, received_snapshot_path, shared_mount},
 };
 use crate::{
     desired::Names,
@@ -39,29 +39,29 @@ const REVISION_BUMP_UNIT: usize = 1_000_000_000;
 /// Builds the pod that restores a snapshot for the first member. `former` is the number of clusters that the stack
 /// has had so far, and determines how far the revision is bumped.
 pub fn restore_pod(stack: &Stack, names: &Names, former: usize) -> Object {
-    restore_pod_past(stack, names, former, 0)
+    restore_pod_past_seen_revisions(stack, names, former, 0)
 }
 
 /// Like [`restore_pod`], but also bumps the revision past those that clients may have seen. `ahead` is the most that
 /// clients can be ahead of the snapshot, in revisions.
-pub fn restore_pod_past(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
+pub fn restore_pod_past_seen_revisions(stack: &Stack, names: &Names, former: usize, ahead: usize) -> Object {
     // Bumping the revision avoids reusing revisions that clients have seen. Marking them as compacted makes old
     // watches fail, so that clients read everything again. The snapshot may predate any earlier restore, so each
     // bump must exceed all earlier bumps combined.
     let billions =
         ((1 << former.clamp(1, 33)) - 1).max((ahead + REVISION_BUMP_UNIT / 2).div_ceil(REVISION_BUMP_UNIT));
-    restore_pod_with(
+    restore_pod_with_flags(
         stack,
         names,
         &[&format!("--bump-revision={}", REVISION_BUMP_UNIT * billions), "--mark-compacted"],
     )
 }
 
-fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
+fn restore_pod_with_flags(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
     let first = names.member(0);
     let url = names.peer_url(0);
     let mut arguments = restore_arguments(
-        &received_file(),
+        &received_snapshot_path(),
         &names.data_path(&first, &restored_folder("$(POD_UID)")),
         &first,
         &url,
@@ -88,8 +88,8 @@ fn restore_pod_with(stack: &Stack, names: &Names, flags: &[&str]) -> Object {
 }
 
 /// Builds the restore pod for a move. A move loses no writes, so we keep the revision and watches can resume.
-pub fn moving_pod(stack: &Stack, names: &Names) -> Object {
-    restore_pod_with(stack, names, &[])
+pub fn move_in_restore_pod(stack: &Stack, names: &Names) -> Object {
+    restore_pod_with_flags(stack, names, &[])
 }
 
 /// Returns the receiver's resources and the restore container's requests. Both containers run at the same time and

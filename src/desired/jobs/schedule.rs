@@ -19,7 +19,7 @@ pub const DEADLINE_SECONDS: u32 = 4 * 3600;
 /// Builds a CronJob whose jobs never overlap. Failed jobs are not retried, since the next scheduled job will try
 /// again. Callers can override `backoffLimit`.
 pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, schedule: &str, mut pod: Value) -> Object {
-    run_once(&mut pod, stack);
+    configure_to_run_once(&mut pod, stack);
     let spec = json!({
         "schedule": schedule,
         "timeZone": "Etc/UTC",
@@ -37,7 +37,7 @@ pub fn cron_job(stack: &Stack, names: &Names, key: ObjectKey, schedule: &str, mu
 
 /// Configures a pod spec to run once, with the members' node placement and security context. We omit the members' pod
 /// affinity rules, because members may already occupy every node that those rules allow.
-pub fn run_once(pod: &mut Value, stack: &Stack) {
+pub fn configure_to_run_once(pod: &mut Value, stack: &Stack) {
     stateful_set::apply_member_settings(pod, stack);
     if let Some(nodes) = stack.placement.affinity.as_ref().and_then(|all| all.get("nodeAffinity")) {
         pod["affinity"] = json!({ "nodeAffinity": nodes });
@@ -65,7 +65,7 @@ pub fn pod_metadata(stack: &Stack, names: &Names, own_labels: BTreeMap<String, S
     labels.extend(own_labels);
     annotations.retain(|name, _| !name.starts_with("prometheus.io/") && !name.starts_with("container."));
     if !stack.pod.sidecars_in_jobs {
-        mesh::opt_out(&mut labels, &mut annotations);
+        mesh::disable_injection(&mut labels, &mut annotations);
     }
     json!({ "labels": labels, "annotations": crate::desired::protected(annotations) })
 }
@@ -110,7 +110,7 @@ pub fn operator_mount(stack: &Stack) -> Value {
 }
 
 /// A pod as a CronJob would create it, for a dry run. Its ServiceAccount is left out, because it may not exist yet.
-pub fn scheduled_pod(job: &Object) -> Object {
+pub fn pod_from_cron_job(job: &Object) -> Object {
     let key = ObjectKey { kind: Kind::Pod, ..job.key.clone() };
     let mut body = job.body["spec"]["jobTemplate"]["spec"]["template"].clone();
     body["apiVersion"] = json!("v1");

@@ -48,7 +48,7 @@ pub fn holder(names: &Names) -> ObjectKey {
 }
 
 /// Changes a restore pod so that it verifies the snapshot and then waits for the members to stop.
-pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) -> Object {
+pub fn with_staging(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) -> Object {
     let spec = &mut pod.body["spec"];
     let mut verify = spec["containers"][0].clone();
     let redirect_to_shared = |argument: &Value| {
@@ -91,7 +91,7 @@ pub fn staged(mut pod: Object, stack: &Stack, names: &Names, staging: &Staging) 
 }
 
 /// Returns the PVC that Kubernetes would create for a holder pod. `None` if the pod has no ephemeral volume.
-pub fn holder_claim(pod: &Object) -> Option<Object> {
+pub fn holder_pvc(pod: &Object) -> Option<Object> {
     let spec = pod.body.pointer("/spec/volumes/0/ephemeral/volumeClaimTemplate/spec")?;
     let key = ObjectKey { kind: Kind::PersistentVolumeClaim, name: claim_name(&pod.key), ..pod.key.clone() };
     Some(labels::named(key.kind, key, json!({}), spec))
@@ -102,7 +102,7 @@ fn claim_name(holder: &ObjectKey) -> String {
 }
 
 /// Changes a restore pod so that it reads the snapshot from the volume of `holder`.
-pub fn from_holder(mut pod: Object, holder: &Object) -> Object {
+pub fn with_snapshot_from_holder(mut pod: Object, holder: &Object) -> Object {
     let spec = &mut pod.body["spec"];
     spec.as_object_mut().map(|spec| spec.shift_remove("initContainers"));
     spec["volumes"][0] =

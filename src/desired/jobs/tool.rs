@@ -50,7 +50,7 @@ pub fn container(stack: &Stack, pods: &BucketPods, part: &str, arguments: Vec<St
 }
 
 /// Raises a container's memory limit to that of a member, so that it can hold an index of all keys.
-pub fn with_memory_for_all_keys(container: &mut Value, stack: &Stack) {
+pub fn raise_memory_for_key_index(container: &mut Value, stack: &Stack) {
     let limits = &mut container["resources"]["limits"];
     match stack.resources.limits.get("memory") {
         Some(limit) => limits["memory"] = json!(MEMORY_LIMIT.max(*limit)),
@@ -59,21 +59,21 @@ pub fn with_memory_for_all_keys(container: &mut Value, stack: &Stack) {
 }
 
 /// The arguments that make a container encrypt what it stores.
-pub fn public_keys(backup: &Backup) -> impl Iterator<Item = String> {
+pub fn encryption_arguments(backup: &Backup) -> impl Iterator<Item = String> {
     backup.encrypt_to.iter().map(|key| format!("--encrypt-to={key}"))
 }
 
 /// The arguments for the compression and encryption that the stack file enables.
-pub fn encoding(backup: &Backup) -> impl Iterator<Item = String> {
-    public_keys(backup).chain(backup.compress.then(|| "--compress".to_owned()))
+pub fn encoding_arguments(backup: &Backup) -> impl Iterator<Item = String> {
+    encryption_arguments(backup).chain(backup.compress.then(|| "--compress".to_owned()))
 }
 
 /// Gives a container the credentials and mounts for the bucket. `pod` is its pod or pod template.
 pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup, pods: &BucketPods) {
-    if let Some(claim) = backup.bucket.claim() {
+    if let Some(claim) = backup.bucket.pvc_name() {
         append(
             &mut container["volumeMounts"],
-            [json!({ "name": "backups", "mountPath": backup.bucket.mount() })],
+            [json!({ "name": "backups", "mountPath": backup.bucket.pvc_mount_path() })],
         );
         append(
             &mut pod["spec"]["volumes"],
@@ -106,7 +106,7 @@ pub fn add_bucket_access(pod: &mut Value, container: &mut Value, backup: &Backup
 /// Adds an init container that downloads the snapshot from the bucket, so that we need not upload it to the pod.
 /// Returns `None` if the stack's pods cannot fetch from the address `snapshot`.
 pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Option<Object> {
-    let (base, revision) = point::in_address(snapshot).unzip();
+    let (base, revision) = point::split_url_and_revision(snapshot).unzip();
     let from = base.unwrap_or(snapshot).parse::<Address>().ok().filter(|from| stack.can_fetch(from))?;
     let backup = stack.backup.as_ref()?;
     let mut pod = pod.clone();
@@ -116,7 +116,7 @@ pub fn fetching(pod: &Object, stack: &Stack, snapshot: &str, sha256: &str) -> Op
     arguments.extend(is_compressed(&from.path).then(|| "--compressed".to_owned()));
     let mut fetch = container(stack, &pods, "fetch", arguments);
     if revision.is_some() {
-        with_memory_for_all_keys(&mut fetch, stack);
+        raise_memory_for_key_index(&mut fetch, stack);
     }
     add_bucket_access(&mut pod.body, &mut fetch, backup, &pods);
     let init_containers = &mut pod.body["spec"]["initContainers"];

@@ -17,11 +17,11 @@ const RULES_POINTER: &str = "/spec/groups/0/rules";
 
 /// Returns how many days before expiry the alert fires. It never fires before renewal is due, which also suits
 /// short-lived certificates from external issuers.
-pub(super) fn days(stack: &Stack) -> u32 {
+pub(super) fn warning_days(stack: &Stack) -> u32 {
     stack.tls.renew_before_days.min(30)
 }
 
-/// Adds the alert with a placeholder date, which [`set`] fills in later.
+/// Adds the alert with a placeholder date, which [`set_expiry_date`] fills in later.
 pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
     let rules =
         monitoring.iter_mut().find_map(|object| object.body.pointer_mut(RULES_POINTER)?.as_array_mut());
@@ -29,7 +29,7 @@ pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
     if stack.guard.is_some() || stack.hibernate || secrets.is_empty() {
         return;
     }
-    let days = days(stack);
+    let days = warning_days(stack);
     let summary = format!("a certificate expires within {days} days; `apply` renews it");
     let mut rule = alert(
         stack,
@@ -45,7 +45,7 @@ pub fn add_alert(Desired { stack, secrets, monitoring, .. }: &mut Desired) {
 }
 
 /// Returns the Secrets that the object's expiry alert covers, or nothing if it has no such alert.
-pub fn secrets(object: &Object) -> Vec<ObjectKey> {
+pub fn covered_secrets(object: &Object) -> Vec<ObjectKey> {
     let named = object
         .body
         .pointer(RULES_POINTER)
@@ -57,7 +57,7 @@ pub fn secrets(object: &Object) -> Vec<ObjectKey> {
 }
 
 /// Writes the earliest expiry date into the alert. With `None`, the alert never fires.
-pub fn set(object: &mut Object, date: Option<Timestamp>) {
+pub fn set_expiry_date(object: &mut Object, date: Option<Timestamp>) {
     let rules = object.body.pointer_mut(RULES_POINTER).and_then(Value::as_array_mut).into_iter().flatten();
     for rule in rules.filter(|rule| rule["annotations"]["secrets"].is_string()) {
         let rest =

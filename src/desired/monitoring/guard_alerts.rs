@@ -14,7 +14,7 @@ pub fn alerts(stack: &Stack, names: &Names) -> Vec<Value> {
     let warning = |name, duration, expression, summary: &str| {
         alert(stack, name, "warning", duration, expression, summary)
     };
-    let days = super::expiry::days(stack);
+    let days = super::expiry::warning_days(stack);
     let expiry = metric("certificate_expiry_timestamp_seconds");
     let stale_secret = stack.tls.users.iter().any(|user| user.mounted.is_some()).then(|| {
         warning(

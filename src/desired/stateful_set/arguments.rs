@@ -24,11 +24,11 @@ pub const ALLOWED_PEERS: &str = "peer-cert-allowed-";
 /// Returns etcd's arguments in a fixed order, with `extra_args` last. The kubelet expands variables such as
 /// `$(POD_NAME)`.
 pub fn arguments(stack: &Stack, names: &Names) -> Vec<String> {
-    let mut all = listen(stack, names);
-    all.extend(tls(stack));
-    all.extend(allowed_peers(stack, names));
-    all.extend(options(stack));
-    all.extend(features(stack));
+    let mut all = listen_arguments(stack, names);
+    all.extend(tls_arguments(stack));
+    all.extend(allowed_peers_argument(stack, names));
+    all.extend(tuning_arguments(stack));
+    all.extend(feature_arguments(stack));
     all.extend(
         stack
             .etcd
@@ -40,7 +40,7 @@ pub fn arguments(stack: &Stack, names: &Names) -> Vec<String> {
     all
 }
 
-fn listen(stack: &Stack, names: &Names) -> Vec<String> {
+fn listen_arguments(stack: &Stack, names: &Names) -> Vec<String> {
     let ports = names.ports;
     let peers = if stack.tls.peers == PeerTls::Off { "http" } else { "https" };
     let clients = if stack.tls.clients == ClientTls::Off { "http" } else { "https" };
@@ -70,7 +70,7 @@ fn listen(stack: &Stack, names: &Names) -> Vec<String> {
 
 /// Returns the certificate arguments. We pass them even with TLS off, so that a member can connect to peers that
 /// have already switched to TLS.
-fn tls(stack: &Stack) -> Vec<String> {
+fn tls_arguments(stack: &Stack) -> Vec<String> {
     let mut all =
         vec![format!("--cert-file={SERVER_TLS}/tls.crt"), format!("--key-file={SERVER_TLS}/tls.key")];
     // Setting a trusted CA is enough to make etcd require client certificates.
@@ -96,15 +96,15 @@ fn tls(stack: &Stack) -> Vec<String> {
 /// Adopted clusters are exempt, because their members may have individual certificates until they restart, and would
 /// be cut off. We also omit the argument if the user sets a `--peer-cert-allowed-*` option, because etcd refuses to
 /// start with two of them.
-pub fn allowed_peers(stack: &Stack, names: &Names) -> Option<String> {
+pub fn allowed_peers_argument(stack: &Stack, names: &Names) -> Option<String> {
     let is_shared = stack.tls.existing.peer.is_some() && stack.tls.peers != PeerTls::Off;
     let is_safe = stack.inherited.is_nothing() && !stack.version.is_before_3_5();
-    (is_shared && is_safe && !stack.etcd.has_extra(ALLOWED_PEERS))
+    (is_shared && is_safe && !stack.etcd.has_extra_option(ALLOWED_PEERS))
         .then(|| format!("--{ALLOWED_PEERS}hostname={}", names.host(0)))
 }
 
 /// Returns true for any `--peer-cert-allowed-*` argument.
-pub fn limits_peers(argument: &Value) -> bool {
+pub fn is_allowed_peers_argument(argument: &Value) -> bool {
     argument.as_str().is_some_and(|argument| argument.starts_with(&format!("--{ALLOWED_PEERS}")))
 }
 
@@ -122,11 +122,11 @@ pub fn skip_address_check_argument(stack: &Stack) -> Option<String> {
 }
 
 /// Returns true if the argument disables the peer address check.
-pub fn skips_addresses(argument: &Value) -> bool {
+pub fn is_skip_address_check_argument(argument: &Value) -> bool {
     argument.as_str().is_some_and(|argument| argument.ends_with(SKIP_ADDRESSES))
 }
 
-fn options(stack: &Stack) -> Vec<String> {
+fn tuning_arguments(stack: &Stack) -> Vec<String> {
     let etcd = &stack.etcd;
     let mut all = vec![
         format!("--quota-backend-bytes={}", etcd.quota),
@@ -154,7 +154,7 @@ fn options(stack: &Stack) -> Vec<String> {
     all
 }
 
-fn features(stack: &Stack) -> Vec<String> {
+fn feature_arguments(stack: &Stack) -> Vec<String> {
     let mut enabled = BTreeSet::from([Feature::CompactHashCheck]);
     if stack.etcd.initial_corrupt_check {
         enabled.insert(Feature::InitialCorruptCheck);

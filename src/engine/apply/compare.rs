@@ -34,7 +34,7 @@ pub fn is_remainder_of_approved(approved: &Planned, fresh: &Planned, time: Times
 
 /// Describes the first owned field that the API server would store differently than predicted. This only
 /// applies to plans made before the namespace existed, when no dry run was possible.
-pub fn broken_prediction(approved: &Planned, fresh: &Planned) -> Option<String> {
+pub fn describe_misprediction(approved: &Planned, fresh: &Planned) -> Option<String> {
     if approved.plan.namespace_exists {
         return None;
     }

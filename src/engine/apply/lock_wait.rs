@@ -32,7 +32,7 @@ pub struct LockWait<'a> {
 impl LockWait<'_> {
     /// Retries `attempt` while the lock is held. No timeout applies if the holder has stopped renewing the lock, so
     /// that we can find out whether the holder has died. `announce` is called once, before the first retry.
-    pub async fn until<T>(
+    pub async fn retry_while_locked<T>(
         &self,
         mut attempt: impl AsyncFnMut() -> Result<T, Error>,
         announce: impl FnOnce(&Error),
@@ -65,7 +65,7 @@ impl LockWait<'_> {
 
     /// Pauses the guard, unless it is already paused for long enough. The guard stops after its current step.
     async fn ask_guard_to_yield(&self) -> Result<(), Error> {
-        let now = self.cluster.reader().corrected((self.clock)());
+        let now = self.cluster.reader().to_server_time((self.clock)());
         let until = now.saturating_add(GUARD_PAUSE).unwrap_or(Timestamp::MAX);
         let is_long_enough = |pause: &Pause| pause.until.duration_since(now) > GUARD_PAUSE / 2;
         let extend = |old: Option<Pause>| {

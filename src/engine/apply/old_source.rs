@@ -11,7 +11,7 @@ use crate::{
     engine::{execute::LiveWorld, observe::Planned},
     report::{Event, Outcome, Report},
     value::source::Answerer,
-    world::rules::source::is_old_member,
+    world::rules::source::is_source_member,
 };
 
 /// How long to watch the source after it was stopped. The kubelet restarts a container after ten seconds.
@@ -19,7 +19,7 @@ const WATCH_PERIOD: Duration = Duration::from_secs(15);
 
 /// Changes the report's outcome to `Stopped` if a member of the source responds. The move itself remains
 /// finished. Does nothing unless the run was a move and completed all of its `steps`.
-pub(super) async fn check(
+pub(super) async fn check_source_stays_stopped(
     world: &LiveWorld,
     planned: &Planned,
     steps: usize,
@@ -40,7 +40,7 @@ pub(super) async fn check(
     }
     loop {
         let is_last = Instant::now() >= until;
-        let Some(responders) = world.source_answerers().await else {
+        let Some(responders) = world.probe_source_endpoints().await else {
             return note(
                 "no source endpoints are configured, so check manually that the source is still stopped"
                     .to_owned(),
@@ -49,7 +49,7 @@ pub(super) async fn check(
         let describe_matching = |verdict: Option<bool>| {
             let found = responders
                 .iter()
-                .filter(|responder| is_old_member(responder, cluster, source_status) == verdict);
+                .filter(|responder| is_source_member(responder, cluster, source_status) == verdict);
             found.map(describe_responder).reduce(|list, item| format!("{list}, {item}"))
         };
         if let Some(old) = describe_matching(Some(true)) {

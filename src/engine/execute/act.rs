@@ -12,7 +12,7 @@ use super::{
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
-    desired::{CLUSTER_ID, STACK_LABEL, expiry, set_folder},
+    desired::{CLUSTER_ID, STACK_LABEL, expiry, set_data_dir},
     plan::{Action, Expects, Fill},
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Claim, Conflict, Lookup, Pod},
@@ -23,12 +23,12 @@ const READ_RETRY_TIMEOUT: Duration = Duration::from_secs(20);
 
 impl<W: World> Run<'_, W> {
     /// Performs one action. All actions are idempotent.
-    pub(super) async fn act(&mut self, action: &Action) -> Result<(), Halt> {
+    pub(super) async fn perform_action(&mut self, action: &Action) -> Result<(), Halt> {
         match action {
             Action::CreateNamespace { object } => self.create_namespace(object).await,
             Action::Issue { object, request, authority, writes, reason: _, expects, take } => {
-                self.repeated(SOON, async |run| {
-                    let live = run.expected(object, expects).await?;
+                self.retry_transient_failures(SOON, async |run| {
+                    let live = run.read_expected_object(object, expects).await?;
                     let uid = live.as_ref().and_then(Object::uid);
                     Ok(run.world.issue(object, request, authority.as_ref(), uid, *writes, take).await)
                 })
@@ -42,8 +42,10 @@ impl<W: World> Run<'_, W> {
             Action::AdoptCluster { cluster_id } => self.adopt_cluster(*cluster_id).await,
             Action::SetAside { namespace, release } => Ok(self.world.set_aside(namespace, release).await?),
             Action::TakeOutOfRelease { namespace, release, objects } => {
-                self.repeated(SOON, async |run| Ok(run.world.take_out(namespace, release, objects).await))
-                    .await
+                self.retry_transient_failures(SOON, async |run| {
+                    Ok(run.world.take_out(namespace, release, objects).await)
+                })
+                .await
             }
             Action::DisarmStopHook { ordinal, name: _ } => self.disarm_stop_hook(*ordinal).await,
             Action::BeginFounding => self.begin_bootstrap().await,
@@ -53,8 +55,8 @@ impl<W: World> Run<'_, W> {
             Action::RecordMember { ordinal, name, peer_url, claim } => {
                 self.record_member(*ordinal, name, peer_url, claim.as_ref()).await
             }
-            Action::Snapshot => self.snapshot().await,
-            Action::SaveSurvivors { ordinals } => self.save_survivors(ordinals).await,
+            Action::Snapshot => self.save_and_record_snapshot().await,
+            Action::SaveSurvivors { ordinals } => self.save_survivor_snapshots(ordinals).await,
             Action::ReadVolumes { pods, after_survivors, newest } => {
                 self.read_volumes(pods, *after_survivors, newest.as_ref()).await
             }
@@ -63,7 +65,7 @@ impl<W: World> Run<'_, W> {
             }
             Action::ForgetCluster => self.forget_cluster().await,
             Action::ForgetMember { name } => self.forget_member(name).await,
-            Action::DeleteClaim { ordinal, claim: _, uid } => self.delete_claim(*ordinal, uid).await,
+            Action::DeleteClaim { ordinal, claim: _, uid } => self.delete_member_pvc(*ordinal, uid).await,
             Action::Delete { key, uid } | Action::DeleteNamespace { key, uid } => {
                 self.delete_if_ours(key, uid).await
             }
@@ -76,30 +78,34 @@ impl<W: World> Run<'_, W> {
             Action::EndPods { ordinals } => self.delete_orphaned_pods(ordinals).await,
             Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,
             Action::Release { key, uid } => self.release(key, uid).await,
-            Action::DeleteRecords => self.delete_records().await,
+            Action::DeleteRecords => self.delete_journal_and_lock().await,
             Action::Empty { ordinal, name: _, claim_uid } => {
                 self.delete_pvc_and_pod(*ordinal, claim_uid).await
             }
             Action::Restart { ordinal, name, pod_uid, why, hand_over } => {
                 self.restart(*ordinal, name, pod_uid, *why, hand_over).await
             }
-            Action::Orphan { key, uid, replicas } => self.orphan(key, uid, *replicas).await,
-            Action::Grow { ordinal, claim: _, uid, size } => self.grow(*ordinal, uid, *size).await,
-            Action::ProtectClaim { ordinal, claim: _ } => self.protect_claim(*ordinal).await,
+            Action::Orphan { key, uid, replicas } => self.delete_keeping_pods(key, uid, *replicas).await,
+            Action::Grow { ordinal, claim: _, uid, size } => self.expand_pvc(*ordinal, uid, *size).await,
+            Action::ProtectClaim { ordinal, claim: _ } => self.protect_pvc(*ordinal).await,
             Action::LabelClaim { key, uid, patch } => {
-                self.repeated(SOON, async |run| Ok(run.world.patch_metadata(key, uid, patch).await)).await
+                self.retry_transient_failures(SOON, async |run| {
+                    Ok(run.world.patch_metadata(key, uid, patch).await)
+                })
+                .await
             }
-            Action::Downgrade { to } => self.downgrade(to.as_deref()).await,
-            Action::FlushLogs => self.flush_logs().await,
+            Action::Downgrade { to } => self.set_downgrade_target(to.as_deref()).await,
+            Action::FlushLogs => self.force_raft_snapshots().await,
             Action::SetPeerUrls { name, peer_urls } => self.set_peer_urls(name, peer_urls).await,
             Action::ChangeAuth { change, password } => self.change_auth(change, password.as_ref()).await,
             Action::Bind { binding, binds } => {
-                self.repeated(SOON, async |run| Ok(run.world.bind(binding, *binds).await)).await
+                self.retry_transient_failures(SOON, async |run| Ok(run.world.bind(binding, *binds).await))
+                    .await
             }
             Action::MoveIn { part, source, claim, pod } => {
                 Box::pin(self.move_in(*part, *source, claim, pod)).await
             }
-            Action::GiveSourceBack => self.give_source_back().await,
+            Action::GiveSourceBack => self.abandon_move().await,
             Action::RecordVersion { version } => {
                 self.journal.from_version = self.journal.version.replace(version.clone());
                 self.write_journal().await
@@ -108,10 +114,10 @@ impl<W: World> Run<'_, W> {
             Action::Defragment { ordinal, name, hand_over } => {
                 self.defragment(*ordinal, name, hand_over).await
             }
-            Action::Disarm => self.disarm().await,
+            Action::Disarm => self.clear_nospace_alarms().await,
             Action::CreatePod { ordinal, claim, pod } => self.create_pod(*ordinal, claim, pod).await,
             Action::StartAgain { ordinal, name, peer_url } => {
-                self.start_again(*ordinal, name, peer_url).await
+                self.restart_joining_member(*ordinal, name, peer_url).await
             }
         }
     }
@@ -128,13 +134,13 @@ impl<W: World> Run<'_, W> {
     /// expects. Returns `None` if the object is absent, as expected.
     ///
     /// This keeps a run from overwriting an object that someone has created or recreated since the plan was made.
-    pub(super) async fn expected(
+    pub(super) async fn read_expected_object(
         &mut self,
         object: &Object,
         expects: &Expects,
     ) -> Result<Option<Object>, Halt> {
         let key = &object.key;
-        let live = match self.look(key).await? {
+        let live = match self.read_live_object(key).await? {
             Some(live) => live,
             None if *expects == Expects::Absent => return Ok(None),
             None => return Err(Halt::because(format!("`{key}` is gone"))),
@@ -154,12 +160,12 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Reads a live object. Returns `None` if it does not exist.
-    pub(super) async fn look(&mut self, key: &ObjectKey) -> Result<Option<Object>, Halt> {
+    pub(super) async fn read_live_object(&mut self, key: &ObjectKey) -> Result<Option<Object>, Halt> {
         self.read_with_retries(&format!("`{key}`"), async |world| world.object(key).await).await
     }
 
     /// Reads a member's PVC. Returns `None` if it does not exist.
-    pub(super) async fn claim(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
+    pub(super) async fn read_member_pvc(&mut self, ordinal: usize) -> Result<Option<Claim>, Halt> {
         let key = self.names.claim(ordinal);
         self.read_with_retries(&format!("`{key}`"), async |world| world.claim(ordinal).await).await
     }
@@ -179,12 +185,12 @@ impl<W: World> Run<'_, W> {
         what: &str,
         lookup: impl AsyncFn(&W) -> Lookup<T>,
     ) -> Result<Option<T>, Halt> {
-        let read = self.until(Deadline::After(READ_RETRY_TIMEOUT), SECOND, async |run| {
+        let read = self.poll_until_done(Deadline::After(READ_RETRY_TIMEOUT), SECOND, async |run| {
             Ok(match lookup(&run.world).await {
                 Lookup::Found(live) => Probe::Done(Some(live)),
                 Lookup::Absent => Probe::Done(None),
                 Lookup::Failed(reason) => {
-                    run.say(format!("the API server to answer: {reason}"));
+                    run.report_waiting_for(format!("the API server to answer: {reason}"));
                     Probe::NotYet(reason)
                 }
             })
@@ -205,15 +211,18 @@ impl<W: World> Run<'_, W> {
         take: &[Conflict],
     ) -> Result<(), Halt> {
         if object.key == self.names.stateful_set() {
-            Box::pin(self.record_on_volume(self.news_of(object))).await?;
+            Box::pin(self.update_volume_record(self.record_update_for_stateful_set(object))).await?;
         }
-        self.repeated(SOON, async |run| {
-            let live = run.expected(object, expects).await?;
+        self.retry_transient_failures(SOON, async |run| {
+            let live = run.read_expected_object(object, expects).await?;
             let mut body = run.fill_placeholders(object, fill, live.as_ref())?;
             if fill.contains(&Fill::Expiry) {
-                expiry::set(&mut body, run.earliest_expiry(&expiry::secrets(object)).await?);
+                expiry::set_expiry_date(
+                    &mut body,
+                    run.earliest_expiry(&expiry::covered_secrets(object)).await?,
+                );
             }
-            run.replicas_may_change(&body, live.as_ref()).await?;
+            run.require_safe_replica_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version = if needs_version_precondition(object.key.kind) {
                 live.as_ref().and_then(Object::resource_version)
@@ -223,10 +232,10 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.apply(&body, uid, version, take).await)
         })
         .await?;
-        self.expect_replicas_of(object);
+        self.narrow_replica_precondition(object);
         if object.key == self.names.bootstrap() {
-            let folder = self.folder_of_bootstrap().await?;
-            self.follow_folder(folder);
+            let folder = self.read_bootstrap_data_dir().await?;
+            self.switch_journal_data_dir(folder);
         }
         Ok(())
     }
@@ -268,9 +277,10 @@ impl<W: World> Run<'_, W> {
                 }
                 (Fill::Expiry, _) => {}
                 (Fill::DataFolder, _) => {
-                    let folder =
-                        self.folder(live).ok_or_else(|| Halt::because("no snapshot was restored"))?;
-                    set_folder(&mut body.body["data"], self.names, &folder);
+                    let folder = self
+                        .data_dir_to_use(live)
+                        .ok_or_else(|| Halt::because("no snapshot was restored"))?;
+                    set_data_dir(&mut body.body["data"], self.names, &folder);
                 }
                 (Fill::ClusterId, _) => {
                     let id =

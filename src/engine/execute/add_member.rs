@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, Probe, SECOND, or_later},
+    until::{Deadline, Probe, SECOND, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::Change,
@@ -30,19 +30,19 @@ impl<W: World> Run<'_, W> {
     /// voter.
     pub(super) async fn add_learner(&mut self, name: &str, peer_url: &str) -> Result<(), Halt> {
         let mut refusals = 0;
-        let added = self.until(Deadline::Refusals, SECOND, async |run| {
-            let membership = run.list().await?;
+        let added = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
+            let membership = run.wait_for_member_list().await?;
             if membership.at(peer_url).is_some() {
                 return Ok(Probe::Done(()));
             }
             run.cancel_hidden_downgrade(&membership).await?;
-            let via = run.via().await?;
+            let via = run.find_responsive_voter().await?;
             // Even if this request succeeds, the next iteration confirms it by reading the member list.
             let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
-            let Err(reason) = or_later(answer)? else { return Ok(Probe::Again) };
-            run.say(format!("etcd to add {name}: {reason}"));
+            let Err(reason) = halt_unless_retryable(answer)? else { return Ok(Probe::Again) };
+            run.report_waiting_for(format!("etcd to add {name}: {reason}"));
             refusals += 1;
-            run.ask_another(&membership, None, refusals);
+            run.select_next_voter(&membership, None, refusals);
             Ok(Probe::NotYet(reason))
         });
         added.await?.map_err(|reason| Halt::because(format!("etcd could not add {name}: {reason}")))
@@ -51,8 +51,8 @@ impl<W: World> Run<'_, W> {
     /// Promotes a learner once it has caught up and has shown that it is connected. etcd's own check is not enough:
     /// etcd would promote a learner that caught up and then died. Does nothing if the member is a voter already.
     pub(super) async fn promote(&mut self, ordinal: usize, name: &str, peer_url: &str) -> Result<(), Halt> {
-        let promoted = self.until(Deadline::Step, SECOND, async |run| {
-            let membership = run.list().await?;
+        let promoted = self.poll_until_done(Deadline::Step, SECOND, async |run| {
+            let membership = run.wait_for_member_list().await?;
             let Some(member) = membership.at(peer_url) else {
                 return Err(Halt::because(format!("etcd no longer lists {name}")));
             };
@@ -61,36 +61,36 @@ impl<W: World> Run<'_, W> {
             }
             run.wait_until_caught_up(ordinal, name, &membership).await?;
             match run.why_not_connected(ordinal, member).await? {
-                Some(reason) => run.say(format!("{name} to connect: {reason}")),
+                Some(reason) => run.report_waiting_for(format!("{name} to connect: {reason}")),
                 None => match run.request_promotion(member.id, &membership).await? {
-                    Some(reason) => run.say(format!("etcd to promote {name}: {reason}")),
+                    Some(reason) => run.report_waiting_for(format!("etcd to promote {name}: {reason}")),
                     None => return Ok(Probe::Again),
                 },
             }
             Ok(Probe::NotYet(format!("could not confirm that {name} is connected and has caught up")))
         });
         let Err(reason) = promoted.await? else { return Ok(()) };
-        Err(self.gave_up(ordinal, reason).await)
+        Err(self.diagnose_timeout(ordinal, reason).await)
     }
 
     /// Fails if a joining member has already started, but then lost its data when its pod was recreated. Such a member
     /// can never start again under its ID, so there is no point in waiting. Only stacks without volumes are affected.
     ///
     /// etcd only lists a name for a member that has started.
-    pub(super) async fn fail_if_lost_again(&mut self, ordinal: usize) -> Result<(), Halt> {
+    pub(super) async fn fail_if_joiner_lost_data(&mut self, ordinal: usize) -> Result<(), Halt> {
         if !self.names.data_in_pods {
             return Ok(());
         }
         let has_lost_data = async |run: &Self| {
             let pod = run.world.pod(ordinal).await;
-            pod.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss)
+            pod.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_data_loss)
         };
         if !has_lost_data(self).await {
             return Ok(());
         }
         let name = self.names.member(ordinal);
         let peer_url = self.names.peer_url(ordinal);
-        let listed = self.try_list(Some(ordinal)).await?;
+        let listed = self.try_read_member_list(Some(ordinal)).await?;
         if !listed.is_ok_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty())) {
             return Ok(());
         }
@@ -108,10 +108,10 @@ impl<W: World> Run<'_, W> {
     /// certificate, and with auth enabled the leader would reject it. See
     /// <https://github.com/etcd-io/etcd/issues/20757>.
     async fn request_promotion(&mut self, id: Id, membership: &Membership) -> Result<Option<String>, Halt> {
-        let voter = self.via().await?;
-        let status = self.answer(voter).await?;
+        let voter = self.find_responsive_voter().await?;
+        let status = self.wait_for_status(voter).await?;
         let via = self.leader_ordinal(membership, &status)?;
-        Ok(or_later(self.world.change(via, &Change::Promote(id)).await)?.err())
+        Ok(halt_unless_retryable(self.world.change(via, &Change::Promote(id)).await)?.err())
     }
 
     /// Waits until the learner is at most `MAX_LAG` entries behind the leader. The wait continues for as long as the
@@ -123,15 +123,15 @@ impl<W: World> Run<'_, W> {
         membership: &Membership,
     ) -> Result<(), Halt> {
         let mut highest_applied = 0;
-        let caught_up = self.until(Deadline::After(STALL_TIMEOUT), SECOND, async |run| {
-            let learner = run.answer(ordinal).await?;
-            let leader = run.answer(run.leader_ordinal(membership, &learner)?).await?;
+        let caught_up = self.poll_until_done(Deadline::After(STALL_TIMEOUT), SECOND, async |run| {
+            let learner = run.wait_for_status(ordinal).await?;
+            let leader = run.wait_for_status(run.leader_ordinal(membership, &learner)?).await?;
             let applied = learner.raft_applied_index;
             let leader_index = leader.raft_index;
             if applied >= leader_index.saturating_sub(MAX_LAG) {
                 return Ok(Probe::Done(()));
             }
-            run.say(format!("{name} to catch up: entry {applied} of {leader_index}"));
+            run.report_waiting_for(format!("{name} to catch up: entry {applied} of {leader_index}"));
             let has_advanced = applied > highest_applied;
             highest_applied = highest_applied.max(applied);
             Ok(if has_advanced { Probe::Progress(leader_index) } else { Probe::NotYet(leader_index) })
@@ -141,7 +141,7 @@ impl<W: World> Run<'_, W> {
             "{name} has made no progress for {} s: it is stuck at Raft entry {highest_applied} of {leader_index}",
             STALL_TIMEOUT.as_secs()
         );
-        Err(self.gave_up(ordinal, reason).await)
+        Err(self.diagnose_timeout(ordinal, reason).await)
     }
 
     /// Returns the ordinal of the leader reported in `status`. If there is no leader, or it is not part of this stack,
@@ -157,8 +157,8 @@ impl<W: World> Run<'_, W> {
     /// Writes a Raft entry and checks that the learner applies it, because the learner's status alone does not prove
     /// that it is connected. Returns `None` on success, or the reason why the check failed.
     async fn why_not_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
-        let via = self.via().await?;
-        if let Err(reason) = or_later(self.world.change(via, &Change::WriteEntry).await)? {
+        let via = self.find_responsive_voter().await?;
+        if let Err(reason) = halt_unless_retryable(self.world.change(via, &Change::WriteEntry).await)? {
             return Ok(Some(reason));
         }
         let index = match self.world.status(via).await {

@@ -6,7 +6,7 @@ use crate::{
     value::{
         field::takeover::{self, Predecessor},
         object::Object,
-        shell::inert,
+        shell::sanitize_untrusted,
     },
 };
 
@@ -20,8 +20,8 @@ impl<W: World> Run<'_, W> {
         from: &[Predecessor],
     ) -> Result<(), Halt> {
         let expects = Expects::Uid(uid.to_owned());
-        self.repeated(SOON, async |run| {
-            let Some(live) = run.expected(object, &expects).await? else {
+        self.retry_transient_failures(SOON, async |run| {
+            let Some(live) = run.read_expected_object(object, &expects).await? else {
                 return Err(Halt::because(format!("`{}` is gone", object.key)));
             };
             require_planned_managers(object, &live, from)?;
@@ -39,7 +39,7 @@ fn require_planned_managers(object: &Object, live: &Object, from: &[Predecessor]
         Some(unplanned) => Err(Halt::because(format!(
             "`{}` was changed by {} after the plan was made: plan again",
             object.key,
-            inert(&unplanned.manager)
+            sanitize_untrusted(&unplanned.manager)
         ))),
     }
 }

@@ -6,14 +6,14 @@ use serde_json::json;
 use super::{Halt, Run, World};
 use crate::{
     value::{member::Id, object::Object, shell::backquoted},
-    world::rules::stop_hooks::{Armed, armed_now},
+    world::rules::stop_hooks::{Armed, how_to_disarm_if_running},
 };
 
 impl<W: World> Run<'_, W> {
     /// Records the cluster ID in the journal, which makes the stack the cluster's owner. Fails if the members or the
     /// journal have a different ID than the plan.
     pub(super) async fn adopt_cluster(&mut self, cluster_id: Id) -> Result<(), Halt> {
-        let live_id = self.list().await?.cluster_id;
+        let live_id = self.wait_for_member_list().await?.cluster_id;
         let recorded = self.journal.cluster_id.unwrap_or(cluster_id);
         if live_id != cluster_id || recorded != cluster_id {
             return Err(Halt::because(format!(
@@ -31,7 +31,7 @@ impl<W: World> Run<'_, W> {
     /// therefore calls this again just before it deletes the pod.
     pub(super) async fn disarm_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
-        match armed_now(&pod) {
+        match how_to_disarm_if_running(&pod) {
             None => Ok(()),
             Some(Armed::Disarm { container, script }) => {
                 Ok(self.world.run_in(ordinal, container, script).await?)
@@ -52,18 +52,18 @@ impl<W: World> Run<'_, W> {
         claim: &Object,
         pod: &Object,
     ) -> Result<(), Halt> {
-        if self.claim(ordinal).await?.is_none() {
+        if self.read_member_pvc(ordinal).await?.is_none() {
             self.world.create(claim).await?;
         }
         if let Some(live_pod) = self.pod(ordinal).await? {
             if !live_pod.terminating {
                 return Ok(());
             }
-            self.gone(&pod.key, &live_pod.uid).await?;
+            self.wait_until_deleted(&pod.key, &live_pod.uid).await?;
         }
         // Without this label, the pod would count as a pod from an older template.
         let mut pod = pod.clone();
-        if let Some(revision) = self.settled_template().await?.revision {
+        if let Some(revision) = self.wait_for_observed_template().await?.revision {
             pod.body["metadata"]["labels"]["controller-revision-hash"] = json!(revision);
         }
         match self.world.create(&pod).await {

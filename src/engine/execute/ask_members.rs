@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe, SECOND, or_later},
+    until::{Deadline, HALF_A_SECOND, Probe, SECOND, halt_unless_retryable},
 };
 use crate::{
     desired::ORDINALS,
@@ -16,22 +16,24 @@ use crate::{
 
 impl<W: World> Run<'_, W> {
     /// Waits until a member responds, and returns its status. If the step times out, fails with diagnostics.
-    pub(super) async fn answer(&mut self, ordinal: usize) -> Result<Status, Halt> {
+    pub(super) async fn wait_for_status(&mut self, ordinal: usize) -> Result<Status, Halt> {
         let name = self.names.member(ordinal);
         let mut since = self.world.now();
-        let answer = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
-            let reason = match or_later(run.world.status(ordinal).await)? {
+        let answer = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
+            let reason = match halt_unless_retryable(run.world.status(ordinal).await)? {
                 Ok(status) => return Ok(Probe::Done(status)),
                 Err(reason) => reason,
             };
-            run.fail_if_lost_again(ordinal).await?;
-            run.nudge(ordinal, &mut since).await?;
-            run.say(format!("{name} to answer: {reason}"));
+            run.fail_if_joiner_lost_data(ordinal).await?;
+            run.unblock_starting_member(ordinal, &mut since).await?;
+            run.report_waiting_for(format!("{name} to answer: {reason}"));
             Ok(Probe::NotYet(reason))
         });
         match answer.await? {
             Ok(status) => Ok(status),
-            Err(reason) => Err(self.gave_up(ordinal, format!("{name} does not answer: {reason}")).await),
+            Err(reason) => {
+                Err(self.diagnose_timeout(ordinal, format!("{name} does not answer: {reason}")).await)
+            }
         }
     }
 
@@ -43,7 +45,7 @@ impl<W: World> Run<'_, W> {
         let began = self.world.now();
         loop {
             let status = self.world.status(ordinal).await?;
-            if status.raft_applied_index >= entry || self.passed(began, KEEPS_UP) {
+            if status.raft_applied_index >= entry || self.has_elapsed(began, KEEPS_UP) {
                 return Ok(status);
             }
             self.world.sleep(Duration::from_millis(100)).await;
@@ -51,24 +53,29 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns the ordinals of the voters in the member list, skipping any that do not belong to this stack.
-    pub(super) fn voters(&self, membership: &Membership) -> Vec<usize> {
+    pub(super) fn voter_ordinals(&self, membership: &Membership) -> Vec<usize> {
         let voters = membership.members.iter().filter(|member| member.role == Role::Voter);
         voters.filter_map(|member| self.names.ordinal(member)).collect()
     }
 
     /// Waits until a voter returns the member list.
-    pub(super) async fn list(&mut self) -> Result<Membership, Halt> {
-        self.list_but(None).await
+    pub(super) async fn wait_for_member_list(&mut self) -> Result<Membership, Halt> {
+        self.wait_for_member_list_excluding(None).await
     }
 
     /// Waits until a voter other than `excluded` returns the member list. Use this to avoid a member that is about to
     /// be stopped or removed.
-    pub(super) async fn list_but(&mut self, excluded: Option<usize>) -> Result<Membership, Halt> {
-        let listed = self.until(Deadline::Step, SECOND, async |run| match run.try_list(excluded).await? {
-            Ok(membership) => Ok(Probe::Done(membership)),
-            Err(reason) => {
-                run.say(format!("a voter to answer: {reason}"));
-                Ok(Probe::NotYet(reason))
+    pub(super) async fn wait_for_member_list_excluding(
+        &mut self,
+        excluded: Option<usize>,
+    ) -> Result<Membership, Halt> {
+        let listed = self.poll_until_done(Deadline::Step, SECOND, async |run| {
+            match run.try_read_member_list(excluded).await? {
+                Ok(membership) => Ok(Probe::Done(membership)),
+                Err(reason) => {
+                    run.report_waiting_for(format!("a voter to answer: {reason}"));
+                    Ok(Probe::NotYet(reason))
+                }
             }
         });
         listed
@@ -78,12 +85,13 @@ impl<W: World> Run<'_, W> {
 
     /// Tries each member except `excluded` once, until a voter returns the member list, and remembers that voter for
     /// later requests. If every member fails, the inner `Err` holds the first error message.
-    pub(super) async fn try_list(
+    pub(super) async fn try_read_member_list(
         &mut self,
         excluded: Option<usize>,
     ) -> Result<Result<Membership, String>, Halt> {
         let mut reason = None;
-        for ordinal in self.asking_order().into_iter().filter(|ordinal| Some(*ordinal) != excluded) {
+        for ordinal in self.ordinals_in_query_order().into_iter().filter(|ordinal| Some(*ordinal) != excluded)
+        {
             self.world.hold_lock().await?;
             match self.member_list_from(ordinal).await? {
                 Ok(membership) => {
@@ -101,7 +109,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns all ordinals in the order to query them: the voter that responded last, then the members in the
     /// journal, then the rest.
-    pub(super) fn asking_order(&self) -> Vec<usize> {
+    pub(super) fn ordinals_in_query_order(&self) -> Vec<usize> {
         let recorded = self.journal.members.keys().filter_map(|name| self.names.ordinal_named(name));
         let mut ordinals: Vec<usize> = Vec::new();
         for ordinal in self.answered.into_iter().chain(recorded).chain(0..ORDINALS) {
@@ -141,16 +149,21 @@ impl<W: World> Run<'_, W> {
     ///
     /// Another voter may accept the change, because each voter checks it against its own peer connections. After a
     /// peer restarts, a voter can go on treating that peer as disconnected indefinitely.
-    pub(super) fn ask_another(&mut self, membership: &Membership, excluded: Option<usize>, refusals: usize) {
-        let mut voters = self.voters(membership);
+    pub(super) fn select_next_voter(
+        &mut self,
+        membership: &Membership,
+        excluded: Option<usize>,
+        refusals: usize,
+    ) {
+        let mut voters = self.voter_ordinals(membership);
         voters.retain(|ordinal| Some(*ordinal) != excluded);
         voters.sort_unstable();
         self.answered = voters.into_iter().cycle().nth(refusals);
     }
 
     /// Returns the ordinal of a voter to send a request to, after checking that it can return the member list.
-    pub(super) async fn via(&mut self) -> Result<usize, Halt> {
-        self.list().await?;
+    pub(super) async fn find_responsive_voter(&mut self) -> Result<usize, Halt> {
+        self.wait_for_member_list().await?;
         self.answered.ok_or_else(|| Halt::because("etcd lists no voters that belong to this stack"))
     }
 }

@@ -16,7 +16,7 @@ const HANDSHAKE_INTERVAL: Duration = Duration::from_secs(5);
 impl<W: World> Run<'_, W> {
     /// Fails unless every member has loaded this CA. A member that has not would reject certificates signed by the CA.
     /// Members that do not ask for a client certificate pass the check.
-    pub(super) async fn accepts(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
+    pub(super) async fn require_ca_loaded(&mut self, side: Side, authority: &str) -> Result<(), Halt> {
         let has_loaded = |handshake: &Handshake| {
             handshake.accepts.as_ref().is_none_or(|names| names.iter().any(|name| name == authority))
         };
@@ -52,7 +52,7 @@ impl<W: World> Run<'_, W> {
         side: Side,
         is_acceptable: impl Fn(&Handshake) -> bool,
     ) -> Result<Option<usize>, Halt> {
-        for member in self.list().await?.members {
+        for member in self.wait_for_member_list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             if self.pod(ordinal).await?.is_some_and(|pod| pod.plain.contains(&side)) {
                 continue;

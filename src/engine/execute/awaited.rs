@@ -25,12 +25,14 @@ enum Contact {
 
 impl<W: World> Run<'_, W> {
     /// Checks a wait's condition once. Returns what to keep waiting for, or `None` if the condition is met.
-    pub(super) async fn lacks(&mut self, wait: &Wait) -> Result<Missing, Halt> {
+    pub(super) async fn check_wait_condition(&mut self, wait: &Wait) -> Result<Missing, Halt> {
         let (ordinal, missing) = match wait {
             Wait::Founded { ordinal } => (*ordinal, self.why_not_bootstrapped(*ordinal).await?),
             Wait::Joined { ordinal, peer_url } => (*ordinal, self.why_not_joined(*ordinal, peer_url).await?),
             Wait::Voting { ordinal, peer_url } => (*ordinal, self.why_not_voting(*ordinal, peer_url).await?),
-            Wait::Gone { ordinal } => (*ordinal, self.pod(*ordinal).await?.map(|pod| leaving(&pod))),
+            Wait::Gone { ordinal } => {
+                (*ordinal, self.pod(*ordinal).await?.map(|pod| describe_pod_deletion_wait(&pod)))
+            }
             Wait::ClaimGone { ordinal, uid } => (*ordinal, self.why_pvc_not_gone(*ordinal, uid).await?),
             Wait::Emptied { ordinal, claim_uid } => {
                 (*ordinal, self.why_pvc_not_recreated(*ordinal, claim_uid).await?)
@@ -39,14 +41,14 @@ impl<W: World> Run<'_, W> {
                 (*ordinal, self.why_not_restarted(*ordinal, peer_url, pod_uid).await?)
             }
             Wait::Back { ordinals } => return self.first_unready_voter(ordinals).await,
-            Wait::Adopted { replicas } => return self.not_adopted(*replicas).await,
+            Wait::Adopted { replicas } => return self.why_pods_not_adopted(*replicas).await,
             Wait::Presents { side, authority } => {
                 return self.first_with_other_issuer(*side, authority).await;
             }
             Wait::DataOf { minor, settled } => {
                 return self.first_with_other_storage_version(minor, *settled).await;
             }
-            Wait::Grown { ordinal, size } => (*ordinal, self.not_grown(*ordinal, *size).await?),
+            Wait::Grown { ordinal, size } => (*ordinal, self.why_volume_not_expanded(*ordinal, *size).await?),
         };
         Ok(missing.map(|missing| (ordinal, missing)))
     }
@@ -64,7 +66,7 @@ impl<W: World> Run<'_, W> {
             Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
                 return self.handle_auth_rejection(ordinal).await;
             }
-            Err(failure) => return Ok(Some(unanswered::describe(&name, &failure))),
+            Err(failure) => return Ok(Some(unanswered::describe_wait(&name, &failure))),
         };
         if status.repeats_alarms() && Box::pin(self.lift_inherited_fence()).await? {
             return Ok(Some(format!("{name} to accept writes")));
@@ -92,10 +94,12 @@ impl<W: World> Run<'_, W> {
     async fn handle_auth_rejection(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         match self.pod(ordinal).await?.filter(|pod| !pod.terminating) {
-            Some(pod) if self.is_current_or_delete(ordinal, &pod).await? => Err(Halt::because(format!(
-                "the data on {name} has auth enabled, so members must check client certificates: under \
+            Some(pod) if self.check_current_or_delete_pod(ordinal, &pod).await? => {
+                Err(Halt::because(format!(
+                    "the data on {name} has auth enabled, so members must check client certificates: under \
                  `[tls.client]`, set `mode = \"mutual\"`, and apply again"
-            ))),
+                )))
+            }
             _ => Ok(Some(format!("{name} to start from the new template"))),
         }
     }
@@ -131,7 +135,7 @@ impl<W: World> Run<'_, W> {
         let status = match self.world.status(ordinal).await {
             Ok(status) => status,
             Err(failure) => {
-                return Ok(Contact::Failed { waiting_for: unanswered::describe(&name, &failure) });
+                return Ok(Contact::Failed { waiting_for: unanswered::describe_wait(&name, &failure) });
             }
         };
         if let Some(id) = self.journal.cluster_id
@@ -142,7 +146,7 @@ impl<W: World> Run<'_, W> {
                 status.cluster_id
             )));
         }
-        match self.list().await?.at(peer_url) {
+        match self.wait_for_member_list().await?.at(peer_url) {
             Some(member) => Ok(Contact::Made(member.clone())),
             None => Err(Halt::because(format!("etcd no longer lists {name}"))),
         }
@@ -150,7 +154,7 @@ impl<W: World> Run<'_, W> {
 
     /// Checks that the PVC with this UID is gone. A new PVC with the same name is ignored.
     async fn why_pvc_not_gone(&mut self, ordinal: usize, uid: &str) -> Result<Option<String>, Halt> {
-        let claim = self.claim(ordinal).await?.filter(|claim| claim.uid == uid);
+        let claim = self.read_member_pvc(ordinal).await?.filter(|claim| claim.uid == uid);
         Ok(claim.map(|_| format!("{} to be deleted", self.names.holder(ordinal))))
     }
 
@@ -161,13 +165,13 @@ impl<W: World> Run<'_, W> {
         claim_uid: &str,
     ) -> Result<Option<String>, Halt> {
         let holder = self.names.holder(ordinal);
-        Ok(match self.claim(ordinal).await? {
+        Ok(match self.read_member_pvc(ordinal).await? {
             Some(claim) if claim.uid != claim_uid && !claim.terminating => {
                 let is_missing = self.pod(ordinal).await?.is_none();
                 is_missing.then(|| format!("the pod of {} to be recreated", self.names.member(ordinal)))
             }
             Some(_) => match self.pod(ordinal).await? {
-                Some(pod) if pod.terminating => Some(leaving(&pod)),
+                Some(pod) if pod.terminating => Some(describe_pod_deletion_wait(&pod)),
                 _ => Some(format!("{holder} to be deleted")),
             },
             None => Some(format!("{holder} to be recreated")),
@@ -186,24 +190,26 @@ impl<W: World> Run<'_, W> {
     ) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         let old_uid = self.replaced.get(pod_uid).map_or(pod_uid, String::as_str).to_owned();
-        let template = self.template().await?;
+        let template = self.read_template_status().await?;
         if !template.settled {
-            return Ok(Some(self.controller_to_see()));
+            return Ok(Some(self.describe_controller_wait()));
         }
         let template = template.revision;
         let pod = match self.pod(ordinal).await? {
             None => return Ok(Some(format!("{name} to be recreated"))),
             Some(pod) if self.left_alone.contains(&pod.uid) => pod,
-            Some(pod) if pod.uid == old_uid || pod.terminating => return Ok(Some(leaving(&pod))),
+            Some(pod) if pod.uid == old_uid || pod.terminating => {
+                return Ok(Some(describe_pod_deletion_wait(&pod)));
+            }
             Some(pod) => pod,
         };
         if template.is_some() && pod.revision.is_some() && pod.revision != template {
             return Ok(Some(format!("{name} to start from the new template")));
         }
         if let Err(failure) = self.world.status(ordinal).await {
-            return Ok(Some(unanswered::describe(&name, &failure)));
+            return Ok(Some(unanswered::describe_wait(&name, &failure)));
         }
-        let membership = match self.try_list(None).await? {
+        let membership = match self.try_read_member_list(None).await? {
             Ok(membership) => membership,
             Err(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
         };
@@ -258,7 +264,8 @@ impl<W: World> Run<'_, W> {
     /// Returns the first voter in `ordinals` that is unresponsive, disagrees about the leader, or is not Ready. If the
     /// member list cannot be read, every ordinal is treated as a voter.
     async fn first_unready_voter(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
-        let listed = self.try_list(None).await?.ok().map(|membership| self.voters(&membership));
+        let listed =
+            self.try_read_member_list(None).await?.ok().map(|membership| self.voter_ordinals(&membership));
         let mut leader = None;
         // Only wait for voters. A learner is never Ready, and a member that etcd does not list serves no clients.
         for ordinal in
@@ -268,7 +275,7 @@ impl<W: World> Run<'_, W> {
             let missing = |what: &str| Ok(Some((*ordinal, format!("{name} {what}"))));
             let status = match self.world.status(*ordinal).await {
                 Ok(status) => status,
-                Err(failure) => return Ok(Some((*ordinal, unanswered::describe(&name, &failure)))),
+                Err(failure) => return Ok(Some((*ordinal, unanswered::describe_wait(&name, &failure)))),
             };
             if status.leader.0 == 0 || status.leader != *leader.get_or_insert(status.leader) {
                 return missing("to agree on a leader");
@@ -283,7 +290,7 @@ impl<W: World> Run<'_, W> {
 
 /// Returns the "waiting for" phrase for a pod's deletion. If the pod is terminating, the phrase names its node,
 /// because the kubelet there must confirm that the pod has stopped.
-pub(super) fn leaving(pod: &Pod) -> String {
+pub(super) fn describe_pod_deletion_wait(pod: &Pod) -> String {
     match &pod.node {
         Some(node) if pod.terminating => format!("{} to stop on {node}", pod.name),
         _ => format!("{} to be gone", pod.name),
@@ -304,7 +311,8 @@ mod tests {
     #[test]
     fn deletion_waits_tell_old_and_new_objects_apart_by_uid() {
         let fake = Fake::of(3);
-        let lacks = |wait: &Wait| fake.run(async |run| run.lacks(wait).await).unwrap().is_some();
+        let lacks =
+            |wait: &Wait| fake.run(async |run| run.check_wait_condition(wait).await).unwrap().is_some();
         let peer_url = fake.names.peer_url(1);
         let [gone, claim, emptied, restarted] = [
             Wait::Gone { ordinal: 1 },
@@ -336,7 +344,8 @@ mod tests {
     #[test]
     fn bootstrap_waits_until_the_first_pod_is_ready() {
         let fake = Fake::of(1);
-        let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await).unwrap();
+        let lacks =
+            || fake.run(async |run| run.check_wait_condition(&Wait::Founded { ordinal: 0 }).await).unwrap();
         assert_eq!(lacks(), None);
         fake.state().pods.get_mut(&0).unwrap().ready = false;
         assert_eq!(lacks(), Some((0, "orders-0 to be Ready".to_owned())));
@@ -345,15 +354,15 @@ mod tests {
     #[test]
     fn corrupt_alarm_in_restored_data_fails_the_run_immediately() {
         let fake = Fake::of(1);
-        fake.raise(2, "CORRUPT");
-        let ended = fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
+        fake.raise_alarm(2, "CORRUPT");
+        let ended = fake.run(async |run| run.check_wait_condition(&Wait::Founded { ordinal: 0 }).await);
         assert!(format!("{ended:?}").contains("alarm disarm"), "{ended:?}");
     }
 
     #[test]
     fn recording_a_restored_cluster_clears_its_nospace_alarm() {
         let fake = Fake::of(1);
-        fake.raise(2, "NOSPACE");
+        fake.raise_alarm(2, "NOSPACE");
         fake.run(async |run| run.record_cluster().await).unwrap();
         assert_eq!(fake.state().alarms, []);
     }
@@ -362,8 +371,8 @@ mod tests {
     fn auth_error_after_a_restore_fails_the_run_unless_the_pod_is_outdated() {
         let fake = Fake::of(1);
         fake.state().requires_auth = true;
-        let lacks = || fake.run(async |run| run.lacks(&Wait::Founded { ordinal: 0 }).await);
-        fake.template_seen(2, "new");
+        let lacks = || fake.run(async |run| run.check_wait_condition(&Wait::Founded { ordinal: 0 }).await);
+        fake.set_observed_template(2, "new");
         fake.state().pods.get_mut(&0).unwrap().revision = Some("new".into());
         assert!(format!("{:?}", lacks()).contains("has auth enabled"));
         fake.state().pods.get_mut(&0).unwrap().revision = Some("old".into());
@@ -377,14 +386,14 @@ mod tests {
     fn restart_waits_until_the_member_is_updated_healthy_caught_up_and_ready() {
         let lacks = |change: &Change| {
             let fake = Fake::of(3);
-            fake.template_seen(2, "new");
+            fake.set_observed_template(2, "new");
             let pod =
                 Pod { uid: "new".into(), revision: Some("new".into()), ..fake.state().pods[&1].clone() };
             fake.state().pods.insert(1, pod);
             change(&mut fake.state());
             let peer_url = fake.names.peer_url(1);
             let wait = Wait::Restarted { ordinal: 1, peer_url, pod_uid: "pod-1".into() };
-            fake.run(async |run| run.lacks(&wait).await).unwrap().map(|(_, missing)| missing)
+            fake.run(async |run| run.check_wait_condition(&wait).await).unwrap().map(|(_, missing)| missing)
         };
         assert_eq!(lacks(&|_| {}), None);
         let table: [(&Change, &str); 5] = [
@@ -419,7 +428,7 @@ mod tests {
         }
         let lacks = |ordinals: &[usize]| {
             let wait = Wait::Back { ordinals: ordinals.to_vec() };
-            fake.run(async |run| run.lacks(&wait).await).unwrap()
+            fake.run(async |run| run.check_wait_condition(&wait).await).unwrap()
         };
         assert_eq!(lacks(&[0, 1, 2, 3]), None);
         fake.state().pods.get_mut(&1).unwrap().ready = false;

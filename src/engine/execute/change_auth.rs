@@ -23,7 +23,8 @@ impl<W: World> Run<'_, W> {
         // Look up the Secret's version now, because a generated password might not have existed at planning time.
         let mut generated = None;
         if let (None, Some(name)) = (password, change.password_secret()) {
-            let secret = self.look(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;
+            let secret =
+                self.read_live_object(&ObjectKey::new(Kind::Secret, &self.names.namespace, name)).await?;
             generated = secret.and_then(|secret| {
                 Some(SecretVersion {
                     uid: secret.uid()?.to_owned(),
@@ -36,8 +37,8 @@ impl<W: World> Run<'_, W> {
         if is_creation {
             self.record_auth_change(change, password).await?;
         }
-        self.repeated(SECOND, async |run| {
-            let via = run.via().await?;
+        self.retry_transient_failures(SECOND, async |run| {
+            let via = run.find_responsive_voter().await?;
             Ok(run.world.change_auth(via, change, password).await)
         })
         .await?;

@@ -13,12 +13,12 @@ use crate::value::object::ObjectKey;
 impl<W: World> Run<'_, W> {
     /// Deletes the PVC with this UID, if it still exists. Fails if its member is in etcd's member list, because the
     /// member then still needs its data.
-    pub(super) async fn delete_claim(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
-        let claim = self.claim(ordinal).await?;
+    pub(super) async fn delete_member_pvc(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
+        let claim = self.read_member_pvc(ordinal).await?;
         if claim.is_none_or(|claim| claim.uid != uid) {
             return Ok(());
         }
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         if let Some(member) = membership.at(&self.names.peer_url(ordinal)) {
             return Err(Halt::because(format!(
                 "etcd lists {} as member {}, so its data was not deleted",
@@ -34,11 +34,11 @@ impl<W: World> Run<'_, W> {
     /// The pod must be deleted because Kubernetes keeps a PVC while a pod uses it. Deleting the PVC first ensures that
     /// the new pod cannot mount the old volume.
     pub(super) async fn delete_pvc_and_pod(&mut self, ordinal: usize, claim_uid: &str) -> Result<(), Halt> {
-        let claim = self.claim(ordinal).await?;
+        let claim = self.read_member_pvc(ordinal).await?;
         if claim.is_none_or(|claim| claim.uid != claim_uid) {
             return Ok(());
         }
-        self.delete_claim(ordinal, claim_uid).await?;
+        self.delete_member_pvc(ordinal, claim_uid).await?;
         match self.pod(ordinal).await? {
             Some(pod) if !pod.terminating => self.delete(&self.names.pod(ordinal), &pod.uid).await,
             _ => Ok(()),
@@ -47,6 +47,6 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes the object with this UID, retrying after transient errors. Does not wait until the object is gone.
     pub(super) async fn delete(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        self.repeated(SECOND, async |run| Ok(run.world.delete(key, uid).await)).await
+        self.retry_transient_failures(SECOND, async |run| Ok(run.world.delete(key, uid).await)).await
     }
 }

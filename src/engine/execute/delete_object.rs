@@ -16,7 +16,7 @@ impl<W: World> Run<'_, W> {
     /// Deletes the object with this UID and waits until it is gone. An object that has been recreated is kept. Fails
     /// if the object no longer belongs to this stack, or if it is a StatefulSet whose PVCs would be deleted with it.
     pub(super) async fn delete_if_ours(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        self.repeated(SECOND, async |run| {
+        self.retry_transient_failures(SECOND, async |run| {
             let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Ok(())) };
             if let Some(why) = stays_because(&object, &run.names.stack) {
                 return Err(Halt::because(format!("`{key}` cannot be deleted, because {why}")));
@@ -34,14 +34,14 @@ impl<W: World> Run<'_, W> {
         if key.kind == Kind::Namespace {
             self.world.mark_lock_and_journal_deleted();
         }
-        self.gone(key, uid).await?;
+        self.wait_until_deleted(key, uid).await?;
         self.journal.inventory.forget(key);
         Ok(())
     }
 
     /// Waits until a deleted object is gone. Finalizers can delay this.
-    pub(super) async fn gone(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        self.until_nothing_lacks(async |run| {
+    pub(super) async fn wait_until_deleted(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
+        self.poll_and_report(async |run| {
             let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Probe::Done(())) };
             Ok(Probe::NotYet(format!("`{key}` to be deleted{}", describe_finalizers(&object))))
         })
@@ -54,12 +54,13 @@ impl<W: World> Run<'_, W> {
         key: &ObjectKey,
         uid: &str,
     ) -> Result<Option<Object>, Halt> {
-        Ok(self.look(key).await?.filter(|object| object.uid() == Some(uid)))
+        Ok(self.read_live_object(key).await?.filter(|object| object.uid() == Some(uid)))
     }
 
     /// Fails if another field manager has set fields in the object, which suggests that someone else relies on it.
     pub(super) async fn require_no_other_manager(&mut self, key: &ObjectKey) -> Result<(), Halt> {
-        let others = self.look(key).await?.map(|object| set_by_others(&object)).unwrap_or_default();
+        let others =
+            self.read_live_object(key).await?.map(|object| set_by_others(&object)).unwrap_or_default();
         match others.as_slice() {
             [] => Ok(()),
             others => Err(Halt::because(format!(

@@ -6,7 +6,7 @@
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe, SOON, or_later},
+    until::{Deadline, HALF_A_SECOND, Probe, SOON, halt_unless_retryable},
 };
 use crate::{
     desired::SNAPSHOT_LABEL,
@@ -49,14 +49,14 @@ impl<W: World> Run<'_, W> {
     ///
     /// - This run started the pod in advance, and it has the snapshot or is ready to receive it.
     /// - An earlier run left the pod behind, and nothing needs to be sent to it.
-    pub(super) async fn deliver(
+    pub(super) async fn deliver_snapshot(
         &mut self,
         pod: Object,
         file: &SnapshotFile,
         task: Task,
     ) -> Result<String, Halt> {
         let waiting = self.waiting_pod.take();
-        let mut leftover = self.look(&pod.key).await?;
+        let mut leftover = self.read_live_object(&pod.key).await?;
         let mut nothing_to_send = false;
         if let Some(live_pod) = &leftover {
             match waiting.as_ref().filter(|waiting| live_pod.uid() == Some(&waiting.uid)) {
@@ -75,19 +75,19 @@ impl<W: World> Run<'_, W> {
             Delivery { pod, fetching, file, task, uid: None, nothing_to_send, fetched_bytes: 0 };
         // Only `--move-in` starts a pod in advance. Client writes are blocked meanwhile, so poll more often.
         let pause = if waiting.is_some() { SOON / 3 } else { HALF_A_SECOND };
-        self.until_nothing_lacks_every(pause, async |run| Box::pin(run.advance_delivery(&mut delivery)).await)
+        self.poll_and_report_every(pause, async |run| Box::pin(run.advance_delivery(&mut delivery)).await)
             .await
     }
 
     /// Starts the receiving pod before the snapshot is taken. Scheduling, the image pull and the volume attachment
     /// then happen before `--move-in` blocks writes.
     pub(super) async fn start_receiver(&mut self, pod: &Object) -> Result<(), Halt> {
-        if let Some(leftover) = self.look(&pod.key).await? {
+        if let Some(leftover) = self.read_live_object(&pod.key).await? {
             self.delete_pod_and_wait(&pod.key, leftover.uid().unwrap_or_default()).await?;
         }
-        let started = self.until_nothing_lacks_every(HALF_A_SECOND, async |run| {
-            let Some(live_pod) = run.look(&pod.key).await? else {
-                drop(or_later(run.world.create(pod).await)?);
+        let started = self.poll_and_report_every(HALF_A_SECOND, async |run| {
+            let Some(live_pod) = run.read_live_object(&pod.key).await? else {
+                drop(halt_unless_retryable(run.world.create(pod).await)?);
                 return Ok(Probe::NotYet(format!("{} to start", pod.key.name)));
             };
             match Task::Restore.next(&pod.key.name, progress(&live_pod), true) {
@@ -106,7 +106,9 @@ impl<W: World> Run<'_, W> {
     async fn advance_delivery(&mut self, delivery: &mut Delivery<'_>) -> Result<Probe<String, String>, Halt> {
         let key = delivery.pod.key.clone();
         let name = key.name.clone();
-        let Some(live_pod) = self.look(&key).await? else { return self.create_delivery_pod(delivery).await };
+        let Some(live_pod) = self.read_live_object(&key).await? else {
+            return self.create_delivery_pod(delivery).await;
+        };
         let uid = live_pod.uid().unwrap_or_default().to_owned();
         delivery.uid = Some(uid.clone());
         let number = self.number;
@@ -120,7 +122,7 @@ impl<W: World> Run<'_, W> {
         let waiting_for_task = delivery.task.awaited(&name);
         Ok(match delivery.task.next(&name, progress(&live_pod), !delivery.nothing_to_send) {
             Next::Finish => Probe::Done(uid),
-            Next::MarkStopped => match or_later(self.world.mark_stopped(&key).await)? {
+            Next::MarkStopped => match halt_unless_retryable(self.world.mark_stopped(&key).await)? {
                 Ok(()) => Probe::NotYet(waiting_for_task),
                 Err(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
             },
@@ -143,14 +145,17 @@ impl<W: World> Run<'_, W> {
                 };
                 let has_advanced = delivery.fetched_bytes != transfer.bytes;
                 delivery.fetched_bytes = transfer.bytes;
-                self.say(fetching.clone());
+                self.report_waiting_for(fetching.clone());
                 (self.events)(Event::StepTransfer { number, transfer });
                 self.pause(HALF_A_SECOND).await?;
                 if has_advanced { Probe::Progress(fetching) } else { Probe::NotYet(fetching) }
             }
             Next::Send => {
-                self.say(format!("{name} to receive the snapshot"));
-                match self.moving(async |world| world.send_snapshot(&key, delivery.file).await).await? {
+                self.report_waiting_for(format!("{name} to receive the snapshot"));
+                match self
+                    .run_with_progress(async |world| world.send_snapshot(&key, delivery.file).await)
+                    .await?
+                {
                     Ok(()) => {
                         delivery.nothing_to_send = true;
                         Probe::Progress(waiting_for_task)
@@ -205,7 +210,7 @@ impl<W: World> Run<'_, W> {
     /// Checks whether a transfer failed because the pod was evicted, and if so returns an error message. Waits a few
     /// seconds, because the connection breaks before the kubelet reports the eviction.
     async fn detect_eviction(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
-        let reported = self.until(Deadline::After(REPORTED_WITHIN), HALF_A_SECOND, async |run| {
+        let reported = self.poll_until_done(Deadline::After(REPORTED_WITHIN), HALF_A_SECOND, async |run| {
             Ok(match run.world.object(key).await.found().map(progress) {
                 Some(Progress::Evicted(how)) => Probe::Done(format!("{} {how}", key.name)),
                 _ => Probe::NotYet(()),
@@ -230,6 +235,6 @@ impl<W: World> Run<'_, W> {
     /// Deletes the pod and waits until it is gone, because until then the pod may still use the volume.
     async fn delete_pod_and_wait(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
         self.delete(key, uid).await?;
-        self.gone(key, uid).await
+        self.wait_until_deleted(key, uid).await
     }
 }

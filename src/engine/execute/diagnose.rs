@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use super::{Halt, Run, World};
 use crate::{
     desired::ORDINALS,
-    value::shell::inert,
+    value::shell::sanitize_untrusted,
     world::{
         observed::{Claim, Clue, Lookup, Node, Pod, Trouble},
         rules::{
@@ -64,7 +64,7 @@ impl<W: World> Run<'_, W> {
     /// Returns the finalizers that are blocking the deletion of a member's pod or PVC.
     async fn blocking_finalizers(&self, ordinal: usize) -> Vec<Hold> {
         let (pod, claim) = join(self.world.pod(ordinal), self.world.claim(ordinal)).await;
-        Hold::on_deletion(pod.found(), claim.found()).collect()
+        Hold::blocking_deletion(pod.found(), claim.found()).collect()
     }
 
     /// Returns a message if the pod's node is NotReady. Skips the check if the pod is Ready and not terminating.
@@ -77,7 +77,7 @@ impl<W: World> Run<'_, W> {
 
     /// Builds the error for a wait on a member that timed out. Its details cover what the user would look up next: the
     /// pod, node, PVC and finalizers, the likely cause, other clues, and the state of the quorum.
-    pub(super) async fn gave_up(&mut self, ordinal: usize, reason: String) -> Halt {
+    pub(super) async fn diagnose_timeout(&mut self, ordinal: usize, reason: String) -> Halt {
         let name = self.names.member(ordinal);
         let id = self.journal.members.get(&name).map(|member| member.id);
         let (pod, evidence) = join(self.world.pod(ordinal), self.world.evidence(ordinal, id)).await;
@@ -101,21 +101,21 @@ impl<W: World> Run<'_, W> {
         }
         let holds = self.blocking_finalizers(ordinal).await;
         details.extend(holds.iter().map(|hold| {
-            format!("{hold}; to unblock the deletion, run: {}", hold.command(&self.names.namespace))
+            format!("{hold}; to unblock the deletion, run: {}", hold.removal_command(&self.names.namespace))
         }));
         let pods = join_all((0..ORDINALS).map(|ordinal| self.world.pod(ordinal))).await;
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
-        let cause = causes::shown(&name, &evidence, &pods, &self.names.peer_url(ordinal));
-        details.extend(cause.iter().map(Cause::as_line));
-        let cure = cause.filter(Cause::is_of_network).map(|cause| cause.cure(&name));
+        let cause = causes::find_in_evidence(&name, &evidence, &pods, &self.names.peer_url(ordinal));
+        details.extend(cause.iter().map(Cause::describe_with_prefix));
+        let cure = cause.filter(Cause::is_network_failure).map(|cause| cause.suggest_fix(&name));
         details.extend(cure.map(|cure| format!("before you resume: {cure}")));
-        details.extend(Clue::lines(&evidence.clues(pod.found()), &mut [].into()));
+        details.extend(Clue::format_new_clues(&evidence.clues(pod.found()), &mut [].into()));
         details.extend(self.describe_quorum().await);
         Halt::Stopped { reason, details }
     }
 
     /// Returns a message for each member that has been OOM-killed since `began`.
-    pub(super) async fn killed_for_memory(&self, began: Timestamp) -> Vec<String> {
+    pub(super) async fn describe_oom_kills(&self, began: Timestamp) -> Vec<String> {
         let stopped = self.world.now();
         let mut lines = Vec::new();
         for ordinal in 0..ORDINALS {
@@ -124,7 +124,7 @@ impl<W: World> Run<'_, W> {
                 // If the pod is Ready but etcd is unresponsive, the kubelet may not have reported the OOM kill yet.
                 // Give it a few seconds.
                 let is_final =
-                    killed.is_some() || !pod.ready || self.passed(stopped, memory::REPORTED_WITHIN);
+                    killed.is_some() || !pod.ready || self.has_elapsed(stopped, memory::REPORTED_WITHIN);
                 if is_final || self.world.status(ordinal).await.is_ok() {
                     lines.extend(killed);
                     break;
@@ -144,7 +144,7 @@ impl<W: World> Run<'_, W> {
                 membership = self.world.members(ordinal).await.ok();
             }
         }
-        let voters = self.voters(&membership?);
+        let voters = self.voter_ordinals(&membership?);
         let mut up = 0;
         for ordinal in &voters {
             up += usize::from(self.world.status(*ordinal).await.is_ok());
@@ -194,7 +194,7 @@ fn pod_details(pod: &Pod) -> Vec<String> {
         Some(code) => {
             format!("{subject}: {}, exit code {code}, {}", trouble.reason, describe_restarts(pod.restarts))
         }
-        None => format!("{subject}: {}: {}", trouble.reason, inert(trouble.essence())),
+        None => format!("{subject}: {}: {}", trouble.reason, sanitize_untrusted(trouble.essence())),
     });
     lines.extend(trouble.said().map(|said| format!("last log message: {said}")));
     lines.extend(trouble.meaning().map(|meaning| format!("meaning: {meaning}")));
@@ -262,12 +262,12 @@ mod tests {
             fake.state().pods.get_mut(&ordinal).unwrap().killed_for_memory =
                 Some(began + SignedDuration::from_secs(seconds));
         }
-        let messages = fake.run(async |run| run.killed_for_memory(began).await);
+        let messages = fake.run(async |run| run.describe_oom_kills(began).await);
         assert_eq!(messages, [format!("orders-1 was OOM-killed at 08:00:05 UTC: {}", memory::RAISE)]);
         assert_eq!(fake.now(), began);
         // If a member is unresponsive but its pod is Ready, the run waits for the kubelet to report an OOM kill.
         fake.state().statuses.remove(&2);
-        assert_eq!(fake.run(async |run| run.killed_for_memory(began).await), messages);
+        assert_eq!(fake.run(async |run| run.describe_oom_kills(began).await), messages);
         assert_eq!(fake.now(), began + memory::REPORTED_WITHIN);
     }
 

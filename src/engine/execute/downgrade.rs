@@ -12,14 +12,14 @@ use crate::{
         member::{Membership, Status},
         version::minor_of,
     },
-    world::rules::leftovers::hides_downgrade,
+    world::rules::leftovers::cannot_report_downgrade,
 };
 
 impl<W: World> Run<'_, W> {
     /// Enables a downgrade to the minor version `to`, or cancels any downgrade if `to` is `None`. Does nothing if
     /// etcd is in that state already.
-    pub(super) async fn downgrade(&mut self, to: Option<&str>) -> Result<(), Halt> {
-        self.repeated(SECOND, async |run| {
+    pub(super) async fn set_downgrade_target(&mut self, to: Option<&str>) -> Result<(), Halt> {
+        self.retry_transient_failures(SECOND, async |run| {
             let via = run.member_with_downgrade_status().await?;
             let status = match run.world.status(via).await {
                 Ok(status) => status,
@@ -46,13 +46,13 @@ impl<W: World> Run<'_, W> {
     /// Such a downgrade would keep a new member from starting. We cannot tell whether there is one, so etcd's "no
     /// inflight downgrade" error counts as success.
     pub(super) async fn cancel_hidden_downgrade(&mut self, membership: &Membership) -> Result<(), Halt> {
-        for ordinal in self.voters(membership) {
-            if !hides_downgrade(&self.answer(ordinal).await?) {
+        for ordinal in self.voter_ordinals(membership) {
+            if !cannot_report_downgrade(&self.wait_for_status(ordinal).await?) {
                 return Ok(());
             }
         }
-        self.repeated(SECOND, async |run| {
-            let via = run.via().await?;
+        self.retry_transient_failures(SECOND, async |run| {
+            let via = run.find_responsive_voter().await?;
             let has_no_downgrade = |failure: &Failure| failure.to_string().contains("no inflight downgrade");
             let cancelled = run.world.change(via, &Change::Downgrade(None)).await;
             Ok(cancelled.or_else(|failure| if has_no_downgrade(&failure) { Ok(()) } else { Err(failure) }))
@@ -63,7 +63,7 @@ impl<W: World> Run<'_, W> {
     /// Returns the ordinal of a member that reports its downgrade status, which needs etcd 3.6 or later. Falls back to
     /// any responsive voter.
     async fn member_with_downgrade_status(&mut self) -> Result<usize, Halt> {
-        let via = self.via().await?;
+        let via = self.find_responsive_voter().await?;
         for ordinal in [via].into_iter().chain(0..ORDINALS) {
             if self.world.status(ordinal).await.is_ok_and(|status| !status.storage_version.is_empty()) {
                 return Ok(ordinal);
@@ -76,9 +76,9 @@ impl<W: World> Run<'_, W> {
     ///
     /// Members take a snapshot whenever their storage version is lowered, so we lower that version to 3.5 and raise it
     /// again. See `ForceSnapshot` in etcd's `server/etcdserver/server.go`.
-    pub(super) async fn flush_logs(&mut self) -> Result<(), Halt> {
+    pub(super) async fn force_raft_snapshots(&mut self) -> Result<(), Halt> {
         for (to, minor) in [(Some("3.5"), "3.5"), (None, "3.6")] {
-            self.downgrade(to).await?;
+            self.set_downgrade_target(to).await?;
             self.wait(&Wait::DataOf { minor: minor.to_owned(), settled: to.is_none() }).await?;
         }
         Ok(())
@@ -91,7 +91,7 @@ impl<W: World> Run<'_, W> {
         minor: &str,
         settled: bool,
     ) -> Result<Missing, Halt> {
-        for member in self.list().await?.members {
+        for member in self.wait_for_member_list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             let name = self.names.member(ordinal);
             let Ok(status) = self.world.status(ordinal).await else {

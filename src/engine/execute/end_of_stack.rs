@@ -8,7 +8,7 @@ impl<W: World> Run<'_, W> {
     /// Deletes pods that were left behind when their StatefulSet was deleted. Fails if a StatefulSet with that name
     /// exists again.
     pub(super) async fn delete_orphaned_pods(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
-        if self.look(&self.names.stateful_set()).await?.is_some() {
+        if self.read_live_object(&self.names.stateful_set()).await?.is_some() {
             return Err(Halt::because(format!("`{}` exists again", self.names.stateful_set())));
         }
         for ordinal in ordinals {
@@ -22,7 +22,7 @@ impl<W: World> Run<'_, W> {
     /// Stops managing an object without deleting it, and removes it from the journal's inventory. An object that has
     /// been recreated since the plan was made is not modified.
     pub(super) async fn release(&mut self, key: &ObjectKey, uid: &str) -> Result<(), Halt> {
-        self.repeated(SECOND, async |run| {
+        self.retry_transient_failures(SECOND, async |run| {
             let Some(object) = run.object_with_uid(key, uid).await? else { return Ok(Ok(())) };
             Ok(run.world.release(&object).await)
         })
@@ -33,12 +33,12 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes the journal and then the lock, each only if it has this stack's label. Afterwards the run no longer
     /// writes the journal, and neither renews nor releases the lock.
-    pub(super) async fn delete_records(&mut self) -> Result<(), Halt> {
+    pub(super) async fn delete_journal_and_lock(&mut self) -> Result<(), Halt> {
         self.world.hold_lock().await?;
         self.world.mark_lock_and_journal_deleted();
         for key in [self.names.journal(), self.names.lease()] {
-            self.repeated(SECOND, async |run| {
-                let object = run.look(&key).await?;
+            self.retry_transient_failures(SECOND, async |run| {
+                let object = run.read_live_object(&key).await?;
                 match object.filter(|object| object.label(STACK_LABEL) == Some(&run.names.stack)) {
                     Some(object) => Ok(run.world.delete_as_read(&object).await),
                     None => Ok(Ok(())),

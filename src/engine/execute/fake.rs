@@ -72,7 +72,7 @@ pub struct Fake {
 impl Fake {
     /// Creates a healthy cluster that is recorded in the journal. Each member has its own node, and orders-0 leads.
     pub fn of(members: usize) -> Self {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let mut state = FakeState { now: Timestamp::constant(1_800_000_000, 0), ..FakeState::default() };
         state.journal.cluster_id = Some(CLUSTER);
         state.journal.run = Some(journal::Run {
@@ -121,13 +121,13 @@ impl Fake {
     }
 
     /// Sets the StatefulSet's `observedGeneration` and `updateRevision`. Its `metadata.generation` is always 2.
-    pub fn template_seen(&self, generation: u64, revision: &str) {
+    pub fn set_observed_template(&self, generation: u64, revision: &str) {
         let status = json!({ "observedGeneration": generation, "updateRevision": revision });
         self.state().set = json!({ "metadata": { "generation": 2 }, "status": status });
     }
 
     /// Raises an alarm on one member. As in etcd, the alarm appears in every member's status.
-    pub fn raise(&self, ordinal: usize, name: &str) {
+    pub fn raise_alarm(&self, ordinal: usize, name: &str) {
         let mut state = self.state();
         state.alarms = vec![Alarm { member_id: id(ordinal), name: name.to_owned() }];
         // In status errors, etcd prints the member ID in decimal.
@@ -159,7 +159,7 @@ fn learner(ordinal: usize, peer_url: String) -> Member {
 }
 
 /// Returns a pod error that has only a reason, such as `CrashLoopBackOff`.
-pub fn trouble(reason: &str) -> Trouble {
+pub fn pod_error(reason: &str) -> Trouble {
     Trouble { reason: reason.to_owned(), message: String::new(), last_words: None, exit_code: None }
 }
 

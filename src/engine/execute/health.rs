@@ -39,21 +39,24 @@ struct Objection {
 
 impl<W: World> Run<'_, W> {
     /// Waits until the voters are healthy enough for the precondition. Fails with the latest problem after `SETTLE`.
-    pub(super) async fn healthy_enough(&mut self, precondition: &Precondition) -> Result<(), Halt> {
-        let healthy = self.until(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
+    pub(super) async fn wait_until_healthy_enough(
+        &mut self,
+        precondition: &Precondition,
+    ) -> Result<(), Halt> {
+        let healthy = self.poll_until_done(Deadline::After(SETTLE), HALF_A_SECOND, async |run| {
             let Some(Objection { waiting_for, reason, details }) =
                 run.check_health_precondition(precondition).await?
             else {
                 return Ok(Probe::Done(()));
             };
-            run.say(waiting_for);
+            run.report_waiting_for(waiting_for);
             Ok(Probe::NotYet(Halt::Stopped { reason, details }))
         });
         healthy.await?
     }
 
     /// Checks whether the voters are healthy enough for the precondition, without waiting for them to recover.
-    pub(super) async fn holds_now(&mut self, precondition: &Precondition) -> Result<bool, Halt> {
+    pub(super) async fn is_healthy_enough_now(&mut self, precondition: &Precondition) -> Result<bool, Halt> {
         Ok(self.check_health_precondition(precondition).await?.is_none())
     }
 
@@ -66,7 +69,7 @@ impl<W: World> Run<'_, W> {
         if let Precondition::MayRestart { ordinal, .. } = precondition {
             return self.check_restart(precondition, *ordinal).await;
         }
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         Ok(self.check_voters_and_alarms(precondition, &membership).await)
     }
 
@@ -79,7 +82,7 @@ impl<W: World> Run<'_, W> {
         precondition: &Precondition,
         membership: &Membership,
     ) -> Option<Objection> {
-        let alarms = self.raised().await;
+        let alarms = self.read_active_alarms().await;
         let alarms_error = alarms.as_ref().err().map(|reason| format!("alarms cannot be read: {reason}"));
         let health = self.assess_voters(membership, alarms.unwrap_or_default()).await;
         let target = health.target(precondition);
@@ -108,7 +111,7 @@ impl<W: World> Run<'_, W> {
         ordinal: usize,
     ) -> Result<Option<Objection>, Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
-        match self.try_list(None).await? {
+        match self.try_read_member_list(None).await? {
             Ok(membership) => Ok(self.check_voters_and_alarms(precondition, &membership).await),
             Err(list_error) => {
                 let is_responsive = self.world.status(ordinal).await.is_ok();
@@ -141,7 +144,7 @@ impl<W: World> Run<'_, W> {
     /// Queries all voters concurrently. Determines each voter's problem, if any, and whether the cluster already works
     /// without that voter.
     async fn assess_voters(&mut self, membership: &Membership, alarms: Vec<Alarm>) -> Health {
-        let reading = self.reading(membership, alarms).await;
+        let reading = self.read_voter_health(membership, alarms).await;
         let mut voters = Vec::new();
         for member in membership.members.iter().filter(|member| member.role == Role::Voter) {
             let ordinal = self.names.ordinal(member);
@@ -181,8 +184,8 @@ impl<W: World> Run<'_, W> {
     ///
     /// A voter that is behind gets a moment to catch up, so that a recent write does not make it look slow. A voter
     /// that runs on the data of another member or cluster is treated as unresponsive.
-    pub(super) async fn reading(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
-        let reject_mixup = |ordinal: usize, status: Status| match Mixup::of(
+    pub(super) async fn read_voter_health(&self, membership: &Membership, alarms: Vec<Alarm>) -> EtcdReading {
+        let reject_mixup = |ordinal: usize, status: Status| match Mixup::detect(
             &self.names.member(ordinal),
             &status,
             &self.journal,
@@ -193,7 +196,7 @@ impl<W: World> Run<'_, W> {
         let ask = async |ordinal: usize| {
             (ordinal, self.world.status(ordinal).await.and_then(|status| reject_mixup(ordinal, status)))
         };
-        let first_answers = join_all(self.voters(membership).into_iter().map(ask)).await;
+        let first_answers = join_all(self.voter_ordinals(membership).into_iter().map(ask)).await;
         let due = committed(first_answers.iter().filter_map(|(_, status)| status.as_ref().ok()));
         let final_answers = first_answers.into_iter().map(async |(ordinal, status)| match status {
             Ok(status) if status.raft_applied_index < due => {
@@ -217,7 +220,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Reads the active alarms from the voter that last returned the member list.
-    pub(super) async fn raised(&mut self) -> Result<Vec<Alarm>, String> {
+    pub(super) async fn read_active_alarms(&mut self) -> Result<Vec<Alarm>, String> {
         match self.answered {
             Some(via) => self.world.alarms(via).await.map_err(|failure| failure.to_string()),
             None => Err("no voter answers".to_owned()),
@@ -263,8 +266,8 @@ mod tests {
         value::member::Id,
     };
 
-    fn precondition(fake: &Fake, precondition: &Precondition) -> Result<(), Halt> {
-        fake.run(async |run| run.precondition(precondition).await)
+    fn run_precondition_check(fake: &Fake, precondition: &Precondition) -> Result<(), Halt> {
+        fake.run(async |run| run.require_precondition(precondition).await)
     }
 
     fn may_restart(ordinal: usize, full: bool) -> Precondition {
@@ -297,20 +300,21 @@ mod tests {
             fake.state().membership = None;
             make_unresponsive(&mut fake.state(), 1);
             change(&mut fake.state());
-            assert_eq!(precondition(&fake, &may_restart(1, false)).is_ok(), is_allowed, "{number}");
+            assert_eq!(run_precondition_check(&fake, &may_restart(1, false)).is_ok(), is_allowed, "{number}");
         }
     }
 
     #[test]
     fn corrupt_alarm_only_allows_removing_the_corrupt_member() {
         let removable = |fake: &Fake, ordinal| {
-            precondition(fake, &Precondition::Removable { peer_url: fake.names.peer_url(ordinal) }).is_ok()
+            run_precondition_check(fake, &Precondition::Removable { peer_url: fake.names.peer_url(ordinal) })
+                .is_ok()
         };
         let fake = Fake::of(3);
-        fake.raise(2, "CORRUPT");
+        fake.raise_alarm(2, "CORRUPT");
         assert!(removable(&fake, 2) && !removable(&fake, 1));
-        assert!(precondition(&fake, &Precondition::VotersHealthy).is_err());
-        assert!(precondition(&fake, &may_restart(1, false)).is_err());
+        assert!(run_precondition_check(&fake, &Precondition::VotersHealthy).is_err());
+        assert!(run_precondition_check(&fake, &may_restart(1, false)).is_err());
         make_unresponsive(&mut fake.state(), 1);
         assert!(!removable(&fake, 2), "one of two would be left");
     }
@@ -318,14 +322,17 @@ mod tests {
     #[test]
     fn nospace_alarm_only_allows_removals_and_restarts_that_add_space() {
         let fake = Fake::of(3);
-        fake.raise(2, "NOSPACE");
-        assert!(precondition(&fake, &may_restart(1, true)).is_ok());
-        let Err(Halt::Stopped { reason, .. }) = precondition(&fake, &may_restart(1, false)) else {
+        fake.raise_alarm(2, "NOSPACE");
+        assert!(run_precondition_check(&fake, &may_restart(1, true)).is_ok());
+        let Err(Halt::Stopped { reason, .. }) = run_precondition_check(&fake, &may_restart(1, false)) else {
             panic!("it may restart")
         };
         assert_eq!(reason, "NOSPACE alarm on member a2: the database is full, and etcd refuses every write");
-        assert!(precondition(&fake, &Precondition::VotersHealthy).is_err());
-        assert!(precondition(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(2) }).is_ok());
+        assert!(run_precondition_check(&fake, &Precondition::VotersHealthy).is_err());
+        assert!(
+            run_precondition_check(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(2) })
+                .is_ok()
+        );
     }
 
     /// Returns a cluster of three in which orders-1 is 1000 entries behind, and applies `pace` entries every 100 ms.
@@ -347,16 +354,24 @@ mod tests {
         };
         for index in 0..3 {
             let fake = cluster_with_lagging_voter(1);
-            let Err(Halt::Stopped { details, .. }) = precondition(&fake, &preconditions(&fake)[index]) else {
+            let Err(Halt::Stopped { details, .. }) =
+                run_precondition_check(&fake, &preconditions(&fake)[index])
+            else {
                 panic!("precondition {index} holds")
             };
             let [detail] = &details[..] else { panic!("{details:?}") };
             assert!(detail.starts_with("orders-1 is not keeping up with the leader: it is "), "{detail}");
             let fake = cluster_with_lagging_voter(100);
-            assert!(precondition(&fake, &preconditions(&fake)[index]).is_ok(), "precondition {index}");
+            assert!(
+                run_precondition_check(&fake, &preconditions(&fake)[index]).is_ok(),
+                "precondition {index}"
+            );
         }
         let fake = cluster_with_lagging_voter(0);
-        assert!(precondition(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(1) }).is_ok());
+        assert!(
+            run_precondition_check(&fake, &Precondition::Removable { peer_url: fake.names.peer_url(1) })
+                .is_ok()
+        );
     }
 
     #[test]
@@ -367,7 +382,8 @@ mod tests {
         }
         let url = fake.names.peer_url(2);
         let said = fake.run(async |run| {
-            let halt = run.precondition(&Precondition::Removable { peer_url: url }).await.unwrap_err();
+            let halt =
+                run.require_precondition(&Precondition::Removable { peer_url: url }).await.unwrap_err();
             assert!(matches!(halt, Halt::Stopped { details, .. } if details.len() == 3));
             run.said.clone()
         });

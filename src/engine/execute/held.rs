@@ -57,7 +57,7 @@ impl<'a, W: World> Held<'a, W> {
     /// Renews the lock if needed, and fails if it has been lost. Long read-only operations also call this, to keep the
     /// lock from expiring. Does nothing once the run has begun to delete its own lock.
     pub(super) async fn hold_lock(&self) -> Result<(), Failure> {
-        if self.has_records() { self.world.hold_lock().await } else { Ok(()) }
+        if self.has_lock_and_journal() { self.world.hold_lock().await } else { Ok(()) }
     }
 
     /// Marks the lock and the journal as deleted, so that the run does not write them again.
@@ -66,7 +66,7 @@ impl<'a, W: World> Held<'a, W> {
     }
 
     /// Returns true until the run begins to delete its lock and journal.
-    pub(super) fn has_records(&self) -> bool {
+    pub(super) fn has_lock_and_journal(&self) -> bool {
         !self.is_deleted.get()
     }
 

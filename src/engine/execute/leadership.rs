@@ -11,7 +11,7 @@ use futures::future::join_all;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, Probe, SOON, or_later, waited},
+    until::{Deadline, Probe, SOON, halt_unless_retryable, wait_timeout_error},
 };
 use crate::{
     clients::etcd::Change,
@@ -39,8 +39,8 @@ impl<W: World> Run<'_, W> {
         candidates: &[usize],
     ) -> Result<(), Halt> {
         let mut followers = None;
-        let moved = self.until(Deadline::Refusals, SOON, async |run| {
-            let membership = run.list_but(stopping.ordinal).await?;
+        let moved = self.poll_until_done(Deadline::Refusals, SOON, async |run| {
+            let membership = run.wait_for_member_list_excluding(stopping.ordinal).await?;
             let leader = match run.answered {
                 Some(voter) => run.world.status(voter).await.map(|status| status.leader),
                 None => Err(Failure::NotNow("no voter answers".to_owned())),
@@ -61,16 +61,17 @@ impl<W: World> Run<'_, W> {
                 Err(failure) => failure.to_string(),
             };
             let waiting_for = format!("a member other than {} to become the leader: {reason}", stopping.name);
-            run.say(waiting_for.clone());
+            run.report_waiting_for(waiting_for.clone());
             Ok(Probe::NotYet(waiting_for))
         });
-        moved.await?.map_err(|waiting_for| waited(self.patience(), &waiting_for))?;
+        moved.await?.map_err(|waiting_for| wait_timeout_error(self.rejection_timeout(), &waiting_for))?;
         self.wait_for_followers(stopping, &followers.unwrap_or_default()).await
     }
 
     /// Returns the ordinals of the other voters that report `stopping` as their leader.
     async fn followers_of(&self, stopping: &Stopping<'_>, membership: &Membership) -> Vec<usize> {
-        let others = self.voters(membership).into_iter().filter(|ordinal| Some(*ordinal) != stopping.ordinal);
+        let others =
+            self.voter_ordinals(membership).into_iter().filter(|ordinal| Some(*ordinal) != stopping.ordinal);
         let statuses = self.read_statuses(&others.collect::<Vec<_>>()).await.into_iter();
         statuses.filter(|(_, status)| status.leader == stopping.id).map(|(ordinal, _)| ordinal).collect()
     }
@@ -91,7 +92,7 @@ impl<W: World> Run<'_, W> {
     /// Waits until every former follower of `stopping` follows the new leader, which proves that the new leader is
     /// reachable. On a timeout, tries to return leadership to `stopping` and then fails.
     async fn wait_for_followers(&mut self, stopping: &Stopping<'_>, followers: &[usize]) -> Result<(), Halt> {
-        let followed = self.until(Deadline::After(FOLLOW_TIMEOUT), SOON, async |run| {
+        let followed = self.poll_until_done(Deadline::After(FOLLOW_TIMEOUT), SOON, async |run| {
             let statuses = run.read_statuses(followers).await;
             let leader = statuses.iter().find(|(_, status)| status.leader == status.member_id);
             let follows = |ordinal: &usize| {
@@ -103,7 +104,7 @@ impl<W: World> Run<'_, W> {
             let Some(straggler) = followers.iter().find(|ordinal| !follows(ordinal)) else {
                 return Ok(Probe::Done(()));
             };
-            run.say(format!("{} to follow the new leader", run.names.member(*straggler)));
+            run.report_waiting_for(format!("{} to follow the new leader", run.names.member(*straggler)));
             Ok(Probe::NotYet((*straggler, leader.map(|(ordinal, _)| *ordinal))))
         });
         let Err((straggler, leader)) = followed.await? else { return Ok(()) };
@@ -112,7 +113,8 @@ impl<W: World> Run<'_, W> {
         let mut details = vec![format!("{name} was not stopped")];
         if let Some(leader) = leader {
             let is_leader_again =
-                or_later(self.world.change(leader, &Change::MoveLeader(stopping.id)).await)?.is_ok();
+                halt_unless_retryable(self.world.change(leader, &Change::MoveLeader(stopping.id)).await)?
+                    .is_ok();
             if is_leader_again {
                 details.push(format!("{name} is the leader again"));
             }
@@ -150,7 +152,7 @@ impl<W: World> Run<'_, W> {
         else {
             return Ok("no other voter is healthy and has caught up".to_owned());
         };
-        let refused = or_later(self.world.change(leader, &Change::MoveLeader(id)).await)?.err();
+        let refused = halt_unless_retryable(self.world.change(leader, &Change::MoveLeader(id)).await)?.err();
         // After an accepted request, the other voters still need a moment to learn of the new leader.
         Ok(refused.unwrap_or_else(|| {
             format!("leadership is being transferred to {}", self.names.member(successor))

@@ -110,7 +110,7 @@ impl LiveWorld {
         is_dead: impl Fn(&str) -> bool,
         snapshots: Option<PathBuf>,
     ) -> Result<Self, kubernetes::Error> {
-        let now = reader.corrected(clock());
+        let now = reader.to_server_time(clock());
         let lock = writer.lock(&names, identity, now, LOCK_SECONDS, is_dead).await?;
         Ok(LiveWorld {
             reader,
@@ -135,7 +135,7 @@ impl LiveWorld {
     }
 
     /// Reads the certificate and the private key of a CA from its Secret.
-    async fn authority(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
+    async fn read_ca_secret(&self, key: &ObjectKey) -> Result<Credentials, Failure> {
         match self.writer.pair(key).await {
             Lookup::Found(credentials) => Ok(credentials),
             Lookup::Absent => Err(Failure::Refused(format!("`{key}` does not exist"))),
@@ -144,7 +144,11 @@ impl LiveWorld {
     }
 
     /// Reads the password in a Secret. Refuses if the Secret no longer has the version that the plan saw.
-    async fn password(&self, secret: &str, version: Option<&SecretVersion>) -> Result<String, Failure> {
+    async fn read_password_secret(
+        &self,
+        secret: &str,
+        version: Option<&SecretVersion>,
+    ) -> Result<String, Failure> {
         let key = ObjectKey::new(Kind::Secret, &self.names.namespace, secret);
         match self.reader.password(&key).await {
             Lookup::Found((facts, Some(password))) if Some(&facts.secret) == version => Ok(password),
@@ -215,7 +219,7 @@ impl LiveWorld {
 
 impl World for LiveWorld {
     fn now(&self) -> Timestamp {
-        self.reader.corrected((self.clock)())
+        self.reader.to_server_time((self.clock)())
     }
 
     async fn sleep(&self, time: Duration) {
@@ -250,8 +254,10 @@ impl World for LiveWorld {
 
     async fn evidence(&self, ordinal: usize, id: Option<Id>) -> observed::Evidence {
         let pods = self.reader.pods(&self.names).await.ok().and_then(|pods| pods.found().cloned());
-        let by_member =
-            self.reader.evidence(&self.names, &pods.unwrap_or_default(), &[(ordinal, id)], self.now()).await;
+        let by_member = self
+            .reader
+            .collect_evidence(&self.names, &pods.unwrap_or_default(), &[(ordinal, id)], self.now())
+            .await;
         by_member.into_values().next().unwrap_or_default()
     }
 
@@ -328,7 +334,7 @@ impl World for LiveWorld {
         release: &str,
         objects: &BTreeSet<String>,
     ) -> Result<(), Failure> {
-        self.writer.take_out(&self.names, namespace, release, objects).await.map_err(Failure::from)
+        self.writer.remove_from_release(&self.names, namespace, release, objects).await.map_err(Failure::from)
     }
 
     async fn run_in(&self, ordinal: usize, container: &str, script: &str) -> Result<(), Failure> {
@@ -394,7 +400,7 @@ impl World for LiveWorld {
         }
         // Normally this CA signs the certificate. If the request is for a CA, this CA is copied instead.
         let named_authority = match authority {
-            Some(key) => Some(self.authority(key).await?),
+            Some(key) => Some(self.read_ca_secret(key).await?),
             None => None,
         };
         let signer = match (writes, named_authority) {
@@ -403,10 +409,10 @@ impl World for LiveWorld {
             }
             (_, Some(authority)) if request.usage != Usage::Authority => Signer::Authority(authority),
             (Writes::First, copied) => Signer::Itself(copied),
-            (Writes::Next, copied) => Signer::Next(self.authority(&object.key).await?, copied),
-            (Writes::TakesOver, _) => Signer::TakesOver(self.authority(&object.key).await?),
+            (Writes::Next, copied) => Signer::Next(self.read_ca_secret(&object.key).await?, copied),
+            (Writes::TakesOver, _) => Signer::TakesOver(self.read_ca_secret(&object.key).await?),
             (Writes::Another | Writes::ByNext, copied) => {
-                Signer::Again(self.authority(&object.key).await?, copied)
+                Signer::Again(self.read_ca_secret(&object.key).await?, copied)
             }
         };
         let issued = pki::certify(request, signer, self.now())
@@ -425,7 +431,7 @@ impl World for LiveWorld {
     }
 
     async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {
-        self.writer.bind(binding, binds).await?.map_err(Failure::Refused)
+        self.writer.write_binding(binding, binds).await?.map_err(Failure::Refused)
     }
 
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
@@ -435,7 +441,7 @@ impl World for LiveWorld {
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
-        self.ask(ordinal, async |member| member.status().await).await?.map_err(Failure::from)
+        self.send_member_request(ordinal, async |member| member.status().await).await?.map_err(Failure::from)
     }
 
     async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure> {
@@ -451,23 +457,27 @@ impl World for LiveWorld {
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
-        self.ask(via, async |member| member.members(true).await).await?.map_err(Failure::from)
+        self.send_member_request(via, async |member| member.members(true).await).await?.map_err(Failure::from)
     }
 
     async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
-        self.ask(via, async |member| member.members(false).await).await?.map_err(Failure::from)
+        self.send_member_request(via, async |member| member.members(false).await)
+            .await?
+            .map_err(Failure::from)
     }
 
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
-        self.ask(via, async |member| member.alarms().await).await?.map_err(Failure::from)
+        self.send_member_request(via, async |member| member.alarms().await).await?.map_err(Failure::from)
     }
 
     async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure> {
-        self.ask(via, async |member| member.hash(revision).await).await?.map_err(Failure::from)
+        self.send_member_request(via, async |member| member.hash(revision).await)
+            .await?
+            .map_err(Failure::from)
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
-        let changing = self.ask(via, async |member| member.change(change).await);
+        let changing = self.send_member_request(via, async |member| member.change(change).await);
         let changed = self.with_keepalive(async || self.hold_lock().await, changing).await?;
         // The first three errors may mean that the change has already been made. The next read will tell.
         changed.map_err(|error| match (change, error) {
@@ -491,23 +501,23 @@ impl World for LiveWorld {
             self.require_root_certificate().await?;
         }
         let password = match change.password_secret() {
-            Some(secret) => Some(self.password(secret, password).await?),
+            Some(secret) => Some(self.read_password_secret(secret, password).await?),
             None => None,
         };
         let ask = async |member: etcd::Client| member.change_auth(change, password.as_deref()).await;
-        self.ask(via, ask).await?.map_err(Failure::from)
+        self.send_member_request(via, ask).await?.map_err(Failure::from)
     }
 
     async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
-        self.list_keys(via, keys).await
+        self.compute_key_writes(via, keys).await
     }
 
     async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
-        self.watch_keys(via, keys).await
+        self.keys_changed_since_plan(via, keys).await
     }
 
     async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
-        Ok(self.ask(via, async |member| member.write_keys(writes).await).await??)
+        Ok(self.send_member_request(via, async |member| member.write_keys(writes).await).await??)
     }
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {
@@ -524,11 +534,11 @@ impl World for LiveWorld {
     }
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
-        self.while_renewing_lock(self.send(pod, file)).await
+        self.while_renewing_lock(self.send_snapshot_to_pod(pod, file)).await
     }
 
     async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure> {
-        Box::pin(self.read_snapshot(file)).await
+        Box::pin(self.verify_snapshot_readable(file)).await
     }
 
     async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
@@ -550,7 +560,7 @@ impl World for LiveWorld {
     }
 
     async fn source_running(&self) -> Result<Vec<String>, Failure> {
-        Ok(self.move_source()?.running().await)
+        Ok(self.move_source()?.responding_urls().await)
     }
 
     async fn try_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
@@ -558,7 +568,7 @@ impl World for LiveWorld {
     }
 
     async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        Ok(self.while_renewing_lock(Box::pin(self.save_fenced(cluster_id, None))).await?.0)
+        Ok(self.while_renewing_lock(Box::pin(self.save_fenced_source(cluster_id, None))).await?.0)
     }
 
     async fn save_and_send_source(
@@ -566,18 +576,18 @@ impl World for LiveWorld {
         cluster_id: Id,
         pod: &ObjectKey,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        self.while_renewing_lock(Box::pin(self.save_fenced(cluster_id, Some(pod)))).await
+        self.while_renewing_lock(Box::pin(self.save_fenced_source(cluster_id, Some(pod)))).await
     }
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
         self.with_keepalive(async || self.hold_lock().await, async {
-            Ok(self.move_source()?.fence(fence, is_raised).await?)
+            Ok(self.move_source()?.set_fence(fence, is_raised).await?)
         })
         .await
     }
 
     async fn ask_person(&self, question: Question, fence: Fence) -> Result<Vec<Position>, Failure> {
-        self.while_renewing_lock(Box::pin(self.ask_and_watch(question, fence))).await
+        self.while_renewing_lock(Box::pin(self.ask_user_and_watch_source(question, fence))).await
     }
 
     async fn with_room(&self, pod: Object, file: &SnapshotFile) -> Object {

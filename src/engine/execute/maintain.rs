@@ -16,9 +16,9 @@ impl<W: World> Run<'_, W> {
     /// Compacts the key history. Checks every voter's free disk space first, so that the history is not discarded if
     /// we already know that defragmentation cannot follow.
     pub(super) async fn compact(&mut self) -> Result<(), Halt> {
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         let mut unchecked = Vec::new();
-        for ordinal in self.voters(&membership) {
+        for ordinal in self.voter_ordinals(&membership) {
             if let Some(why) = self.check_ready_to_defragment(ordinal).await? {
                 unchecked.push((self.names.member(ordinal), why));
             }
@@ -29,8 +29,8 @@ impl<W: World> Run<'_, W> {
                 each_once(unchecked)
             ));
         }
-        self.repeated(SECOND, async |run| {
-            let via = run.via().await?;
+        self.retry_transient_failures(SECOND, async |run| {
+            let via = run.find_responsive_voter().await?;
             Ok(run.world.change(via, &Change::Compact).await)
         })
         .await?;
@@ -45,7 +45,7 @@ impl<W: World> Run<'_, W> {
     async fn check_ready_to_defragment(&mut self, ordinal: usize) -> Result<Option<String>, Halt> {
         let name = self.names.member(ordinal);
         // Defragmenting a member while it sends a snapshot blocks its clients until the transfer finishes.
-        self.until_nothing_lacks(async |run| {
+        self.poll_and_report(async |run| {
             if run.world.vitals(ordinal).await.is_ok_and(|vitals| vitals.snapshots > 0) {
                 return Ok(Probe::NotYet(format!(
                     "{name} to finish sending a snapshot, or for the client to disconnect"
@@ -58,7 +58,8 @@ impl<W: World> Run<'_, W> {
             Ok(free) => free,
             Err(why) => return Ok(Some(why.to_string())),
         };
-        let Some((why, help)) = room::against_defragmenting(&self.answer(ordinal).await?, free) else {
+        let Some((why, help)) = room::check_space_to_defragment(&self.wait_for_status(ordinal).await?, free)
+        else {
             return Ok(None);
         };
         Err(Halt::Stopped {
@@ -91,13 +92,13 @@ impl<W: World> Run<'_, W> {
         if !hand_over.is_empty() {
             self.transfer_leadership_if_leader(ordinal, name, &pod, hand_over).await?;
         }
-        let done = self.repeated(SECOND, async |run| {
-            run.say(format!("{name} to finish defragmenting"));
+        let done = self.retry_transient_failures(SECOND, async |run| {
+            run.report_waiting_for(format!("{name} to finish defragmenting"));
             Ok(run.world.change(ordinal, &Change::Defragment).await)
         });
         match done.await {
             Ok(()) => self.record_maintenance_progress(Some(name)).await,
-            Err(Halt::Stopped { reason, .. }) => Err(self.gave_up(ordinal, reason).await),
+            Err(Halt::Stopped { reason, .. }) => Err(self.diagnose_timeout(ordinal, reason).await),
             Err(halt) => Err(halt),
         }
     }

@@ -19,15 +19,15 @@ impl<W: World> Run<'_, W> {
     /// Fails if any voter's database marks a current member as removed. The error advises replacing the marked
     /// members or, in a single-member cluster, restoring a snapshot.
     pub(super) async fn require_none_marked_removed(&mut self) -> Result<(), Halt> {
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         let ids: Vec<Id> = membership.members.iter().map(|member| member.id).collect();
         let mut marked = BTreeSet::new();
-        for voter in self.voters(&membership) {
-            self.say(format!("{} to send its database", self.names.member(voter)));
+        for voter in self.voter_ordinals(&membership) {
+            self.report_waiting_for(format!("{} to send its database", self.names.member(voter)));
             let read = async |run: &mut Self| {
-                run.moving(async |world| world.marked_removed(voter, &ids).await).await
+                run.run_with_progress(async |world| world.marked_removed(voter, &ids).await).await
             };
-            marked.extend(self.repeated(SECOND, read).await?);
+            marked.extend(self.retry_transient_failures(SECOND, read).await?);
         }
         let members = membership.members.iter().filter(|member| marked.contains(&member.id));
         let mut names: Vec<&str> = members.map(|member| member.name.as_str()).collect();

@@ -28,21 +28,27 @@ impl<W: World> Run<'_, W> {
     /// Waits until the members in `stops` are safe to stop, and fails if an obstacle persists.
     ///
     /// Returns `true` if it had to wait, in which case the caller must check the step's preconditions again.
-    pub(super) async fn may_stop(&mut self, stops: &[Stop]) -> Result<bool, Halt> {
+    pub(super) async fn wait_until_safe_to_stop(&mut self, stops: &[Stop]) -> Result<bool, Halt> {
         let mut has_waited = false;
-        let clear = self.until(Deadline::After(SETTLE.min(self.patience())), SECOND, async |run| {
-            let Some((name, obstacle)) = run.first_obstacle(stops).await? else { return Ok(Probe::Done(())) };
-            has_waited = true;
-            run.say(format!("it to be safe to stop {name}: {obstacle}"));
-            let command = obstacle.command(&run.names.namespace).map(|command| format!("run: {command}"));
-            Ok(Probe::NotYet(Halt::Stopped {
-                reason: format!("{}: {obstacle}", obstacle.consequence(name)),
-                details: [format!("{name} was not stopped"), format!("help: {}", obstacle.help())]
-                    .into_iter()
-                    .chain(command)
-                    .collect(),
-            }))
-        });
+        let clear = self.poll_until_done(
+            Deadline::After(SETTLE.min(self.rejection_timeout())),
+            SECOND,
+            async |run| {
+                let Some((name, obstacle)) = run.first_obstacle(stops).await? else {
+                    return Ok(Probe::Done(()));
+                };
+                has_waited = true;
+                run.report_waiting_for(format!("it to be safe to stop {name}: {obstacle}"));
+                let command = obstacle.command(&run.names.namespace).map(|command| format!("run: {command}"));
+                Ok(Probe::NotYet(Halt::Stopped {
+                    reason: format!("{}: {obstacle}", obstacle.describe_consequence(name)),
+                    details: [format!("{name} was not stopped"), format!("help: {}", obstacle.help())]
+                        .into_iter()
+                        .chain(command)
+                        .collect(),
+                }))
+            },
+        );
         clear.await??;
         Ok(has_waited)
     }
@@ -52,11 +58,11 @@ impl<W: World> Run<'_, W> {
     /// All members share a pod template, so only the first replacement pod is dry-run.
     async fn first_obstacle<'s>(&mut self, stops: &'s [Stop]) -> Result<Option<(&'s str, Obstacle)>, Halt> {
         let mut members = Vec::new();
-        for stop in stops.iter().filter(|stop| stop.is_binding()) {
+        for stop in stops.iter().filter(|stop| stop.is_blocked_by_obstacles()) {
             let Some(pod) = self.pod(stop.ordinal).await? else { continue };
             // Skip members that are clearly down, so that their repair does not wait for the others to respond.
             if pod.ready || self.world.status(stop.ordinal).await.is_ok_and(|status| status.leader.0 != 0) {
-                let claim = if stop.deletes_claim { self.claim(stop.ordinal).await? } else { None };
+                let claim = if stop.deletes_claim { self.read_member_pvc(stop.ordinal).await? } else { None };
                 members.push((stop, pod, claim));
             }
         }
@@ -78,7 +84,7 @@ impl<W: World> Run<'_, W> {
         let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
         let misfit = secret_at(0)
             .zip(secret_at(2))
-            .and_then(|(server, operator)| certificates::misfit(server, operator, true));
+            .and_then(|(server, operator)| certificates::find_trust_mismatch(server, operator, true));
         let mounted =
             keys[..2].iter().zip(&secrets).filter(|(_, secret)| !matches!(secret, Lookup::Failed(_)));
         let mut evidence = Evidence {
@@ -104,12 +110,13 @@ impl<W: World> Run<'_, W> {
     /// If the other members have to keep serving during a stop, also fetches each voter's peer connections from its
     /// metrics, and the logged errors for any missing connection.
     async fn read_voter_statuses(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
-        let Ok(membership) = self.try_list(None).await? else { return Ok(None) };
-        let alarms = self.raised().await.unwrap_or_default();
-        let mut reading = self.reading(&membership, alarms).await;
+        let Ok(membership) = self.try_read_member_list(None).await? else { return Ok(None) };
+        let alarms = self.read_active_alarms().await.unwrap_or_default();
+        let mut reading = self.read_voter_health(&membership, alarms).await;
         let ordinal = |name: &String| self.names.ordinal_named(name);
         reading.vitals = if needs_links {
-            let voters = links::answering(&reading).filter_map(|(name, _)| Some((name, ordinal(name)?)));
+            let voters =
+                links::responding_voters(&reading).filter_map(|(name, _)| Some((name, ordinal(name)?)));
             let vitals = voters.map(async |(name, ordinal)| {
                 (name.clone(), self.world.vitals(ordinal).await.map_err(|failure| failure.to_string()))
             });
@@ -117,7 +124,7 @@ impl<W: World> Run<'_, W> {
         } else {
             Default::default()
         };
-        for name in links::witnesses(&reading) {
+        for name in links::members_with_relevant_logs(&reading) {
             if let (Some(ordinal), Some(Ok(vitals))) = (ordinal(&name), reading.vitals.get_mut(&name)) {
                 vitals.unreached = self.world.unreached(ordinal).await;
             }

@@ -22,7 +22,7 @@
 use super::{
     Failure, Halt, Run, World,
     record_served::RecordUpdate,
-    until::{Probe, SECOND, SOON, or_later},
+    until::{Probe, SECOND, SOON, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::Change,
@@ -39,7 +39,7 @@ use crate::{
     },
     world::{
         observed::{Lookup, Served},
-        rules::source::{Unfit, unfit},
+        rules::source::{Unfit, find_move_blocker},
     },
 };
 
@@ -97,7 +97,7 @@ impl<W: World> Run<'_, W> {
             }
         }
         let began = self.world.now();
-        let pod = self.moving(async |world| world.try_source(cluster_id, pod).await).await??;
+        let pod = self.run_with_progress(async |world| world.try_source(cluster_id, pod).await).await??;
         let seconds = self.world.now().duration_since(began).as_secs();
         self.note(format!(
             "the trial restore took {seconds} s. Expect writes to be blocked for up to that long, plus \
@@ -110,7 +110,8 @@ impl<W: World> Run<'_, W> {
     /// Returns the fence of an earlier, abandoned move if its alarm is still active on the source.
     async fn leftover_fence(&mut self) -> Result<Option<Fence>, Halt> {
         let Some(Moving { fence, phase: Phase::Fenced, .. }) = self.journal.moving else { return Ok(None) };
-        let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
+        let source =
+            self.retry_transient_failures(SECOND, async |run| Ok(run.world.read_source().await)).await?;
         Ok(source.alarms.contains(&fence.alarm()).then_some(fence))
     }
 
@@ -121,20 +122,22 @@ impl<W: World> Run<'_, W> {
     async fn block_source_writes(&mut self) -> Result<(), Halt> {
         let Moving { fence, phase, .. } = self.recorded_move()?;
         if phase == Phase::Open {
-            self.moving(async |world| world.ask_person(Question::MayFence, fence).await).await??;
+            self.run_with_progress(async |world| world.ask_person(Question::MayFence, fence).await).await??;
         }
-        let source = self.repeated(SECOND, async |run| Ok(run.world.read_source().await)).await?;
-        if let Some(Unfit { reason, help }) = unfit(&source, Some(fence)) {
+        let source =
+            self.retry_transient_failures(SECOND, async |run| Ok(run.world.read_source().await)).await?;
+        if let Some(Unfit { reason, help }) = find_move_blocker(&source, Some(fence)) {
             return Err(Halt::Stopped { reason, details: vec![help] });
         }
-        self.record_on_volume(RecordUpdate::Source(source.demands())).await?;
+        self.update_volume_record(RecordUpdate::Source(source.stack_requirements())).await?;
         self.record_move(fence, Phase::Fenced, None).await?;
-        self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, RAISE).await)).await
+        self.retry_transient_failures(SOON, async |run| Ok(run.world.fence_source(fence, RAISE).await)).await
     }
 
     /// Reads the source's current position, confirmed by a quorum of its members.
     async fn read_source_position(&mut self, fence: Fence) -> Result<Position, Halt> {
-        self.repeated(SOON, async |run| Ok(run.world.source_position(fence.cluster_id).await)).await
+        self.retry_transient_failures(SOON, async |run| Ok(run.world.source_position(fence.cluster_id).await))
+            .await
     }
 
     /// Saves a snapshot of the source, restores it onto the first member's volume, and records the copy.
@@ -160,7 +163,7 @@ impl<W: World> Run<'_, W> {
             // Only keep the waiting pod on success. After a failure, we do not know how much it has received.
             let waiting = self.waiting_pod.take();
             let has_receiver = waiting.is_some();
-            let saved = self.moving(async |world| match has_receiver {
+            let saved = self.run_with_progress(async |world| match has_receiver {
                 true => world.save_and_send_source(source, &pod.key).await,
                 false => Ok((world.save_source(source).await?, false)),
             });
@@ -216,21 +219,24 @@ impl<W: World> Run<'_, W> {
         let Some(copied) = copied.filter(|copied| copied.position.is_fenced) else { return Ok(false) };
         let position_before = match phase {
             // The user may have stopped the source during an earlier run, so tolerate a missing response.
-            Phase::Stopping => or_later(self.world.source_position(fence.cluster_id).await)?.ok(),
+            Phase::Stopping => {
+                halt_unless_retryable(self.world.source_position(fence.cluster_id).await)?.ok()
+            }
             _ => Some(self.read_source_position(fence).await?),
         };
         if position_before.is_some_and(|position| position != copied.position)
-            || self.restored(&copied.sha256).await?.is_none()
+            || self.find_restored_data_dir(&copied.sha256).await?.is_none()
         {
             return Ok(false);
         }
         self.record_move(fence, Phase::Stopping, Some(copied.clone())).await?;
-        let seen_positions =
-            self.moving(async |world| world.ask_person(Question::StopSource, fence).await).await??;
+        let seen_positions = self
+            .run_with_progress(async |world| world.ask_person(Question::StopSource, fence).await)
+            .await??;
         if seen_positions.iter().any(|position| *position != copied.position) {
             return Ok(false);
         }
-        let is_unchanged = self.until_nothing_lacks_every(SOON, async |run| {
+        let is_unchanged = self.poll_and_report_every(SOON, async |run| {
             let running = run.world.source_running().await?;
             if running.is_empty() {
                 return Ok(Probe::Done(true));
@@ -253,12 +259,13 @@ impl<W: World> Run<'_, W> {
     ///
     /// Does nothing if the source was never fenced. Also does nothing in `Phase::Stopped`, because the stack may
     /// already be accepting writes.
-    pub(super) async fn give_source_back(&mut self) -> Result<(), Halt> {
+    pub(super) async fn abandon_move(&mut self) -> Result<(), Halt> {
         let Some(Moving { fence, phase: Phase::Fenced | Phase::Stopping, .. }) = self.journal.moving else {
             return Ok(());
         };
         self.record_move(fence, Phase::Fenced, None).await?;
-        self.repeated(SOON, async |run| Ok(run.world.fence_source(fence, LIFT).await)).await?;
+        self.retry_transient_failures(SOON, async |run| Ok(run.world.fence_source(fence, LIFT).await))
+            .await?;
         self.record_move(fence, Phase::Open, None).await
     }
 
@@ -267,10 +274,10 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn discard_unused_copy(&mut self) -> Result<(), Halt> {
         let claims = self.member_pvcs().await?;
         let served = &mut self.volumes.record.served;
-        if Unfinished::recorded(&self.journal, served, Some(&claims))
+        if Unfinished::from_journal(&self.journal, served, Some(&claims))
             .is_some_and(Unfinished::is_copy_dispensable)
         {
-            self.journal.give_up_copy();
+            self.journal.forget_moved_data();
             *served = Served::default();
         }
         Ok(())
@@ -285,11 +292,11 @@ impl<W: World> Run<'_, W> {
         let Some(Moving { fence, copied: Some(copied), .. }) = self.journal.moving.clone() else {
             return Ok(false);
         };
-        let Ok(alarms) = or_later(self.world.alarms(0).await)? else { return Ok(true) };
+        let Ok(alarms) = halt_unless_retryable(self.world.alarms(0).await)? else { return Ok(true) };
         if !alarms.contains(&fence.alarm()) {
             return Ok(alarms.is_empty());
         }
-        let Ok(hash) = or_later(self.world.hash(0, 0).await)? else { return Ok(true) };
+        let Ok(hash) = halt_unless_retryable(self.world.hash(0, 0).await)? else { return Ok(true) };
         if hash.compacted != copied.hash.compacted {
             self.note(
                 "the hashes cannot be compared after a compaction; the snapshot's checksum is valid"
@@ -303,7 +310,7 @@ impl<W: World> Run<'_, W> {
             )));
         }
 
-        drop(or_later(self.world.change(0, &Change::Disarm(fence.alarm())).await)?);
+        drop(halt_unless_retryable(self.world.change(0, &Change::Disarm(fence.alarm())).await)?);
         // Any change of a pod makes the kubelet probe it at once, instead of up to five seconds later.
         if let Some(pod) = self.pod(0).await? {
             let note = [("etcdctl-stack/moved-from".to_owned(), fence.cluster_id.to_string())].into();
@@ -323,7 +330,7 @@ impl<W: World> Run<'_, W> {
             lookup => Some(Vec::from_iter(lookup.found().cloned())),
         };
         let Some(mut moving) =
-            Unfinished::recorded(&self.journal, &self.volumes.record.served, claims.as_deref())
+            Unfinished::from_journal(&self.journal, &self.volumes.record.served, claims.as_deref())
         else {
             return;
         };

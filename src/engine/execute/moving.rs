@@ -10,7 +10,7 @@ impl<W: World> Run<'_, W> {
     /// Runs a long call, such as a snapshot transfer, and reports its progress as step events.
     ///
     /// The inner `Result` comes from `call`. The outer `Err` means that the run was aborted.
-    pub(super) async fn moving<T>(
+    pub(super) async fn run_with_progress<T>(
         &mut self,
         call: impl AsyncFnOnce(&Held<'_, W>) -> Result<T, Failure>,
     ) -> Result<Result<T, Failure>, Halt> {

@@ -19,8 +19,12 @@ impl<W: World> Run<'_, W> {
     /// Writes a Raft entry if the member's pod is running without errors but is not Ready.
     ///
     /// `last_check` limits how often this happens. It starts as the time when the wait began.
-    pub(super) async fn nudge(&mut self, ordinal: usize, last_check: &mut Timestamp) -> Result<(), Halt> {
-        if self.journal.cluster_id.is_none() || !self.passed(*last_check, NUDGE_INTERVAL) {
+    pub(super) async fn unblock_starting_member(
+        &mut self,
+        ordinal: usize,
+        last_check: &mut Timestamp,
+    ) -> Result<(), Halt> {
+        if self.journal.cluster_id.is_none() || !self.has_elapsed(*last_check, NUDGE_INTERVAL) {
             return Ok(());
         }
         *last_check = self.world.now();
@@ -41,7 +45,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the ordinal of a Ready member that has a leader. Without a leader, a write would just time out.
     async fn voter_with_leader(&self) -> Option<usize> {
-        for ordinal in self.asking_order() {
+        for ordinal in self.ordinals_in_query_order() {
             let is_ready = self.world.pod(ordinal).await.found().is_some_and(|pod| pod.ready);
             if is_ready && self.world.status(ordinal).await.is_ok_and(|status| status.leader.0 != 0) {
                 return Some(ordinal);

@@ -14,7 +14,7 @@ use crate::{
     report::{Event, WayBack},
     world::{
         observed::{Lookup, Pod, Trouble},
-        rules::outage::{Outage, outage},
+        rules::outage::{Outage, infer_outage},
     },
 };
 
@@ -40,13 +40,13 @@ impl<W: World> Run<'_, W> {
         for text in returning.into_iter().chain(image_advice) {
             self.note(text);
         }
-        match outage(&plan.steps, done, acted, instead_of.is_some()) {
+        match infer_outage(&plan.steps, done, acted, instead_of.is_some()) {
             Some(Outage::Certain) => {}
             Some(Outage::Possible) if !is_temporary && self.has_no_quorum().await => {}
             Some(Outage::Possible) | None => return,
         }
         let active = self.active_data_dir();
-        let has_left_served_data = self.volumes.record.served.other_than(active).next().is_some();
+        let has_left_served_data = self.volumes.record.served.directories_other_than(active).next().is_some();
         let has_switched = self.journal.folder.is_some() && instead_of != Some(active);
         let way_back = match instead_of {
             None => lacks_image.then_some(WayBack::Revert),
@@ -116,7 +116,8 @@ impl<W: World> Run<'_, W> {
     /// Returns true if no member appears to be serving clients. Returns false if the StatefulSet cannot be read,
     /// because unresponsive members prove nothing while the API server is unreachable too.
     async fn has_no_quorum(&self) -> bool {
-        self.world.object(&self.names.stateful_set()).await.found().is_some() && !self.may_serve().await
+        self.world.object(&self.names.stateful_set()).await.found().is_some()
+            && !self.might_be_serving().await
     }
 
     /// Returns true if the cluster may be serving clients: either a quorum confirms the member list, or a member that
@@ -124,7 +125,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// A Ready pod does not count if its member has failed to publish itself, because that member's client port is
     /// still closed.
-    pub(super) async fn may_serve(&self) -> bool {
+    pub(super) async fn might_be_serving(&self) -> bool {
         let serves = async |via| {
             let is_ready = |pod: &Pod| pod.ready && !pod.terminating;
             self.world.members(via).await.is_ok()
@@ -139,7 +140,7 @@ impl<W: World> Run<'_, W> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::execute::fake::{Fake, trouble};
+    use crate::engine::execute::fake::{Fake, pod_error};
 
     #[test]
     fn pod_is_reported_as_restarting_only_if_it_has_no_errors() {
@@ -149,7 +150,7 @@ mod tests {
             if let Some(pod) = fake.state().pods.get_mut(&0) {
                 pod.ready = false;
                 pod.terminating = terminating;
-                pod.trouble = reason.map(trouble);
+                pod.trouble = reason.map(pod_error);
             }
             fake.run(async |run| {
                 run.acted.push(0);

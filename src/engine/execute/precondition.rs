@@ -21,11 +21,11 @@ use crate::{
 
 impl<W: World> Run<'_, W> {
     /// Fails unless the precondition holds. The variants are documented on `Precondition`.
-    pub(super) async fn precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
+    pub(super) async fn require_precondition(&mut self, precondition: &Precondition) -> Result<(), Halt> {
         match precondition {
             Precondition::NeverFounded => self.require_never_bootstrapped().await,
             Precondition::Replicas { one_of } => self.require_replica_count(one_of).await,
-            Precondition::Listed { peer_url } => match self.list().await?.at(peer_url) {
+            Precondition::Listed { peer_url } => match self.wait_for_member_list().await?.at(peer_url) {
                 Some(_) => Ok(()),
                 None => Err(Halt::because(format!("etcd no longer lists {peer_url}"))),
             },
@@ -34,10 +34,10 @@ impl<W: World> Run<'_, W> {
             Precondition::VotersHealthy
             | Precondition::Removable { .. }
             | Precondition::MayPause { .. }
-            | Precondition::MayRestart { .. } => self.healthy_enough(precondition).await,
+            | Precondition::MayRestart { .. } => self.wait_until_healthy_enough(precondition).await,
             Precondition::PeersSpeak { tls } => self.require_peer_tls_setting(*tls).await,
-            Precondition::Accepts { side, authority } => self.accepts(*side, authority).await,
-            Precondition::NotListed { peer_url } => match self.list().await?.at(peer_url) {
+            Precondition::Accepts { side, authority } => self.require_ca_loaded(*side, authority).await,
+            Precondition::NotListed { peer_url } => match self.wait_for_member_list().await?.at(peer_url) {
                 None => Ok(()),
                 Some(member) => {
                     Err(Halt::because(format!("etcd lists member {} at {peer_url} again", member.id)))
@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
             Precondition::ClaimIsNot { ordinal, uid } => self.require_pvc_replaced(*ordinal, uid).await,
             Precondition::ClaimsStay { ordinals } => self.require_pvcs_retained(ordinals).await,
             Precondition::SnapshotStaged { pod } => self.require_snapshot_staged(pod).await,
-            Precondition::SnapshotReadable => self.read_back().await,
+            Precondition::SnapshotReadable => self.require_snapshot_readable().await,
             Precondition::StreamerStarted => self.wait_for_streamer().await,
             Precondition::StillDown { ordinal } => self.require_still_down(*ordinal).await,
             Precondition::NoQuorum => self.require_recovery_still_safe().await,
@@ -64,7 +64,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if etcd lists a learner at another peer URL, because etcd allows only one learner at a time.
     async fn require_no_other_learner(&mut self, peer_url: &str) -> Result<(), Halt> {
-        let mut members = self.list().await?.members.into_iter();
+        let mut members = self.wait_for_member_list().await?.members.into_iter();
         let Some(learner) = members.find(|member| member.role == Role::Learner && !member.is_at(peer_url))
         else {
             return Ok(());
@@ -101,7 +101,7 @@ impl<W: World> Run<'_, W> {
                 details: vec![next.to_owned()],
             })
         };
-        if self.may_serve().await {
+        if self.might_be_serving().await {
             return stopped(
                 "the cluster appears to be serving clients again",
                 &format!("run {} to cancel the recovery", Command::abandon()),
@@ -121,7 +121,7 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn stateful_set(&mut self) -> Result<Option<Object>, Halt> {
-        self.look(&self.names.stateful_set()).await
+        self.read_live_object(&self.names.stateful_set()).await
     }
 
     /// Fails if the journal or the StatefulSet records a cluster ID. Another bootstrap would create a second, empty
@@ -150,7 +150,7 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn require_pvc_absent(&mut self, ordinal: usize) -> Result<(), Halt> {
-        match self.claim(ordinal).await? {
+        match self.read_member_pvc(ordinal).await? {
             None => Ok(()),
             Some(_) => Err(Halt::because(format!(
                 "{} already exists, but a joining member needs an empty volume",
@@ -161,7 +161,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if the PVC at this ordinal still has `uid`, and so still holds the data of the removed member.
     async fn require_pvc_replaced(&mut self, ordinal: usize, uid: &str) -> Result<(), Halt> {
-        match self.claim(ordinal).await? {
+        match self.read_member_pvc(ordinal).await? {
             Some(claim) if claim.uid == uid => Err(Halt::because(format!(
                 "{} still belongs to the removed member, but a joining member needs an empty volume",
                 self.names.holder(ordinal)
@@ -173,10 +173,10 @@ impl<W: World> Run<'_, W> {
     /// Fails unless the PVC at each of these ordinals is known to hold its member's data.
     async fn require_pvcs_hold_data(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
-            if let Some(doubt) = self.pvc_data_doubt(*ordinal).await? {
+            if let Some(doubt) = self.why_pvc_not_trusted(*ordinal).await? {
                 // A run can be killed between promoting a member and recording it. Starting that member is safe if
                 // the cluster has a quorum: the cluster is sealed, so the member cannot start without its data.
-                if doubt == Doubt::Unrecorded && self.try_list(None).await?.is_ok() {
+                if doubt == Doubt::Unrecorded && self.try_read_member_list(None).await?.is_ok() {
                     continue;
                 }
                 let holder = self.names.holder(*ordinal);
@@ -193,7 +193,9 @@ impl<W: World> Run<'_, W> {
     /// with the StatefulSet or pod. Missing PVCs are ignored.
     async fn require_pvcs_retained(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         for ordinal in ordinals {
-            let Some(Claim { name, owners, terminating, .. }) = self.claim(*ordinal).await? else { continue };
+            let Some(Claim { name, owners, terminating, .. }) = self.read_member_pvc(*ordinal).await? else {
+                continue;
+            };
             if !owners.is_empty() {
                 let owners = owners.join(", ");
                 return Err(Halt::because(format!(
@@ -211,8 +213,8 @@ impl<W: World> Run<'_, W> {
     ///
     /// A recreated PVC is trusted if it is annotated with the cluster ID, since it is probably bound to the same
     /// volume. If the volume turns out to be empty, the bootstrap list prevents the member from starting.
-    pub(super) async fn pvc_data_doubt(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
-        let claim = self.claim(ordinal).await?;
+    pub(super) async fn why_pvc_not_trusted(&mut self, ordinal: usize) -> Result<Option<Doubt>, Halt> {
+        let claim = self.read_member_pvc(ordinal).await?;
         let recorded = self.journal.members.get(&self.names.member(ordinal));
         let doubt = doubt(claim.as_ref(), recorded, self.journal.cluster_id);
         // Until the first member is recorded, the UID of its PVC is only in the bootstrap record.
@@ -235,11 +237,12 @@ mod tests {
     fn owned_or_terminating_pvc_blocks_stopping_members() {
         let fake = Fake::of(2);
         let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
-        let failure_reason = |fake: &Fake| match fake.run(async |run| run.precondition(&precondition).await) {
-            Ok(()) => None,
-            Err(Halt::Stopped { reason, .. }) => Some(reason),
-            Err(other) => panic!("{other:?}"),
-        };
+        let failure_reason =
+            |fake: &Fake| match fake.run(async |run| run.require_precondition(&precondition).await) {
+                Ok(()) => None,
+                Err(Halt::Stopped { reason, .. }) => Some(reason),
+                Err(other) => panic!("{other:?}"),
+            };
         assert_eq!(failure_reason(&fake), None);
         fake.state().claims.get_mut(&1).expect("one").owners = vec!["StatefulSet/orders".to_owned()];
         let why = "PVC `data-orders-1` belongs to StatefulSet/orders and would be deleted with it";

@@ -6,9 +6,9 @@ use crate::{desired::missing_protection, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
     /// Protects a member's PVC from Argo CD, unless the PVC is protected already.
-    pub(super) async fn protect_claim(&mut self, ordinal: usize) -> Result<(), Halt> {
+    pub(super) async fn protect_pvc(&mut self, ordinal: usize) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
-        self.repeated(SOON, async |run| run.add_prune_protection(&key).await).await
+        self.retry_transient_failures(SOON, async |run| run.add_prune_protection(&key).await).await
     }
 
     /// Protects the pods that are about to lose their owner, because their StatefulSet is recreated.
@@ -22,7 +22,7 @@ impl<W: World> Run<'_, W> {
                 Err(Failure::Refused(_)) => Ok(Ok(())),
                 answer => Ok(answer),
             };
-            self.repeated(SOON, unless_refused).await?;
+            self.retry_transient_failures(SOON, unless_refused).await?;
         }
         Ok(())
     }
@@ -30,7 +30,7 @@ impl<W: World> Run<'_, W> {
     /// Makes one attempt to add the missing annotations. Does nothing if the object is gone. The inner `Result` is
     /// the outcome of the patch, which the caller may retry.
     async fn add_prune_protection(&mut self, key: &ObjectKey) -> Result<Result<(), Failure>, Halt> {
-        let Some(live) = self.look(key).await? else { return Ok(Ok(())) };
+        let Some(live) = self.read_live_object(key).await? else { return Ok(Ok(())) };
         let missing = missing_protection(&live.body);
         if missing.is_empty() {
             return Ok(Ok(()));

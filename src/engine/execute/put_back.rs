@@ -9,7 +9,7 @@
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, Probe, SECOND, or_later},
+    until::{Deadline, Probe, SECOND, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::KeyWrite,
@@ -70,15 +70,15 @@ impl<W: World> Run<'_, W> {
         };
         let list = async |run: &mut Self| {
             let via = run.pick_request_target().await?;
-            run.say("the list of keys".to_owned());
-            run.moving(async |world| world.keys_to_write(via, keys).await).await
+            run.report_waiting_for("the list of keys".to_owned());
+            run.run_with_progress(async |world| world.keys_to_write(via, keys).await).await
         };
-        let mut remaining = self.repeated(SECOND, list).await?;
+        let mut remaining = self.retry_transient_failures(SECOND, list).await?;
         remaining.reverse();
         let mut progress = WriteProgress { remaining, written: 0, changed: Vec::new() };
         let attempt =
             async |run: &mut Self| Box::pin(run.write_unchanged_keys(keys, max_request, &mut progress)).await;
-        let done = self.until(Deadline::Refusals, SECOND, attempt).await?;
+        let done = self.poll_until_done(Deadline::Refusals, SECOND, attempt).await?;
         done.map_err(|why| {
             Halt::because(format!("{} could not be written: {why}", count(progress.remaining.len(), "key")))
         })?;
@@ -103,7 +103,9 @@ impl<W: World> Run<'_, W> {
         progress: &mut WriteProgress,
     ) -> Result<Probe<(), String>, Halt> {
         let via = self.pick_request_target().await?;
-        let changed = match or_later(self.moving(async |world| world.changed_keys(via, keys).await).await?)? {
+        let changed = match halt_unless_retryable(
+            self.run_with_progress(async |world| world.changed_keys(via, keys).await).await?,
+        )? {
             Ok(changed) => changed,
             Err(why) => return Ok(Probe::NotYet(why)),
         };
@@ -113,16 +115,17 @@ impl<W: World> Run<'_, W> {
         let before = progress.remaining.len();
         while !progress.remaining.is_empty() {
             self.fail_if_aborted()?;
-            self.say(format!(
+            self.report_waiting_for(format!(
                 "at most {} to be written",
                 count(progress.remaining.len().next_multiple_of(PROGRESS_STEP).min(before), "key")
             ));
             let from = progress.remaining.len() - next_batch_len(&progress.remaining, max_request);
-            let answers = match or_later(self.world.write_keys(via, &progress.remaining[from..]).await)? {
-                Ok(answers) => answers,
-                Err(why) if progress.remaining.len() < before => return Ok(Probe::Progress(why)),
-                Err(why) => return Ok(Probe::NotYet(why)),
-            };
+            let answers =
+                match halt_unless_retryable(self.world.write_keys(via, &progress.remaining[from..]).await)? {
+                    Ok(answers) => answers,
+                    Err(why) if progress.remaining.len() < before => return Ok(Probe::Progress(why)),
+                    Err(why) => return Ok(Probe::NotYet(why)),
+                };
             for (write, is_written) in progress.remaining.drain(from..).zip(answers) {
                 if is_written {
                     progress.written += 1;
@@ -137,9 +140,9 @@ impl<W: World> Run<'_, W> {
     /// Picks the member to send requests to. Prefers a healthy follower, because the leader is busiest, and falls
     /// back to the leader or any voter that responds.
     async fn pick_request_target(&mut self) -> Result<usize, Halt> {
-        match self.senders().await?.first() {
+        match self.voters_to_snapshot().await?.first() {
             Some(via) => Ok(*via),
-            None => self.via().await,
+            None => self.find_responsive_voter().await,
         }
     }
 }

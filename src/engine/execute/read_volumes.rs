@@ -16,7 +16,7 @@ use crate::{
     value::{member::Id, object::Object, shell::quoted},
     world::{
         observed::{EMPTY_REVISION, journal::Snapshot},
-        rules::snapshots::{Wanting, wanting},
+        rules::snapshots::{Wanting, reason_to_refuse_recovery},
     },
 };
 
@@ -49,7 +49,8 @@ impl<W: World> Run<'_, W> {
         let mut read = BTreeMap::new();
         for (name, pod) in pods {
             let above = best.as_ref().map_or(EMPTY_REVISION, |best| best.revision);
-            let on_volume = self.moving(async |world| world.read_volume(pod, cluster, above).await).await?;
+            let on_volume =
+                self.run_with_progress(async |world| world.read_volume(pod, cluster, above).await).await?;
             let (revision, what) =
                 match on_volume.map_err(|failure| self.explain_unread_volume(name, failure.into()))? {
                     OnVolume::Nothing(why) => (None, format!("no usable database: {why}")),
@@ -82,7 +83,7 @@ impl<W: World> Run<'_, W> {
         let snapshot = newest.map_or("no snapshot of this cluster was found".to_owned(), |newest| {
             format!("the newest snapshot has revision {}", newest.revision)
         });
-        let reason = match wanting(best, newest.map(|newest| newest.revision)) {
+        let reason = match reason_to_refuse_recovery(best, newest.map(|newest| newest.revision)) {
             None => {
                 self.note(format!("continuing with revision {}; {snapshot}", best.unwrap_or_default()));
                 return Ok(());

@@ -35,7 +35,7 @@ impl<W: World> Run<'_, W> {
         let recorded_uid = self.journal.founding.as_ref().and_then(|founding| founding.claim_uid.clone());
         let name = self.names.claim(0).name;
         let danger = "the original volume may have held the cluster's data";
-        match (self.claim(0).await?, recorded_uid) {
+        match (self.read_member_pvc(0).await?, recorded_uid) {
             (Some(claim), Some(uid)) if claim.uid == uid => Ok(()),
             (Some(_), Some(_)) => {
                 Err(Halt::because(format!("PVC `{name}` was recreated during the bootstrap: {danger}")))
@@ -57,7 +57,7 @@ impl<W: World> Run<'_, W> {
     /// Clears a NOSPACE alarm inherited from a snapshot, then writes a Raft entry. If the database is still full, the
     /// write raises the alarm again right away, before we add a learner that could not be promoted.
     async fn clear_inherited_alarm(&mut self) -> Result<(), Halt> {
-        let via = self.via().await?;
+        let via = self.find_responsive_voter().await?;
         self.clear_alarms("NOSPACE", Alarm::is_of_space).await?;
         match self.world.change(via, &Change::WriteEntry).await {
             Err(lost @ Failure::LockLost(_)) => Err(lost.into()),
@@ -73,7 +73,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
         self.record_bootstrap_pvc().await?;
-        let status = self.answer(0).await?;
+        let status = self.wait_for_status(0).await?;
         if status.repeats_alarms() {
             self.clear_inherited_alarm().await?;
         }

@@ -17,7 +17,7 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         };
         let path = match self.journal.unfinished_restore() {
-            None => keys.origin.typed().0,
+            None => keys.origin.argument_and_identity().0,
             // If a recovery has not saved its snapshot yet, it has not deleted anything, so no keys are missing.
             Some(_) => match self.snapshot_to_restore() {
                 Ok(snapshot) => snapshot.path,
@@ -33,13 +33,15 @@ impl<W: World> Run<'_, W> {
     }
 
     async fn set_missing_keys(&mut self, snapshot: Option<&str>) -> Result<(), Halt> {
-        if !self.names.data_in_pods || self.is_repair || !self.world.has_records() {
+        if !self.names.data_in_pods || self.is_repair || !self.world.has_lock_and_journal() {
             return Ok(());
         }
         let key = self.names.peer_service();
-        self.repeated(SOON, async |run| {
-            let service =
-                run.look(&key).await?.filter(|service| service.annotation(MISSING_KEYS) != snapshot);
+        self.retry_transient_failures(SOON, async |run| {
+            let service = run
+                .read_live_object(&key)
+                .await?
+                .filter(|service| service.annotation(MISSING_KEYS) != snapshot);
             let Some(uid) = service.as_ref().and_then(|service| service.uid()) else { return Ok(Ok(())) };
             Ok(run
                 .world

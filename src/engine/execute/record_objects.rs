@@ -19,7 +19,7 @@ impl<W: World> Run<'_, W> {
         let created: Vec<&ObjectKey> =
             step.actions.iter().filter_map(|action| self.created_object(action)).collect();
         for key in created {
-            let live = self.look(key).await?;
+            let live = self.read_live_object(key).await?;
             let is_ours = |live: &Object| match key.kind {
                 Kind::Namespace => true,
                 _ => live.label(STACK_LABEL) == Some(&self.names.stack),
@@ -34,7 +34,7 @@ impl<W: World> Run<'_, W> {
     /// Adds an object to the inventory before `action` creates it. The next run then knows about the object, even if
     /// this run is killed before recording the UID. An object can be missing from the inventory because this run
     /// deleted it earlier.
-    pub(super) async fn announce(&mut self, action: &Action) -> Result<(), Halt> {
+    pub(super) async fn record_pending_creation(&mut self, action: &Action) -> Result<(), Halt> {
         match self.created_object(action) {
             Some(key) if !self.journal.inventory.has(key) => {
                 self.journal.inventory.announce(key);

@@ -27,7 +27,7 @@ const HISTORY_LIMIT: usize = 30;
 impl<W: World> Run<'_, W> {
     /// Reads the journal, brings it up to date with what has happened since the last run, and records this run as
     /// the current one. Also deletes the helper pods that an interrupted run has left.
-    pub(super) async fn begin(&mut self, plan: &Plan) -> Result<(), Halt> {
+    pub(super) async fn record_run_start(&mut self, plan: &Plan) -> Result<(), Halt> {
         self.journal = self.world.journal().await.map_err(Halt::from)?;
         self.is_repair = !plan.intended.repairs.is_empty();
         self.reconcile_data_dirs().await?;
@@ -70,13 +70,13 @@ impl<W: World> Run<'_, W> {
         set_current_run(&mut self.journal, run);
         self.journal.inventory = plan.inventory.clone();
         self.journal.guard = plan.guard.clone();
-        self.journal.from_version = from_version(&self.journal, plan.etcd.as_ref());
+        self.journal.from_version = starting_etcd_version(&self.journal, plan.etcd.as_ref());
         self.journal.version = Some(plan.version.clone());
         self.write_journal().await
     }
 
     /// Records that one more step is done.
-    pub(super) async fn step_done(&mut self) -> Result<(), Halt> {
+    pub(super) async fn record_step_done(&mut self) -> Result<(), Halt> {
         let number = self.number;
         if let Some(run) = &mut self.journal.run {
             run.steps.done = number;
@@ -89,7 +89,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// Pass `has_restarted` if the run restarted members. The run has then seen those members become healthy, so the
     /// journal no longer needs the pre-upgrade version.
-    pub(super) async fn finish(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
+    pub(super) async fn record_run_end(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
         if !complete {
             return Ok(());
         }
@@ -122,8 +122,8 @@ impl<W: World> Run<'_, W> {
         peer_url: &str,
         claim: Option<&Object>,
     ) -> Result<(), Halt> {
-        let status = self.answer(ordinal).await?;
-        let membership = self.list().await?;
+        let status = self.wait_for_status(ordinal).await?;
+        let membership = self.wait_for_member_list().await?;
         let listed =
             membership.at(peer_url).ok_or_else(|| Halt::because(format!("etcd does not list {name}")))?;
         if listed.id != status.member_id {
@@ -133,7 +133,7 @@ impl<W: World> Run<'_, W> {
             );
             return Err(Halt::because(reason));
         }
-        let Some(live_claim) = self.claim(ordinal).await? else {
+        let Some(live_claim) = self.read_member_pvc(ordinal).await? else {
             return Err(Halt::because(format!("the PVC of {name} is gone")));
         };
         // Only compare with the bootstrap PVC while no member is recorded. After that, the first member's PVC may
@@ -155,12 +155,14 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await?;
         let Some(mut claim) = claim.cloned() else { return Ok(()) };
         if live_claim.prunable {
-            self.protect_claim(ordinal).await?;
+            self.protect_pvc(ordinal).await?;
         }
         let mut take = Vec::new();
         if let Some(folder) = &self.journal.folder {
             claim.body["metadata"]["annotations"][FOLDER] = folder.as_str().into();
-            take.extend(self.look(&claim.key).await?.iter().flat_map(foreign_annotation_conflicts));
+            take.extend(
+                self.read_live_object(&claim.key).await?.iter().flat_map(foreign_annotation_conflicts),
+            );
         }
         self.apply(&claim, &Expects::Uid(live_claim.uid), &[Fill::ClusterId], &take).await
     }
@@ -168,12 +170,12 @@ impl<W: World> Run<'_, W> {
     /// Writes the journal, and then the annotations on the peer Service and the PVCs. Does nothing once this run
     /// has deleted the journal and the lock.
     pub(super) async fn write_journal(&mut self) -> Result<(), Halt> {
-        if !self.world.has_records() {
+        if !self.world.has_lock_and_journal() {
             return Ok(());
         }
         self.store_journal().await?;
         self.annotate_missing_keys().await?;
-        self.record_on_volume(RecordUpdate::Journal).await
+        self.update_volume_record(RecordUpdate::Journal).await
     }
 
     /// Writes the journal without updating any annotations. Retries up to five times if the outcome is unknown.
@@ -217,7 +219,7 @@ pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
 ///
 /// If a member is unhealthy, it may be on an older version than those that respond. In that case, we prefer the
 /// starting version that an earlier run recorded.
-fn from_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
+fn starting_etcd_version(journal: &Journal, etcd: Option<&Etcd>) -> Option<String> {
     let all_healthy = etcd.is_some_and(|etcd| etcd.healthy.len() == etcd.members.len());
     let earlier = if all_healthy { None } else { journal.from_version.as_ref() };
     earlier.or_else(|| etcd?.oldest_version.as_ref()).or(journal.version.as_ref()).cloned()
@@ -306,7 +308,7 @@ mod tests {
         journal::Run { digest, started_at, steps: StepCount { all: 3, done: 1 }, ..begun }
     }
 
-    fn saved() -> Option<Snapshot> {
+    fn saved_snapshot() -> Option<Snapshot> {
         Some(Snapshot {
             path: "a.db".to_owned(),
             revision: 7,
@@ -318,16 +320,16 @@ mod tests {
     #[test]
     fn only_a_resumed_run_inherits_the_snapshot() {
         let finished_at = Some(Timestamp::constant(2, 0));
-        let before = journal::Run { snapshot: saved(), ..run("a", 1) };
+        let before = journal::Run { snapshot: saved_snapshot(), ..run("a", 1) };
         for (last, next, expected) in [
-            (before.clone(), "a", saved()),
+            (before.clone(), "a", saved_snapshot()),
             (before.clone(), "b", None),
             (journal::Run { finished_at, ..before.clone() }, "a", None),
         ] {
             let mut journal = Journal { run: Some(last), ..Journal::default() };
             set_current_run(&mut journal, run(next, 3));
             assert_eq!(journal.run.as_ref().unwrap().snapshot, expected);
-            assert_eq!(journal.history[0].snapshot, saved());
+            assert_eq!(journal.history[0].snapshot, saved_snapshot());
         }
     }
 
@@ -356,14 +358,14 @@ mod tests {
             let earlier = earlier.map(str::to_owned);
             let version = Some("applied".into());
             let journal = Journal { from_version: earlier, version, ..Journal::default() };
-            assert_eq!(from_version(&journal, healthy.map(etcd).as_ref()).unwrap(), expected);
+            assert_eq!(starting_etcd_version(&journal, healthy.map(etcd).as_ref()).unwrap(), expected);
         }
         // A retry with nothing to do finishes, although the last member is still down.
         for has_restarted in [false, true] {
             let fake = Fake::of(3);
             let finish = async |run: &mut Run<'_, Fake>| {
                 run.journal.from_version = Some("earlier".into());
-                run.finish(true, has_restarted).await
+                run.record_run_end(true, has_restarted).await
             };
             fake.run(finish).unwrap();
             assert_eq!(fake.state().journal.from_version.is_none(), has_restarted);
@@ -385,8 +387,8 @@ mod tests {
     #[test]
     fn resumed_destroy_uses_the_snapshot_from_its_plan() {
         let intended = Intended { end: Some(Ending::Destroy), ..Intended::default() };
-        let last = journal::Run { snapshot: saved(), intended, ..run("a", 1) };
-        for named in [None, saved()] {
+        let last = journal::Run { snapshot: saved_snapshot(), intended, ..run("a", 1) };
+        for named in [None, saved_snapshot()] {
             let mut journal = Journal { run: Some(last.clone()), ..Journal::default() };
             set_current_run(&mut journal, journal::Run { snapshot: named.clone(), ..last.clone() });
             assert_eq!(journal.run.unwrap().snapshot, named);
@@ -398,7 +400,7 @@ mod tests {
         for complete in [true, false] {
             let fake = Fake::of(1);
             fake.state().journal.run = Some(run("a", 1));
-            fake.run(async |run| run.finish(complete, false).await).unwrap();
+            fake.run(async |run| run.record_run_end(complete, false).await).unwrap();
             assert_eq!(fake.state().journal.unfinished().is_some(), !complete);
         }
     }

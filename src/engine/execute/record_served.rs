@@ -57,7 +57,7 @@ pub(super) struct Volumes {
 impl<W: World> Run<'_, W> {
     /// Reconciles the stored journal with the bootstrap ConfigMap and the PVCs, in the same way as the planner.
     pub(super) async fn reconcile_data_dirs(&mut self) -> Result<(), Halt> {
-        let bootstrap_folder = self.folder_of_bootstrap().await?;
+        let bootstrap_folder = self.read_bootstrap_data_dir().await?;
         let claims = self.member_pvcs().await?;
         let sources = Sources {
             journal: std::mem::take(&mut self.journal),
@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
         let Reconciled { journal, record, unreadable } = reconcile(self.names, sources);
         self.journal = journal;
         self.volumes = Volumes { record, written: None, is_stored_unreadable: unreadable.is_some() };
-        self.follow_folder(bootstrap_folder);
+        self.switch_journal_data_dir(bootstrap_folder);
         Ok(())
     }
 
@@ -82,7 +82,7 @@ impl<W: World> Run<'_, W> {
             match lookup {
                 Lookup::Found(claim) => claims.push(claim),
                 Lookup::Absent => {}
-                Lookup::Failed(_) => claims.extend(self.claim(ordinal).await?),
+                Lookup::Failed(_) => claims.extend(self.read_member_pvc(ordinal).await?),
             }
         }
         Ok(claims)
@@ -98,14 +98,15 @@ impl<W: World> Run<'_, W> {
             if !VolumeRecord::is_kept_for(&self.journal) {
                 return Ok(());
             }
-            let stateful_set = self.look(&self.names.stateful_set()).await?;
-            let update = stateful_set.map_or(RecordUpdate::Journal, |live| self.news_of(&live));
-            return self.record_on_volume(update).await;
+            let stateful_set = self.read_live_object(&self.names.stateful_set()).await?;
+            let update =
+                stateful_set.map_or(RecordUpdate::Journal, |live| self.record_update_for_stateful_set(&live));
+            return self.update_volume_record(update).await;
         };
         // Members may have started on older data by themselves. Do not mistake that for the user's choice.
         let is_approved = plan.needs().rollback
             || self.journal.unfinished_restore().is_some()
-            || !self.volumes.record.served.excludes(self.active_data_dir());
+            || !self.volumes.record.served.has_last_served_elsewhere(self.active_data_dir());
         let has_switched_dirs = is_approved && self.record_serving().await?;
         if stops_the_cluster(plan) {
             self.record_voters(etcd).await?;
@@ -126,7 +127,7 @@ impl<W: World> Run<'_, W> {
             return Ok(false);
         }
         let last = self.volumes.record.served.last.clone();
-        self.record_on_volume(RecordUpdate::Serves).await?;
+        self.update_volume_record(RecordUpdate::Serves).await?;
         Ok(last.is_some_and(|last| last != self.active_data_dir()))
     }
 
@@ -152,7 +153,7 @@ impl<W: World> Run<'_, W> {
                 return Ok(());
             }
             let Some(peer_url) = member.peer_urls.first().cloned() else { return Ok(()) };
-            let Some(claim) = self.claim(ordinal).await? else { return Ok(()) };
+            let Some(claim) = self.read_member_pvc(ordinal).await? else { return Ok(()) };
             voters.push((
                 member.name.clone(),
                 RecordedMember { peer_url, id: member.id, claim_uid: claim.uid },
@@ -164,7 +165,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns `MayServe` if the StatefulSet may have started members. This includes a moved-in cluster whose writes
     /// are still blocked, because anyone can disarm the fence alarm.
-    pub(super) fn news_of(&self, stateful_set: &Object) -> RecordUpdate {
+    pub(super) fn record_update_for_stateful_set(&self, stateful_set: &Object) -> RecordUpdate {
         if self.journal.may_have_started(stateful_set) {
             RecordUpdate::MayServe
         } else {
@@ -174,7 +175,7 @@ impl<W: World> Run<'_, W> {
 
     /// If `step` has waited for the members to serve clients, records that they are serving. If the members have
     /// switched data directories, also records that the user chose the data in the active directory.
-    pub(super) async fn record_return(&mut self, step: &Step) -> Result<(), Halt> {
+    pub(super) async fn record_serving_after_step(&mut self, step: &Step) -> Result<(), Halt> {
         let proves_serving = |wait: &Wait| matches!(wait, Wait::Founded { .. } | Wait::Back { .. });
         let has_switched_dirs = step.after.iter().any(proves_serving) && self.record_serving().await?;
         // Skip runs that explicitly choose the cluster's data, such as a restore. They record the user's choice
@@ -184,31 +185,31 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Updates the volume record from the journal and `update`, and writes it to each PVC whose copy is outdated.
-    pub(super) async fn record_on_volume(&mut self, update: RecordUpdate) -> Result<(), Halt> {
+    pub(super) async fn update_volume_record(&mut self, update: RecordUpdate) -> Result<(), Halt> {
         let folder = self.active_data_dir().to_owned();
         let Volumes { record, written, is_stored_unreadable } = &mut self.volumes;
         if record.predates_cluster_of(&self.journal) {
-            record.served = Served::only(&folder);
+            record.served = Served::seen_serving_from(&folder);
         }
         record.copy_from(&self.journal);
         match update {
             RecordUpdate::Journal => {}
             RecordUpdate::MayServe => {
-                record.served.may_include(&folder);
+                record.served.mark_possibly_served(&folder);
                 *is_stored_unreadable = false;
             }
-            RecordUpdate::Serves => record.served = Served::only(&folder),
+            RecordUpdate::Serves => record.served = Served::seen_serving_from(&folder),
             RecordUpdate::Source(demands) => record.demands = Some(demands),
         }
         // The guard never switches data directories, and may lack permission to patch PVCs.
-        let may_write = self.world.has_records() && !self.is_repair && !*is_stored_unreadable;
+        let may_write = self.world.has_lock_and_journal() && !self.is_repair && !*is_stored_unreadable;
         if !may_write || !VolumeRecord::is_kept_for(&self.journal) || written.as_ref() == Some(record) {
             return Ok(());
         }
-        self.repeated(SOON, async |run| {
+        self.retry_transient_failures(SOON, async |run| {
             let claims = run.member_pvcs().await?;
             let record = &run.volumes.record;
-            if claims.is_empty() || !record.is_due(&run.journal, &folder, &claims) {
+            if claims.is_empty() || !record.should_be_written(&run.journal, &folder, &claims) {
                 return Ok(Ok(()));
             }
             let text = record.text();

@@ -11,7 +11,7 @@ use crate::{
         field::takeover::{self, Predecessor},
         object::ObjectKey,
         quantity::{Quantity, count},
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::observed::Pod,
 };
@@ -19,10 +19,15 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Deletes the StatefulSet with this UID but keeps its pods, and waits until it is gone. Fails if it was
     /// recreated or scaled since the plan was made.
-    pub(super) async fn orphan(&mut self, key: &ObjectKey, uid: &str, replicas: usize) -> Result<(), Halt> {
+    pub(super) async fn delete_keeping_pods(
+        &mut self,
+        key: &ObjectKey,
+        uid: &str,
+        replicas: usize,
+    ) -> Result<(), Halt> {
         self.protect_pods(replicas).await?;
-        self.repeated(SOON, async |run| {
-            let Some(live) = run.look(key).await? else { return Ok(Ok(())) };
+        self.retry_transient_failures(SOON, async |run| {
+            let Some(live) = run.read_live_object(key).await? else { return Ok(Ok(())) };
             let has = live.replicas();
             if has != Some(replicas) {
                 return Err(Halt::because(format!(
@@ -37,7 +42,7 @@ impl<W: World> Run<'_, W> {
             Ok(run.world.orphan(key, uid, &version).await)
         })
         .await?;
-        self.gone(key, uid).await?;
+        self.wait_until_deleted(key, uid).await?;
         self.journal.inventory.forget(key);
         Ok(())
     }
@@ -49,23 +54,24 @@ impl<W: World> Run<'_, W> {
         key: &ObjectKey,
         planned_managers: &[Predecessor],
     ) -> Result<(), Halt> {
-        let managers = self.look(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
+        let managers =
+            self.read_live_object(key).await?.map(|live| takeover::others(&live.body)).unwrap_or_default();
         match managers.iter().find(|current| !planned_managers.iter().any(|planned| planned.covers(current)))
         {
             None => Ok(()),
             Some(unplanned) => Err(Halt::because(format!(
                 "`{key}` was not recreated, because {} set fields in it after the plan was made: plan again",
-                inert(&unplanned.manager)
+                sanitize_untrusted(&unplanned.manager)
             ))),
         }
     }
 
     /// Requests a larger volume for the PVC with this UID, unless it already requests that size. Fails if the PVC is
     /// gone, is being deleted, or was recreated.
-    pub(super) async fn grow(&mut self, ordinal: usize, uid: &str, size: Quantity) -> Result<(), Halt> {
+    pub(super) async fn expand_pvc(&mut self, ordinal: usize, uid: &str, size: Quantity) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
-        self.repeated(SOON, async |run| {
-            let claim = run.claim(ordinal).await?;
+        self.retry_transient_failures(SOON, async |run| {
+            let claim = run.read_member_pvc(ordinal).await?;
             let Some(claim) = claim.filter(|claim| claim.uid == uid && !claim.terminating) else {
                 return Err(Halt::because(format!(
                     "PVC `{}` was recreated after the plan was made",
@@ -83,7 +89,7 @@ impl<W: World> Run<'_, W> {
     /// Fails unless the bootstrap list is sealed, so that no member can start without data.
     pub(super) async fn require_sealed(&mut self) -> Result<(), Halt> {
         let key = self.names.bootstrap();
-        let live = self.look(&key).await?;
+        let live = self.read_live_object(&key).await?;
         match live.and_then(|live| Window::read(self.names, &live)) {
             Some(Window::Sealed) => Ok(()),
             _ => Err(Halt::because(format!("`{key}` is no longer sealed: a member may be joining"))),
@@ -93,7 +99,7 @@ impl<W: World> Run<'_, W> {
     /// Fails unless etcd lists exactly the ordinals `0..members` of this stack. Members that do not belong to the
     /// stack are ignored.
     pub(super) async fn require_planned_membership(&mut self, members: usize) -> Result<(), Halt> {
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         let is_wrong =
             |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some() != (*ordinal < members);
         match (0..ORDINALS).find(is_wrong) {
@@ -120,7 +126,7 @@ impl<W: World> Run<'_, W> {
         if above.is_empty() {
             return Ok(());
         }
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         match above.iter().find(|ordinal| membership.at(&self.names.peer_url(**ordinal)).is_some()) {
             None => Ok(()),
             Some(ordinal) => Err(Halt::because(format!(
@@ -134,20 +140,25 @@ impl<W: World> Run<'_, W> {
 
     /// Returns `None` once the new StatefulSet has adopted all its pods. Until then, returns an ordinal and a
     /// description of what we are waiting for.
-    pub(super) async fn not_adopted(&mut self, replicas: usize) -> Result<super::awaited::Missing, Halt> {
+    pub(super) async fn why_pods_not_adopted(
+        &mut self,
+        replicas: usize,
+    ) -> Result<super::awaited::Missing, Halt> {
         let key = self.names.stateful_set();
-        let Some(live) = self.look(&key).await? else {
+        let Some(live) = self.read_live_object(&key).await? else {
             return Err(Halt::because(format!("`{key}` was deleted after it was recreated")));
         };
-        if !self.template().await?.settled {
-            return Ok(Some((0, self.controller_to_see())));
+        if !self.read_template_status().await?.settled {
+            return Ok(Some((0, self.describe_controller_wait())));
         }
         for ordinal in 0..replicas {
             let name = self.names.member(ordinal);
             let is_adopted = |pod: &Pod| pod.owner.as_deref() == live.uid() && !pod.terminating;
             match self.pod(ordinal).await? {
                 Some(pod) if is_adopted(&pod) => {}
-                Some(pod) if pod.terminating => return Ok(Some((ordinal, super::awaited::leaving(&pod)))),
+                Some(pod) if pod.terminating => {
+                    return Ok(Some((ordinal, super::awaited::describe_pod_deletion_wait(&pod))));
+                }
                 Some(_) => return Ok(Some((ordinal, format!("`{key}` to adopt {name}")))),
                 None => return Ok(Some((ordinal, format!("{name} to be created")))),
             }
@@ -156,9 +167,13 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns `None` once the volume has grown to `size`. Until then, returns a phrase to print after "waiting for".
-    pub(super) async fn not_grown(&mut self, ordinal: usize, size: Quantity) -> Result<Option<String>, Halt> {
+    pub(super) async fn why_volume_not_expanded(
+        &mut self,
+        ordinal: usize,
+        size: Quantity,
+    ) -> Result<Option<String>, Halt> {
         let name = self.names.claim(ordinal).name;
-        let Some(claim) = self.claim(ordinal).await? else {
+        let Some(claim) = self.read_member_pvc(ordinal).await? else {
             return Err(Halt::because(format!("PVC `{name}` is gone")));
         };
         if claim.capacity.is_some_and(|capacity| capacity >= size) {

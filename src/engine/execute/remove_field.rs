@@ -9,7 +9,7 @@ use super::{Halt, Run, World, until::SOON};
 use crate::value::{
     field::{self, OURS, Owner},
     object::{Object, ObjectKey},
-    shell::{backquoted, inert},
+    shell::{backquoted, sanitize_untrusted},
 };
 
 /// What has happened to a field since the plan was made.
@@ -32,21 +32,21 @@ impl<W: World> Run<'_, W> {
         field: &str,
         managers: &BTreeSet<String>,
     ) -> Result<(), Halt> {
-        self.repeated(SOON, async |run| {
-            let Some(live) = run.look(key).await? else {
+        self.retry_transient_failures(SOON, async |run| {
+            let Some(live) = run.read_live_object(key).await? else {
                 return Err(Halt::because(format!("`{key}` is gone")));
             };
             if live.uid() != Some(uid) {
                 return Err(Halt::because(format!("`{key}` was recreated after the plan was made")));
             }
-            let pointer = match find(&live, field, managers) {
+            let pointer = match find_field_state(&live, field, managers) {
                 FieldState::Gone => return Ok(Ok(())),
                 FieldState::At(pointer) => pointer,
                 FieldState::AlsoOwnedBy(manager) => {
                     return Err(Halt::because(format!(
                         "{} of `{key}` is now also set by {}",
                         backquoted(field),
-                        inert(&manager)
+                        sanitize_untrusted(&manager)
                     )));
                 }
             };
@@ -58,7 +58,7 @@ impl<W: World> Run<'_, W> {
 }
 
 /// Looks up `field` among the fields that `managers` own in the live object. `field` is a path as printed in plans.
-fn find(live: &Object, field: &str, managers: &BTreeSet<String>) -> FieldState {
+fn find_field_state(live: &Object, field: &str, managers: &BTreeSet<String>) -> FieldState {
     let owners = field::owners(&live.body);
     let is_planned = |owner: &&Owner| managers.contains(&owner.manager);
     let paths = owners.iter().filter(is_planned).flat_map(|owner| &owner.fields);
@@ -80,9 +80,9 @@ mod tests {
 
     const FIELD: &str = "metadata.annotations.note";
 
-    fn found(body: Value, managers: &[&str]) -> Result<String, Option<String>> {
+    fn find_field_pointer(body: Value, managers: &[&str]) -> Result<String, Option<String>> {
         let object = Object { key: ObjectKey::new(Kind::Service, "ns", "orders"), body };
-        match find(&object, FIELD, &managers.iter().map(|name| (*name).to_owned()).collect()) {
+        match find_field_state(&object, FIELD, &managers.iter().map(|name| (*name).to_owned()).collect()) {
             FieldState::At(pointer) => Ok(pointer),
             FieldState::AlsoOwnedBy(manager) => Err(Some(manager)),
             FieldState::Gone => Err(None),
@@ -101,13 +101,16 @@ mod tests {
     fn field_is_removed_only_if_all_its_managers_are_in_the_plan() {
         let note = json!({ "note": "x" });
         let pointer = Ok("/metadata/annotations/note".to_owned());
-        assert_eq!(found(annotated_by(&["helm"], note.clone()), &["helm"]), pointer);
-        assert_eq!(found(annotated_by(&["helm", "painter"], note.clone()), &["helm", "painter"]), pointer);
+        assert_eq!(find_field_pointer(annotated_by(&["helm"], note.clone()), &["helm"]), pointer);
+        assert_eq!(
+            find_field_pointer(annotated_by(&["helm", "painter"], note.clone()), &["helm", "painter"]),
+            pointer
+        );
         // The field was already removed, or now belongs to a different manager.
-        assert_eq!(found(annotated_by(&["helm"], json!({})), &["helm"]), Err(None));
-        assert_eq!(found(annotated_by(&["painter"], note.clone()), &["helm"]), Err(None));
+        assert_eq!(find_field_pointer(annotated_by(&["helm"], json!({})), &["helm"]), Err(None));
+        assert_eq!(find_field_pointer(annotated_by(&["painter"], note.clone()), &["helm"]), Err(None));
         // A manager that is not in the plan shares the field.
         let other = Err(Some("painter".to_owned()));
-        assert_eq!(found(annotated_by(&["helm", "painter"], note), &["helm"]), other);
+        assert_eq!(find_field_pointer(annotated_by(&["helm", "painter"], note), &["helm"]), other);
     }
 }

@@ -7,7 +7,7 @@
 use super::{
     Failure, Halt, Run, World,
     leadership::Stopping,
-    until::{Deadline, Probe, SECOND, or_later},
+    until::{Deadline, Probe, SECOND, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::Change,
@@ -29,8 +29,8 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         let mut refusals = 0;
         let ordinal = self.names.ordinal_of(peer_url);
-        let removed = self.until(Deadline::Refusals, SECOND, async |run| {
-            let membership = run.list_but(ordinal).await?;
+        let removed = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
+            let membership = run.wait_for_member_list_excluding(ordinal).await?;
             let Some(member) = membership.at(peer_url) else { return Ok(Probe::Done(membership)) };
             require_planned_member(name, member, planned)?;
             let id = member.id;
@@ -42,9 +42,9 @@ impl<W: World> Run<'_, W> {
                 run.transfer_leadership(&Stopping { ordinal, name, id }, hand_over).await?;
             }
             let Some(reason) = run.try_remove_member(id).await? else { return Ok(Probe::Again) };
-            run.say(format!("etcd to remove {name}: {reason}"));
+            run.report_waiting_for(format!("etcd to remove {name}: {reason}"));
             refusals += 1;
-            run.ask_another(&membership, ordinal, refusals);
+            run.select_next_voter(&membership, ordinal, refusals);
             // Start the timeout at the first rejection.
             Ok(if refusals == 1 { Probe::Progress(reason) } else { Probe::NotYet(reason) })
         });
@@ -64,7 +64,7 @@ impl<W: World> Run<'_, W> {
     async fn record_removed_member_pvc(&mut self, ordinal: Option<usize>) -> Result<(), Halt> {
         if self.journal.is_restored()
             && let Some(ordinal) = ordinal
-            && let Some(claim) = self.claim(ordinal).await?
+            && let Some(claim) = self.read_member_pvc(ordinal).await?
             && self.journal.left.insert(claim.uid)
         {
             self.write_journal().await?;
@@ -76,15 +76,17 @@ impl<W: World> Run<'_, W> {
     /// the request should be retried.
     async fn try_remove_member(&mut self, id: Id) -> Result<Option<String>, Halt> {
         let Some(via) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
-        Ok(or_later(self.world.change(via, &Change::Remove(id)).await)?.err())
+        Ok(halt_unless_retryable(self.world.change(via, &Change::Remove(id)).await)?.err())
     }
 
     /// Clears the NOSPACE alarms, then makes a test write. If a database is still full, that write raises the alarm
     /// again.
-    pub(super) async fn disarm(&mut self) -> Result<(), Halt> {
-        let via = self.via().await?;
+    pub(super) async fn clear_nospace_alarms(&mut self) -> Result<(), Halt> {
+        let via = self.find_responsive_voter().await?;
         self.clear_alarms("NOSPACE", Alarm::is_of_space).await?;
-        let written = self.repeated(SECOND, async |run| Ok(run.world.change(via, &Change::WriteEntry).await));
+        let written = self.retry_transient_failures(SECOND, async |run| {
+            Ok(run.world.change(via, &Change::WriteEntry).await)
+        });
         written.await.map_err(|halt| match halt {
             Halt::Stopped { reason, details } => {
                 Halt::Stopped { reason: format!("etcd still refuses writes: {reason}"), details }
@@ -102,16 +104,16 @@ impl<W: World> Run<'_, W> {
         should_clear: impl Fn(&Alarm) -> bool,
     ) -> Result<(), Halt> {
         let mut is_retry = false;
-        let cleared = self.until(Deadline::Refusals, SECOND, async |run| {
+        let cleared = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
             // The last voter we used may be down. Fetching the member list selects one that responds.
             if is_retry {
-                run.list().await?;
+                run.wait_for_member_list().await?;
             }
             is_retry = true;
-            let Err(reason) = or_later(run.try_clear_alarms(&should_clear).await)? else {
+            let Err(reason) = halt_unless_retryable(run.try_clear_alarms(&should_clear).await)? else {
                 return Ok(Probe::Done(()));
             };
-            run.say(format!("etcd to clear alarms ({which}): {reason}"));
+            run.report_waiting_for(format!("etcd to clear alarms ({which}): {reason}"));
             Ok(Probe::NotYet(reason))
         });
         cleared
@@ -157,7 +159,7 @@ mod tests {
     use super::*;
     use crate::engine::execute::fake::{Fake, id};
 
-    fn alarms(fake: &Fake) {
+    fn raise_test_alarms(fake: &Fake) {
         let raised = |ordinal| Alarm { member_id: id(ordinal), name: "CORRUPT".into() };
         fake.state().alarms = vec![raised(1), raised(2)];
     }
@@ -170,7 +172,7 @@ mod tests {
     #[test]
     fn removing_a_member_clears_only_its_own_alarms() {
         let fake = Fake::of(3);
-        alarms(&fake);
+        raise_test_alarms(&fake);
         remove(&fake, Some(id(2)));
         let expected = ["remove a2", "disarm CORRUPT of a2"];
         assert_eq!(fake.state().log, expected);
@@ -189,10 +191,10 @@ mod tests {
     #[test]
     fn disarm_clears_nospace_and_makes_a_test_write() {
         let fake = Fake::of(3);
-        alarms(&fake);
+        raise_test_alarms(&fake);
         fake.state().alarms[0].name = "NOSPACE".into();
         let before = fake.state().statuses[&0].raft_index;
-        fake.run(async |run| run.disarm().await).unwrap();
+        fake.run(async |run| run.clear_nospace_alarms().await).unwrap();
         assert_eq!(fake.state().log, ["disarm NOSPACE of a1"]);
         assert_eq!(fake.state().statuses[&0].raft_index, before + 1, "nothing was written");
     }
@@ -200,7 +202,7 @@ mod tests {
     #[test]
     fn resumed_run_clears_alarms_of_an_already_removed_member() {
         let fake = Fake::of(3);
-        alarms(&fake);
+        raise_test_alarms(&fake);
         fake.state().membership.as_mut().unwrap().members.truncate(2);
         remove(&fake, None);
         assert_eq!(fake.state().log, ["disarm CORRUPT of a2"]);

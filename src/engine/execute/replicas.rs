@@ -26,7 +26,7 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Fails if applying `body` would stop or start a pod unsafely. `live` is the current object, if it exists.
     /// Objects other than StatefulSets always pass.
-    pub(super) async fn replicas_may_change(
+    pub(super) async fn require_safe_replica_change(
         &mut self,
         body: &Object,
         live: Option<&Object>,
@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
 
     /// Narrows the step's `Replicas` precondition to the count that was just applied. If the old count reappears,
     /// someone else has set it.
-    pub(super) fn expect_replicas_of(&mut self, applied: &Object) {
+    pub(super) fn narrow_replica_precondition(&mut self, applied: &Object) {
         for precondition in &mut self.preconditions {
             if let (Precondition::Replicas { one_of }, Some(set)) = (precondition, replicas(applied)) {
                 *one_of = vec![set];
@@ -91,7 +91,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails if etcd still lists a member whose pod would be stopped.
     async fn check_scale_down(&mut self, wanted: usize, current: usize) -> Result<(), Halt> {
-        let membership = self.list().await?;
+        let membership = self.wait_for_member_list().await?;
         let listed = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_some();
         match (wanted..current).find(listed) {
             None => Ok(()),
@@ -114,12 +114,12 @@ impl<W: World> Run<'_, W> {
         if (current, wanted) == (0, 1) && self.journal.cluster_id.is_none() {
             return Ok(());
         }
-        let membership = match self.try_list(None).await? {
+        let membership = match self.try_read_member_list(None).await? {
             Ok(membership) => membership,
             Err(_) if self.are_known_members(current..wanted).await? => return Ok(()),
             Err(_) => match self.local_member_list().await {
                 Some(membership) => membership,
-                None => self.list().await?,
+                None => self.wait_for_member_list().await?,
             },
         };
         let unlisted = |ordinal: &usize| membership.at(&self.names.peer_url(*ordinal)).is_none();
@@ -165,11 +165,11 @@ impl<W: World> Run<'_, W> {
                 .journal
                 .unfinished()
                 .is_some_and(|run| run.intended.replace.contains_key(&self.names.member(ordinal)));
-            match self.pvc_data_doubt(ordinal).await? {
+            match self.why_pvc_not_trusted(ordinal).await? {
                 None => {}
                 Some(Doubt::Absent) if is_member => {}
                 Some(Doubt::Another | Doubt::Unrecorded)
-                    if is_member && (is_replaced || self.journal.is_returning()) => {}
+                    if is_member && (is_replaced || self.journal.is_restoring_previous()) => {}
                 Some(_) => return Ok(false),
             }
         }

@@ -45,11 +45,13 @@ impl<W: World> Run<'_, W> {
     ) -> Result<(), Halt> {
         // A pod that has this revision needs no restart. With `None`, revisions are not compared.
         let template = match why {
-            RestartReason::Outdated | RestartReason::NextVersion => self.settled_template().await?.revision,
+            RestartReason::Outdated | RestartReason::NextVersion => {
+                self.wait_for_observed_template().await?.revision
+            }
             // Wait for the controller, so that the new pod gets the new template. Do not compare revisions, because
             // the user may also have requested this restart.
             RestartReason::Unreachable => {
-                self.settled_template().await?;
+                self.wait_for_observed_template().await?;
                 None
             }
             RestartReason::Asked
@@ -69,7 +71,7 @@ impl<W: World> Run<'_, W> {
         let is_planned = |pod: &Pod| pod.uid == pod_uid && !pod.terminating;
         let Some(pod) = self.pod(ordinal).await?.filter(is_planned) else { return Ok(()) };
         let grown = why == RestartReason::Volume
-            && self.claim(ordinal).await?.is_none_or(|claim| !claim.waits_for_restart());
+            && self.read_member_pvc(ordinal).await?.is_none_or(|claim| !claim.waits_for_restart());
         if grown || (template.is_some() && pod.revision == template) {
             self.left_alone.insert(pod.uid);
             return Ok(());
@@ -85,7 +87,7 @@ impl<W: World> Run<'_, W> {
         if let Some(precondition) =
             self.preconditions.iter().find(is_for_member).cloned().or(needs_health_check.then_some(usual))
         {
-            self.healthy_enough(&precondition).await?;
+            self.wait_until_healthy_enough(&precondition).await?;
         }
         if why != RestartReason::NoVolume {
             self.require_data_survives(ordinal).await?;
@@ -97,7 +99,7 @@ impl<W: World> Run<'_, W> {
     /// Restarts all outdated pods among `ordinals` at the same time. Waits until the old pods are gone, because they
     /// may serve clients until then. Leadership is not transferred, since no member would be left to take it.
     pub(super) async fn restart_together(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
-        let template = self.settled_template().await?.revision;
+        let template = self.wait_for_observed_template().await?.revision;
         let is_old = |pod: &Pod| template.is_none() || pod.revision != template;
         let mut old = Vec::new();
         for ordinal in ordinals {
@@ -113,7 +115,7 @@ impl<W: World> Run<'_, W> {
             self.delete(&self.names.pod(*ordinal), &pod.uid).await?;
         }
         for (ordinal, pod) in &old {
-            self.gone(&self.names.pod(*ordinal), &pod.uid).await?;
+            self.wait_until_deleted(&self.names.pod(*ordinal), &pod.uid).await?;
         }
         Ok(())
     }
@@ -132,7 +134,7 @@ impl<W: World> Run<'_, W> {
                 "{name} keeps its data in its pod, so a restart would delete that data"
             )));
         }
-        match self.pvc_data_doubt(ordinal).await? {
+        match self.why_pvc_not_trusted(ordinal).await? {
             None | Some(Doubt::Unrecorded) => Ok(()),
             Some(doubt) => Err(Halt::because(format!(
                 "PVC `{claim}` {doubt}: restarting `{name}` could lose its data; {replace} \
@@ -161,7 +163,7 @@ impl<W: World> Run<'_, W> {
                     return self.transfer_leadership(&stopping, to).await;
                 }
                 Err(failure) if pod.ready => {
-                    self.say(format!("{name} to report whether it is the leader: {failure}"))
+                    self.report_waiting_for(format!("{name} to report whether it is the leader: {failure}"))
                 }
                 _ => return Ok(()),
             }
@@ -171,23 +173,27 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Waits for the StatefulSet controller to observe the latest change, then returns the template's status.
-    pub(super) async fn settled_template(&mut self) -> Result<Template, Halt> {
-        self.until_nothing_lacks(async |run| {
-            let template = run.template().await?;
-            Ok(if template.settled { Probe::Done(template) } else { Probe::NotYet(run.controller_to_see()) })
+    pub(super) async fn wait_for_observed_template(&mut self) -> Result<Template, Halt> {
+        self.poll_and_report(async |run| {
+            let template = run.read_template_status().await?;
+            Ok(if template.settled {
+                Probe::Done(template)
+            } else {
+                Probe::NotYet(run.describe_controller_wait())
+            })
         })
         .await
     }
 
     /// Returns the progress message to show while waiting for the StatefulSet controller.
-    pub(super) fn controller_to_see(&self) -> String {
+    pub(super) fn describe_controller_wait(&self) -> String {
         format!("the controller to observe the latest version of `{}`", self.names.stateful_set())
     }
 
     /// Reads the pod template's status without waiting for the controller. Fails if the StatefulSet is gone.
-    pub(super) async fn template(&mut self) -> Result<Template, Halt> {
+    pub(super) async fn read_template_status(&mut self) -> Result<Template, Halt> {
         let key = self.names.stateful_set();
-        let Some(live) = self.look(&key).await? else {
+        let Some(live) = self.read_live_object(&key).await? else {
             return Err(Halt::because(format!("`{key}` is gone")));
         };
         let number = |pointer: &str| live.body.pointer(pointer).and_then(Value::as_u64).unwrap_or(0);
@@ -204,18 +210,22 @@ impl<W: World> Run<'_, W> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         let is_pending = pod.phase == "Pending" && !pod.terminating;
         if is_pending || has_exited(&pod) {
-            self.is_current_or_delete(ordinal, &pod).await?;
+            self.check_current_or_delete_pod(ordinal, &pod).await?;
         }
         Ok(())
     }
 
     /// Deletes the pod if its template is outdated, and returns `true` if the template is current. If the controller
     /// has not yet observed the latest change, returns `false` without deleting anything.
-    pub(super) async fn is_current_or_delete(&mut self, ordinal: usize, pod: &Pod) -> Result<bool, Halt> {
-        let Template { settled, revision } = self.template().await?;
+    pub(super) async fn check_current_or_delete_pod(
+        &mut self,
+        ordinal: usize,
+        pod: &Pod,
+    ) -> Result<bool, Halt> {
+        let Template { settled, revision } = self.read_template_status().await?;
         let is_outdated = revision.is_some() && pod.revision != revision;
         if settled && is_outdated {
-            self.say(format!("{} to start from the new template", pod.name));
+            self.report_waiting_for(format!("{} to start from the new template", pod.name));
             self.delete(&self.names.pod(ordinal), &pod.uid).await?;
         }
         Ok(settled && !is_outdated)
@@ -225,14 +235,14 @@ impl<W: World> Run<'_, W> {
     ///
     /// Members that have started before are skipped, because they have data and no longer read the list. A pod that
     /// another tool created without a volume is deleted even if it is running.
-    pub(super) async fn start_again(
+    pub(super) async fn restart_joining_member(
         &mut self,
         ordinal: usize,
         name: &str,
         peer_url: &str,
     ) -> Result<(), Halt> {
         // Without a quorum, it is unknown whether the member has ever started. The kubelet retries anyway.
-        let Ok(membership) = self.try_list(None).await? else { return Ok(()) };
+        let Ok(membership) = self.try_read_member_list(None).await? else { return Ok(()) };
         if !membership.at(peer_url).is_some_and(|member| member.name.is_empty()) {
             return Ok(());
         }
@@ -242,7 +252,7 @@ impl<W: World> Run<'_, W> {
             // acknowledged.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
             Some(pod) if has_exited(&pod) || self.lacks_its_volume(&pod) => {
-                self.say(format!("{name} to restart, now that it has been added to etcd"));
+                self.report_waiting_for(format!("{name} to restart, now that it has been added to etcd"));
                 self.disarm_stop_hook(ordinal).await?;
                 self.delete(&self.names.pod(ordinal), &pod.uid).await
             }
@@ -265,7 +275,7 @@ fn has_exited(pod: &Pod) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::execute::fake::{Fake, FakeState, trouble};
+    use crate::engine::execute::fake::{Fake, FakeState, pod_error};
 
     fn restart(fake: &Fake) -> Result<(), Halt> {
         fake.run(async |run| run.restart(1, "orders-1", "pod-1", RestartReason::Asked, &[]).await)
@@ -274,7 +284,7 @@ mod tests {
     #[test]
     fn restarting_together_deletes_no_pod_if_a_later_member_would_lose_its_data() {
         let fake = Fake::of(3);
-        fake.template_seen(2, "closed-to-clients");
+        fake.set_observed_template(2, "closed-to-clients");
         fake.state().claims.get_mut(&2).unwrap().terminating = true;
         let ended = fake.run(async |run| run.restart_together(&[0, 1, 2]).await);
         assert!(
@@ -315,7 +325,8 @@ mod tests {
             let fake = Fake::of(3);
             fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;
             fake.state().membership.as_mut().unwrap().members[1].name.clear();
-            fake.run(async |run| run.start_again(1, "orders-1", &run.names.peer_url(1)).await).unwrap();
+            fake.run(async |run| run.restart_joining_member(1, "orders-1", &run.names.peer_url(1)).await)
+                .unwrap();
             assert_eq!(fake.state().log, log);
         }
     }
@@ -327,7 +338,8 @@ mod tests {
             fake.names.data_in_pods = true;
             fake.state().pods.insert(1, Pod { restarts, ..pod(Some("Error")) });
             fake.state().membership.as_mut().unwrap().members[1].name.clear();
-            fake.run(async |run| run.start_again(1, "orders-1", &run.names.peer_url(1)).await).unwrap();
+            fake.run(async |run| run.restart_joining_member(1, "orders-1", &run.names.peer_url(1)).await)
+                .unwrap();
             assert_eq!(fake.state().log, log);
         }
     }
@@ -337,7 +349,7 @@ mod tests {
     fn outdated_pod_is_deleted_if_it_is_not_running() {
         let is_deleted = |phase: &str, trouble: Option<&str>, revision: &str| {
             let fake = Fake::of(3);
-            fake.template_seen(2, "new");
+            fake.set_observed_template(2, "new");
             let changed = Pod { phase: phase.into(), revision: Some(revision.into()), ..pod(trouble) };
             fake.state().pods.insert(1, changed);
             fake.run(async |run| run.delete_outdated_pod(1).await).unwrap();
@@ -354,7 +366,7 @@ mod tests {
     fn restart_waits_for_the_controller_to_observe_the_template() {
         let restart = |seen: u64| {
             let fake = Fake::of(3);
-            fake.template_seen(seen, &format!("revision-{seen}"));
+            fake.set_observed_template(seen, &format!("revision-{seen}"));
             fake.state().pods.get_mut(&1).unwrap().revision = Some("revision-1".into());
             let why = RestartReason::Outdated;
             let ended = fake.run(async |run| run.restart(1, "orders-1", "pod-1", why, &[]).await);
@@ -368,7 +380,7 @@ mod tests {
         Pod {
             ready: false,
             restarts: 3,
-            trouble: reason.map(trouble),
+            trouble: reason.map(pod_error),
             ..Fake::of(2).state().pods[&1].clone()
         }
     }

@@ -14,8 +14,8 @@
 use super::{Halt, Run, World, until::SOON};
 use crate::{
     desired::{
-        ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, from_holder, holder, is_job_of, restored_folder,
-        restorer, saver, volume_reader,
+        ORDINALS, SNAPSHOT_LABEL, data_folder, for_snapshot, holder, is_job_of, restored_folder, restorer,
+        snapshot_pod_key, volume_reader_key, with_snapshot_from_holder,
     },
     plan::{Expects, Plan, SnapshotFile},
     value::object::{Object, ObjectKey},
@@ -47,11 +47,11 @@ impl<W: World> Run<'_, W> {
         // restore deletes the pods with a short grace period. This must happen before scaling down, because the
         // kubelet uses the first grace period that it is given.
         if self.journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some()) {
-            self.expected(object, expects).await?;
+            self.read_expected_object(object, expects).await?;
             drop(self.world.hurry_members().await);
         }
-        self.repeated(SOON, async |run| {
-            let live = run.expected(object, expects).await?;
+        self.retry_transient_failures(SOON, async |run| {
+            let live = run.read_expected_object(object, expects).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version = live.as_ref().and_then(Object::resource_version);
             Ok(run.world.apply(object, uid, version, take).await)
@@ -64,14 +64,14 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn delete_leftover_helper_pods(&mut self, plan: &Plan) -> Result<(), Halt> {
         let mut leftovers = Vec::new();
         if self.journal.unfinished().is_some() {
-            leftovers.extend([saver(self.names), volume_reader(self.names)]);
+            leftovers.extend([snapshot_pod_key(self.names), volume_reader_key(self.names)]);
         }
         if abandons_restore(&self.journal, &plan.steps) {
             leftovers.extend([restorer(self.names), holder(self.names)]);
         }
         for key in leftovers {
             if let Some(uid) = self.delete_helper_pod(&key).await? {
-                self.gone(&key, &uid).await?;
+                self.wait_until_deleted(&key, &uid).await?;
             }
         }
         Ok(())
@@ -79,7 +79,7 @@ impl<W: World> Run<'_, W> {
 
     /// Deletes a helper pod, and returns its UID; `None` if the pod does not exist, or lacks this stack's labels.
     async fn delete_helper_pod(&mut self, key: &ObjectKey) -> Result<Option<String>, Halt> {
-        let pod = self.look(key).await?.filter(|pod| is_job_of(self.names, pod));
+        let pod = self.read_live_object(key).await?.filter(|pod| is_job_of(self.names, pod));
         let Some(uid) = pod.as_ref().and_then(Object::uid) else { return Ok(None) };
         self.delete(key, uid).await?;
         Ok(Some(uid.to_owned()))
@@ -88,10 +88,10 @@ impl<W: World> Run<'_, W> {
     /// Sends the snapshot to the holder pod while the members are still running, so that an unreadable snapshot
     /// causes no downtime. Does nothing if an earlier run has already restored the snapshot.
     pub(super) async fn stage_snapshot(&mut self, file: &SnapshotFile, pod: &Object) -> Result<(), Halt> {
-        if self.restored(&file.sha256).await?.is_some() {
+        if self.find_restored_data_dir(&file.sha256).await?.is_some() {
             return Ok(());
         }
-        match self.deliver(for_snapshot(pod.clone(), &file.sha256), file, Task::Hold).await {
+        match self.deliver_snapshot(for_snapshot(pod.clone(), &file.sha256), file, Task::Hold).await {
             Err(Halt::Stopped { reason, mut details }) => {
                 let hint = if self.is_waiting_to_start(&pod.key).await {
                     "; if that pod cannot start while the members are running, add `--stop-first`"
@@ -116,8 +116,10 @@ impl<W: World> Run<'_, W> {
         if self.journal.set_aside.values().any(|dormant| dormant.is_new) {
             return Ok(());
         }
-        let pod =
-            self.look(key).await?.filter(|pod| pod.body.pointer("/metadata/deletionTimestamp").is_none());
+        let pod = self
+            .read_live_object(key)
+            .await?
+            .filter(|pod| pod.body.pointer("/metadata/deletionTimestamp").is_none());
         let what = match pod.as_ref().map(progress) {
             Some(Progress::Holds | Progress::Done) => return Ok(()),
             Some(Progress::Evicted(how)) => how,
@@ -156,16 +158,16 @@ impl<W: World> Run<'_, W> {
         pod: &Object,
     ) -> Result<(), Halt> {
         let file = snapshot.cloned().map_or_else(|| self.snapshot_to_restore(), Ok)?;
-        if self.restored(&file.sha256).await?.is_none() {
+        if self.find_restored_data_dir(&file.sha256).await?.is_none() {
             let claim_uid = self.prepare_restore_pvc(claim).await?;
             let mut pod = for_snapshot(pod.clone(), &file.sha256);
-            if let Some(held) = self.look(&holder(self.names)).await?
+            if let Some(held) = self.read_live_object(&holder(self.names)).await?
                 && is_of_use(&held, &pod, SNAPSHOT_LABEL)
                 && progress(&held) == Progress::Holds
             {
-                pod = from_holder(pod, &held);
+                pod = with_snapshot_from_holder(pod, &held);
             }
-            let restored = self.deliver(pod, &file, Task::Restore).await;
+            let restored = self.deliver_snapshot(pod, &file, Task::Restore).await;
             // The holder's volume and the first member's volume might not be usable from the same node. Delete the
             // holder, so that the next run sends the snapshot again.
             if matches!(restored, Err(Halt::Stopped { .. }))
@@ -183,15 +185,15 @@ impl<W: World> Run<'_, W> {
         }
         // The restore took a while, and someone may have started members meanwhile.
         for precondition in self.preconditions.clone() {
-            self.precondition(&precondition).await?;
+            self.require_precondition(&precondition).await?;
         }
         Ok(())
     }
 
     /// Returns the unused data directory into which this snapshot was restored. Returns `None` if there is none, or
     /// if the first member's PVC has been deleted or recreated since.
-    pub(super) async fn restored(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
-        let Some(claim) = self.claim(0).await? else { return Ok(None) };
+    pub(super) async fn find_restored_data_dir(&mut self, sha256: &str) -> Result<Option<String>, Halt> {
+        let Some(claim) = self.read_member_pvc(0).await? else { return Ok(None) };
         let has_snapshot = |(_, dormant): &(&String, &DormantCluster)| {
             dormant.founding.as_ref().is_some_and(|founding| {
                 dormant.is_new
@@ -205,21 +207,21 @@ impl<W: World> Run<'_, W> {
     /// Returns the UID of the first member's PVC, creating the PVC if it is missing. Before creating the PVC, deletes
     /// any leftover restorer pod, because that pod's work was lost with the old PVC.
     async fn prepare_restore_pvc(&mut self, claim: &Object) -> Result<Option<String>, Halt> {
-        if let Some(existing) = self.claim(0).await? {
+        if let Some(existing) = self.read_member_pvc(0).await? {
             return Ok(Some(existing.uid));
         }
         let restorer = restorer(self.names);
         if let Some(uid) = self.delete_helper_pod(&restorer).await? {
-            self.gone(&restorer, &uid).await?;
+            self.wait_until_deleted(&restorer, &uid).await?;
         }
         self.ensure_first_pvc(claim).await?;
-        Ok(self.claim(0).await?.map(|created| created.uid))
+        Ok(self.read_member_pvc(0).await?.map(|created| created.uid))
     }
 
     /// Creates the first member's PVC, unless it exists.
     pub(super) async fn ensure_first_pvc(&mut self, claim: &Object) -> Result<(), Halt> {
-        self.repeated(SOON, async |run| {
-            if run.claim(0).await?.is_some() {
+        self.retry_transient_failures(SOON, async |run| {
+            if run.read_member_pvc(0).await?.is_some() {
                 return Ok(Ok(()));
             }
             Ok(run.world.create(claim).await)
@@ -235,7 +237,7 @@ impl<W: World> Run<'_, W> {
         sha256: &str,
         claim_uid: Option<String>,
     ) -> Result<(), Halt> {
-        let claim = self.claim(0).await?;
+        let claim = self.read_member_pvc(0).await?;
         if claim.as_ref().is_none_or(|claim| Some(&claim.uid) != claim_uid.as_ref()) {
             let name = self.names.claim(0).name;
             self.delete_helper_pod(&restorer(self.names)).await?;
@@ -248,7 +250,7 @@ impl<W: World> Run<'_, W> {
         let restored = DormantCluster { is_new: true, founding: Some(founding), ..DormantCluster::default() };
         // Also record the current data directory, or no run could roll back to it. A destroyed stack has no bootstrap
         // ConfigMap, but its PVC annotations may still name the directory.
-        let live = self.look(&self.names.bootstrap()).await?;
+        let live = self.read_live_object(&self.names.bootstrap()).await?;
         let in_use = live.as_ref().and_then(data_folder).or_else(|| claim.as_ref()?.folder.as_deref());
         let was_used = self.journal.cluster_id.is_some() || self.journal.founding.is_some();
         let in_use = in_use.or(was_used.then(|| self.names.data_folder()));
@@ -260,7 +262,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the data directory that members should use. A newly restored directory takes priority over the
     /// directory named in `live`, the bootstrap ConfigMap.
-    pub(super) fn folder(&self, live: Option<&Object>) -> Option<String> {
+    pub(super) fn data_dir_to_use(&self, live: Option<&Object>) -> Option<String> {
         let new = self
             .journal
             .set_aside
@@ -273,18 +275,18 @@ impl<W: World> Run<'_, W> {
     /// Switches the journal to the data directory named in the bootstrap ConfigMap. If that directory holds a dormant
     /// cluster, that cluster becomes active and the previously active cluster becomes dormant. The caller writes the
     /// journal.
-    pub(super) fn follow_folder(&mut self, bootstrap_folder: Option<String>) {
+    pub(super) fn switch_journal_data_dir(&mut self, bootstrap_folder: Option<String>) {
         let Some(folder) = bootstrap_folder else { return };
         self.journal.use_folder(&folder);
-        self.journal.return_to_served(&self.volumes.record.served);
+        self.journal.point_previous_at_last_served(&self.volumes.record.served);
         // A recreated journal has no record of an earlier restore that switched directories.
         if self.journal.folder.is_none() && folder != self.names.data_folder() {
             self.journal.folder = Some(folder);
         }
     }
 
-    pub(super) async fn folder_of_bootstrap(&mut self) -> Result<Option<String>, Halt> {
-        let bootstrap = self.look(&self.names.bootstrap()).await?;
+    pub(super) async fn read_bootstrap_data_dir(&mut self) -> Result<Option<String>, Halt> {
+        let bootstrap = self.read_live_object(&self.names.bootstrap()).await?;
         Ok(bootstrap.and_then(|live| data_folder(&live).map(str::to_owned)))
     }
 }

@@ -14,13 +14,13 @@ use crate::value::member::DataHash;
 impl<W: World> Run<'_, W> {
     /// Fails if two voters are proven to hold different data. Voters that cannot be compared pass.
     pub(super) async fn require_same_data(&mut self) -> Result<(), Halt> {
-        let membership = self.list().await?;
-        let voters = self.voters(&membership);
+        let membership = self.wait_for_member_list().await?;
+        let voters = self.voter_ordinals(&membership);
         let statuses = join_all(voters.iter().map(async |voter| self.world.status(*voter).await)).await;
         let Some(revision) = statuses.iter().flatten().map(|status| status.revision).min() else {
             return Ok(());
         };
-        self.say("members to compare their data".to_owned());
+        self.report_waiting_for("members to compare their data".to_owned());
         // Skip members that return no hash. If we later ask one of them for a snapshot, that request reports the
         // problem.
         let hashes =

@@ -6,7 +6,7 @@
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, Probe, SECOND, or_later},
+    until::{Deadline, Probe, SECOND, halt_unless_retryable},
 };
 use crate::{
     backup::snapshot::Confirmed,
@@ -20,7 +20,7 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Saves a snapshot and records it in the journal. The planner decides whether an earlier snapshot is enough, so
     /// this always saves a new snapshot.
-    pub(super) async fn snapshot(&mut self) -> Result<(), Halt> {
+    pub(super) async fn save_and_record_snapshot(&mut self) -> Result<(), Halt> {
         let saved = self.save_from_healthy_voter().await?;
         (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
         if let Some(run) = &mut self.journal.run {
@@ -32,7 +32,7 @@ impl<W: World> Run<'_, W> {
     /// Saves a snapshot of each surviving voter, and records the snapshot with the most applied entries.
     ///
     /// The survivors must not be restarted first, because without a quorum they would never respond again.
-    pub(super) async fn save_survivors(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
+    pub(super) async fn save_survivor_snapshots(&mut self, ordinals: &[usize]) -> Result<(), Halt> {
         let mut by_survivor = Vec::new();
         for ordinal in ordinals {
             // Avoid a file name collision. A name contains the revision and the time in seconds, and survivors often
@@ -41,9 +41,10 @@ impl<W: World> Run<'_, W> {
                 self.pause(SECOND).await?;
             }
             let name = self.names.member(*ordinal);
-            self.say(format!("{name} to send a snapshot"));
-            let status = self.answer(*ordinal).await?;
-            let saved = self.moving(async |world| world.snapshot(*ordinal, Confirmed::No).await).await??;
+            self.report_waiting_for(format!("{name} to send a snapshot"));
+            let status = self.wait_for_status(*ordinal).await?;
+            let saved =
+                self.run_with_progress(async |world| world.snapshot(*ordinal, Confirmed::No).await).await??;
             (self.events)(Event::StepSaved { number: self.number, path: saved.path.clone() });
             by_survivor.push((status, saved));
         }
@@ -56,12 +57,14 @@ impl<W: World> Run<'_, W> {
     /// Tries each healthy voter in turn until one sends a snapshot that a quorum confirms. If they all fail with
     /// transient errors, retries for a while.
     async fn save_from_healthy_voter(&mut self) -> Result<Snapshot, Halt> {
-        let saved = self.until(Deadline::Refusals, SECOND, async |run| {
+        let saved = self.poll_until_done(Deadline::Refusals, SECOND, async |run| {
             let mut reason = "no voter is healthy".to_owned();
-            for via in run.senders().await? {
-                run.say(format!("{} to send a snapshot", run.names.member(via)));
-                let sent = run.moving(async |world| world.snapshot(via, Confirmed::ByQuorum).await).await?;
-                match or_later(sent)? {
+            for via in run.voters_to_snapshot().await? {
+                run.report_waiting_for(format!("{} to send a snapshot", run.names.member(via)));
+                let sent = run
+                    .run_with_progress(async |world| world.snapshot(via, Confirmed::ByQuorum).await)
+                    .await?;
+                match halt_unless_retryable(sent)? {
                     Ok(saved) => return Ok(Probe::Done(saved)),
                     Err(failed) if failed == reason => {}
                     Err(failed) => {
@@ -77,16 +80,17 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the ordinals of the healthy voters to ask for a snapshot, with the leader last. Returns an empty list
     /// if the alarms cannot be read, because we then cannot tell whose data is corrupt.
-    pub(super) async fn senders(&mut self) -> Result<Vec<usize>, Halt> {
-        let membership = self.list().await?;
+    pub(super) async fn voters_to_snapshot(&mut self) -> Result<Vec<usize>, Halt> {
+        let membership = self.wait_for_member_list().await?;
         let Some(via) = self.answered else { return Ok(Vec::new()) };
         let Ok(alarms) = self.world.alarms(via).await else { return Ok(Vec::new()) };
         let mut voters = Vec::new();
-        for ordinal in self.voters(&membership) {
+        for ordinal in self.voter_ordinals(&membership) {
             let Ok(status) = self.world.status(ordinal).await else { continue };
             voters.push(Candidate { ordinal, name: self.names.member(ordinal), status: Ok(status) });
         }
-        Ok(snapshots::senders(&voters, Some(membership.cluster_id), &alarms).unwrap_or_default())
+        Ok(snapshots::rank_snapshot_sources(&voters, Some(membership.cluster_id), &alarms)
+            .unwrap_or_default())
     }
 }
 
@@ -99,7 +103,7 @@ mod tests {
         let fake = Fake::of(7);
         fake.state().statuses.get_mut(&4).unwrap().raft_applied_index += 1;
         let began = fake.state().now;
-        fake.run(async |run| run.save_survivors(&[2, 4, 6]).await).unwrap();
+        fake.run(async |run| run.save_survivor_snapshots(&[2, 4, 6]).await).unwrap();
         let saved = fake.state().journal.unfinished().unwrap().snapshot.clone().unwrap();
         assert_eq!((saved.path.as_str(), saved.saved_at.duration_since(began).as_secs()), ("4.db", 1));
     }
@@ -108,7 +112,7 @@ mod tests {
     fn new_snapshot_is_saved_even_if_the_journal_has_one() {
         let fake = Fake::of(3);
         for _ in 0..2 {
-            fake.run(async |run| run.snapshot().await).unwrap();
+            fake.run(async |run| run.save_and_record_snapshot().await).unwrap();
             assert!(fake.state().journal.unfinished().unwrap().snapshot.is_some());
         }
         assert_eq!(fake.state().log, ["snapshot of orders-1", "snapshot of orders-1"]);
@@ -117,8 +121,8 @@ mod tests {
     #[test]
     fn snapshot_skips_the_member_with_a_corrupt_alarm() {
         let fake = Fake::of(3);
-        fake.raise(1, "CORRUPT");
-        fake.run(async |run| run.snapshot().await).unwrap();
+        fake.raise_alarm(1, "CORRUPT");
+        fake.run(async |run| run.save_and_record_snapshot().await).unwrap();
         assert_eq!(fake.state().log, ["snapshot of orders-2"]);
     }
 }

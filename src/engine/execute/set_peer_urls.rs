@@ -15,8 +15,8 @@ impl<W: World> Run<'_, W> {
             recorded.peer_url.clone_from(only);
             self.write_journal().await?;
         }
-        self.repeated(SECOND, async |run| {
-            let membership = run.list().await?;
+        self.retry_transient_failures(SECOND, async |run| {
+            let membership = run.wait_for_member_list().await?;
             let at_url = peer_urls.first().and_then(|url| membership.at(url)).map(|member| member.id);
             let id = if at_url.is_some() { at_url } else { run.member_id_in_pod(name).await };
             let Some(member) = membership.members.iter().find(|member| Some(member.id) == id) else {
@@ -26,7 +26,7 @@ impl<W: World> Run<'_, W> {
                 return Ok(Ok(()));
             }
             let change = Change::SetPeerUrls(member.id, peer_urls.to_vec());
-            let via = run.via().await?;
+            let via = run.find_responsive_voter().await?;
             Ok(run.world.change(via, &change).await)
         })
         .await
@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
     /// Fails unless every member's pod was started with peer TLS on or off, as `tls` specifies. Members without a pod
     /// are ignored.
     pub(super) async fn require_peer_tls_setting(&mut self, tls: bool) -> Result<(), Halt> {
-        for member in self.list().await?.members {
+        for member in self.wait_for_member_list().await?.members {
             let Some(ordinal) = self.names.ordinal(&member) else { continue };
             let pod = self.pod(ordinal).await?;
             if pod.is_some_and(|pod| pod.plain.contains(&Side::Peer) == tls) {

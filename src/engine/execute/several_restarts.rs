@@ -11,7 +11,7 @@ use crate::plan::{Precondition, Step};
 
 /// Whether the step restarts several members in an order that the run chooses. Such a step has a `MayRestart`
 /// precondition, an action and a wait for each member, at the same index.
-pub(super) fn are_in(step: &Step) -> bool {
+pub(super) fn has_reorderable_restarts(step: &Step) -> bool {
     let restarts = step.actions.len();
     restarts > 1
         && step.before.len() == restarts
@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
             // A member whose pod was just deleted can still look healthy, so the health check is unreliable after the
             // first restart. From then on, skip members that have recovered.
             if (self.acted.is_empty() || !self.has_recovered(precondition).await)
-                && self.holds_now(precondition).await?
+                && self.is_healthy_enough_now(precondition).await?
             {
                 return Ok(*index);
             }
@@ -48,7 +48,7 @@ impl<W: World> Run<'_, W> {
                 awaited.push(index);
             }
         }
-        self.precondition(&step.before[remaining[0]]).await?;
+        self.require_precondition(&step.before[remaining[0]]).await?;
         Ok(remaining[0])
     }
 
@@ -88,7 +88,7 @@ mod tests {
             ..Step::new("restart", [1, 2].map(restart).into())
         };
         // The fake never recreates a deleted pod, so orders-1 must be left running.
-        assert!(fake.run(async |run| run.step(&step, &[]).await).is_err());
+        assert!(fake.run(async |run| run.execute_step(&step, &[]).await).is_err());
         assert_eq!(fake.state().log, ["delete orders-2"]);
     }
 
@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn completed_restart_waits_are_not_repeated() {
         let fake = Fake::of(3);
-        let ended = fake.run(async |run| run.step(&restart_all_step(&fake), &[]).await);
+        let ended = fake.run(async |run| run.execute_step(&restart_all_step(&fake), &[]).await);
         assert!(ended.is_ok(), "{ended:?}");
     }
 
@@ -121,8 +121,9 @@ mod tests {
         let fake = Fake::of(3);
         fake.state().pods.get_mut(&2).unwrap().finalizers.push("example.com/hold".into());
         let steps = [restart_all_step(&fake)];
-        let stops = crate::plan::stops::stops(&fake.names, &steps);
-        let (ended, acted) = fake.run(async |run| (run.step(&steps[0], &stops).await, run.acted.clone()));
+        let stops = crate::plan::stops::stops_of_first_step(&fake.names, &steps);
+        let (ended, acted) =
+            fake.run(async |run| (run.execute_step(&steps[0], &stops).await, run.acted.clone()));
         assert!(format!("{ended:?}").contains("example.com/hold"), "{ended:?}");
         assert_eq!(acted, [0, 1]);
     }

@@ -19,7 +19,7 @@ pub(super) const SOON: Duration = Duration::from_millis(300);
 /// How long to tolerate "unhealthy cluster" errors. After each start, etcd returns them until it has been connected
 /// to every peer for five seconds. See `isConnectedFullySince` in etcd's `server/etcdserver/server.go`.
 const UNHEALTHY_TIMEOUT: Duration = Duration::from_secs(60);
-/// How many times `repeated` retries a call, for example after a write conflict.
+/// How many times `retry_transient_failures` retries a call, for example after a write conflict.
 const RETRIES: u32 = 8;
 
 /// How many probes to run between checks for lost pods, whose deletion can cost the quorum. Each check makes one
@@ -56,7 +56,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// On timeout, the inner `Err` holds the last probe's reason, for the caller to report. The outer `Err` halts the
     /// run.
-    pub(super) async fn until<T, Why>(
+    pub(super) async fn poll_until_done<T, Why>(
         &mut self,
         deadline: Deadline,
         pause: Duration,
@@ -75,9 +75,9 @@ impl<W: World> Run<'_, W> {
                 }
             };
             let has_timed_out = match deadline {
-                Deadline::Step => self.passed(began, self.options.step_timeout),
-                Deadline::Refusals => self.passed(began, self.patience()),
-                Deadline::After(time) => self.passed(began, time),
+                Deadline::Step => self.has_elapsed(began, self.options.step_timeout),
+                Deadline::Refusals => self.has_elapsed(began, self.rejection_timeout()),
+                Deadline::After(time) => self.has_elapsed(began, time),
                 Deadline::Retries(max_retries) => retries >= max_retries,
             };
             if has_timed_out {
@@ -92,27 +92,27 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Calls `probe` every second until it is done, reporting what it is waiting for. Fails after the step timeout.
-    pub(super) async fn until_nothing_lacks<T>(
+    pub(super) async fn poll_and_report<T>(
         &mut self,
         probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
     ) -> Result<T, Halt> {
-        self.until_nothing_lacks_every(SECOND, probe).await
+        self.poll_and_report_every(SECOND, probe).await
     }
 
-    /// Like `until_nothing_lacks`, but with a custom polling interval.
-    pub(super) async fn until_nothing_lacks_every<T>(
+    /// Like `poll_and_report`, but with a custom polling interval.
+    pub(super) async fn poll_and_report_every<T>(
         &mut self,
         pause: Duration,
         mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, String>, Halt>,
     ) -> Result<T, Halt> {
-        let outcome = self.until(Deadline::Step, pause, async |run| {
+        let outcome = self.poll_until_done(Deadline::Step, pause, async |run| {
             let probed = probe(run).await?;
             if let Probe::NotYet(missing) | Probe::Progress(missing) = &probed {
-                run.say(missing.clone());
+                run.report_waiting_for(missing.clone());
             }
             Ok(probed)
         });
-        outcome.await?.map_err(|missing| waited(self.options.step_timeout, &missing))
+        outcome.await?.map_err(|missing| wait_timeout_error(self.options.step_timeout, &missing))
     }
 
     /// Retries a call after a write conflict, an unknown outcome or a temporary rejection. Fails on any other error,
@@ -120,17 +120,18 @@ impl<W: World> Run<'_, W> {
     ///
     /// An attempt may have succeeded even though its response was lost, so `call` must be idempotent. Most callers
     /// achieve that by reading the live state first.
-    pub(super) async fn repeated<T>(
+    pub(super) async fn retry_transient_failures<T>(
         &mut self,
         pause: Duration,
         call: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
     ) -> Result<T, Halt> {
-        let known = self.until(Deadline::Retries(RETRIES), pause, async |run| match call(run).await? {
-            Err(failure @ (Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_))) => {
-                Ok(Probe::NotYet(failure))
-            }
-            known => Ok(Probe::Done(known?)),
-        });
+        let known =
+            self.poll_until_done(Deadline::Retries(RETRIES), pause, async |run| match call(run).await? {
+                Err(failure @ (Failure::Stale(_) | Failure::Unknown(_) | Failure::NotNow(_))) => {
+                    Ok(Probe::NotYet(failure))
+                }
+                known => Ok(Probe::Done(known?)),
+            });
         Ok(known.await??)
     }
 
@@ -145,25 +146,25 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns how long to retry a request that etcd temporarily rejects.
-    pub(super) fn patience(&self) -> Duration {
+    pub(super) fn rejection_timeout(&self) -> Duration {
         UNHEALTHY_TIMEOUT.min(self.options.step_timeout)
     }
 
     /// Whether at least `time` has passed since `began`.
-    pub(super) fn passed(&self, began: Timestamp, time: Duration) -> bool {
+    pub(super) fn has_elapsed(&self, began: Timestamp, time: Duration) -> bool {
         self.world.now().duration_since(began)
             >= SignedDuration::try_from(time).unwrap_or(SignedDuration::MAX)
     }
 }
 
 /// Builds the error for a wait that timed out.
-pub(super) fn waited(time: Duration, missing: &str) -> Halt {
+pub(super) fn wait_timeout_error(time: Duration, missing: &str) -> Halt {
     Halt::because(format!("waited {} s for {missing}", time.as_secs()))
 }
 
 /// Separates retryable failures from fatal ones. A temporary rejection or an unknown outcome becomes the inner `Err`.
 /// Any other failure becomes the outer `Err`, which halts the run.
-pub(super) fn or_later<T>(answer: Result<T, Failure>) -> Result<Result<T, String>, Halt> {
+pub(super) fn halt_unless_retryable<T>(answer: Result<T, Failure>) -> Result<Result<T, String>, Halt> {
     match answer {
         Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Err(reason)),
         known => Ok(Ok(known?)),

@@ -14,29 +14,33 @@ impl<W: World> Run<'_, W> {
     /// start, fail if a joining member has lost its data, or write a Raft entry to unblock a starting member.
     pub(super) async fn wait(&mut self, wait: &Wait) -> Result<(), Halt> {
         let mut last_nudge_check = self.world.now();
-        let holds = self.until(Deadline::Step, HALF_A_SECOND, async |run| {
+        let holds = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
             if let Wait::Founded { .. } = wait {
                 run.record_bootstrap_pvc().await?;
             }
-            let Some((ordinal, missing)) = run.lacks(wait).await? else { return Ok(Probe::Done(())) };
+            let Some((ordinal, missing)) = run.check_wait_condition(wait).await? else {
+                return Ok(Probe::Done(()));
+            };
             if let Wait::Founded { .. } | Wait::Joined { .. } = wait {
                 run.delete_outdated_pod(ordinal).await?;
             }
             if let Wait::Joined { .. } | Wait::Voting { .. } = wait {
-                run.fail_if_lost_again(ordinal).await?;
+                run.fail_if_joiner_lost_data(ordinal).await?;
             }
             if let Wait::Joined { .. } | Wait::Voting { .. } | Wait::Restarted { .. } | Wait::Back { .. } =
                 wait
             {
-                run.nudge(ordinal, &mut last_nudge_check).await?;
+                run.unblock_starting_member(ordinal, &mut last_nudge_check).await?;
             }
             let pod = run.describe_pod(ordinal).await;
-            run.say(format!("{missing}{pod}"));
+            run.report_waiting_for(format!("{missing}{pod}"));
             Ok(Probe::NotYet((ordinal, missing)))
         });
         let Err((ordinal, missing)) = holds.await? else { return Ok(()) };
         let name = self.names.member(ordinal);
         let seconds = self.options.step_timeout.as_secs();
-        Err(self.gave_up(ordinal, format!("timed out on {name}: waited {seconds} s for {missing}")).await)
+        Err(self
+            .diagnose_timeout(ordinal, format!("timed out on {name}: waited {seconds} s for {missing}"))
+            .await)
     }
 }

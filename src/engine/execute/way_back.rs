@@ -18,10 +18,10 @@ const STREAMER_TIMEOUT: Duration = Duration::from_secs(30);
 impl<W: World> Run<'_, W> {
     /// Fails unless the snapshot to restore can be read in full. This runs before data is deleted, because the
     /// snapshot may then be the only copy.
-    pub(super) async fn read_back(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_snapshot_readable(&mut self) -> Result<(), Halt> {
         let file = self.snapshot_to_restore()?;
-        self.say("the snapshot to be read back".to_owned());
-        let why = match self.moving(async |world| world.read_back(&file).await).await? {
+        self.report_waiting_for("the snapshot to be read back".to_owned());
+        let why = match self.run_with_progress(async |world| world.read_back(&file).await).await? {
             Err(Failure::Refused(why)) => why,
             other => return Ok(other?),
         };
@@ -65,9 +65,10 @@ impl<W: World> Run<'_, W> {
     /// `STREAMER_TIMEOUT`, the run continues with a note.
     pub(super) async fn wait_for_streamer(&mut self) -> Result<(), Halt> {
         let key = self.names.streamer(Kind::Deployment);
-        self.say(format!("{} to be Ready", key.name));
-        let is_ready = self.until(Deadline::After(STREAMER_TIMEOUT), SECOND, async |run| {
-            let is_ready = run.look(&key).await?.is_some_and(|deployment| is_rolled_out(&deployment.body));
+        self.report_waiting_for(format!("{} to be Ready", key.name));
+        let is_ready = self.poll_until_done(Deadline::After(STREAMER_TIMEOUT), SECOND, async |run| {
+            let is_ready =
+                run.read_live_object(&key).await?.is_some_and(|deployment| is_rolled_out(&deployment.body));
             Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
         });
         if is_ready.await?.is_err() {

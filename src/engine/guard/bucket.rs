@@ -9,7 +9,7 @@ use tokio::{
 };
 
 use crate::{
-    backup::store::own_bucket,
+    backup::store::open_bucket_directly,
     desired::guard::SNAPSHOTS,
     engine::handle::Handle,
     stack::{Backup, Stack},
@@ -34,12 +34,12 @@ impl BucketTest {
         self.stack.send_if_modified(|known| std::mem::replace(known, wanted.cloned()).as_ref() != wanted);
     }
 
-    pub fn failure(&self) -> Option<String> {
+    pub fn last_failure(&self) -> Option<String> {
         self.failure.borrow().clone()
     }
 
     /// Subscribes to changes of the test result.
-    pub fn results(&self) -> watch::Receiver<Option<String>> {
+    pub fn subscribe_to_results(&self) -> watch::Receiver<Option<String>> {
         self.failure.subscribe()
     }
 
@@ -73,10 +73,10 @@ impl BucketTest {
 
 /// Writes a sample object the way a repair writes a snapshot. The write needs no read or list permission.
 async fn write_sample(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
-    let bucket = own_bucket(backup).map_err(|error| error.to_string())?;
+    let bucket = open_bucket_directly(backup).map_err(|error| error.to_string())?;
     let address = backup.bucket.below(name);
-    bucket.await_admission(&backup.bucket, log).await;
-    let written = timeout(RETRY_INTERVAL, bucket.put_sample(Path::new(SNAPSHOTS), &address)).await;
+    bucket.wait_until_reachable(&backup.bucket, log).await;
+    let written = timeout(RETRY_INTERVAL, bucket.upload_test_object(Path::new(SNAPSHOTS), &address)).await;
     written.map_err(|_| format!("{} does not answer", backup.bucket))?.map_err(|error| error.to_string())?;
     // Ignore errors, because a locked bucket refuses the deletion.
     drop(bucket.delete(&address).await);

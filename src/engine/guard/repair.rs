@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::{
     desired::{Names, Window},
-    engine::execute::{Failure, Options, Stop, World, act_alone, execute, finished},
+    engine::execute::{Failure, Options, Stop, World, execute, finished, perform_single_action},
     plan::{
         Action, Plan, action_hashes,
         guard::{Notice, Reason, Task, scaled_during},
@@ -48,7 +48,7 @@ impl Ended {
 
     /// Adds a warning that the bootstrap list could not be sealed, so members without data might still start.
     /// `Failed` stays `Failed`, and every other outcome becomes `Disturbed`.
-    fn unsealed(self) -> Self {
+    fn with_unsealed_warning(self) -> Self {
         const UNSEALED_WARNING: &str = "the bootstrap list could not be sealed, so members without data \
              may be able to start until the next run";
         match self {
@@ -88,7 +88,7 @@ pub async fn carry_out<W: World>(
     events: &mut dyn FnMut(Event),
 ) -> Ended {
     let done = match task {
-        Task::Repair(proofs, plan) => repair(proofs, plan, names, world, who, stop, events).await,
+        Task::Repair(proofs, plan) => execute_repair(proofs, plan, names, world, who, stop, events).await,
         Task::OpenBreaker(repair, reason) => {
             let breaker = Breaker { at: world.now(), reason: reason.clone() };
             let open = |journal: &mut Journal| drop(journal.guard.breakers.insert(*repair, breaker));
@@ -98,7 +98,7 @@ pub async fn carry_out<W: World>(
     done.unwrap_or_else(|failure| Ended::Failed(failure.to_string()))
 }
 
-async fn repair<W: World>(
+async fn execute_repair<W: World>(
     proofs: &Proofs,
     plan: &Plan,
     names: &Names,
@@ -108,7 +108,7 @@ async fn repair<W: World>(
     events: &mut dyn FnMut(Event),
 ) -> Result<Ended, Failure> {
     let journal = world.journal().await?;
-    let options = options(&journal, plan, who);
+    let options = repair_options(&journal, plan, who);
     let before = member_pods(&journal, names, world).await;
     let set = world.object(&names.stateful_set()).await;
     let has_nothing_to_resume =
@@ -129,13 +129,15 @@ async fn repair<W: World>(
             let now = world.object(&names.stateful_set()).await;
             match set.found().zip(now.found()).and_then(|(set, now)| scaled_during(plan, set, now)) {
                 Some(scaled) => Ended::Disturbed(scaled),
-                None if is_disturbed(plan, names, &before, world).await => Ended::Disturbed(reason),
+                None if was_pod_deleted_externally(plan, names, &before, world).await => {
+                    Ended::Disturbed(reason)
+                }
                 None => Ended::Failed(reason),
             }
         }
     };
     let is_sealed = ended == Ended::Completed || seal_bootstrap_list(plan, names, world, &options).await;
-    let ended = if is_sealed { ended } else { ended.unsealed() };
+    let ended = if is_sealed { ended } else { ended.with_unsealed_warning() };
     // The guard recreates a member's pod before each attempt to replace the member. A successful recreation must not
     // reset the failure count, because the replacement can still fail.
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
@@ -144,7 +146,7 @@ async fn repair<W: World>(
         Ended::Completed if only_recreates => {}
         Ended::Completed => journal.guard.failures.retain(|repair, _| !proofs.contains_key(repair)),
         Ended::Failed(reason) => {
-            proofs.keys().for_each(|repair| journal.guard.fail(*repair, reason, world.now()))
+            proofs.keys().for_each(|repair| journal.guard.record_failure(*repair, reason, world.now()))
         }
         Ended::Yielded | Ended::Disturbed(_) => {}
     };
@@ -154,7 +156,7 @@ async fn repair<W: World>(
 
 /// Builds the options for a repair, using the previous run's stack file. If the repair resumes the previous run, it
 /// reuses that run's digest, so that the run's snapshot is kept.
-fn options(journal: &Journal, plan: &Plan, who: &str) -> Options {
+fn repair_options(journal: &Journal, plan: &Plan, who: &str) -> Options {
     let resumed = journal.unfinished().filter(|run| resumes(&run.actions, &action_hashes(&plan.steps)));
     let digest = resumed.map(|run| &run.digest).or(plan.digest.as_ref().map(|digest| &digest.0));
     Options {
@@ -187,7 +189,7 @@ async fn seal_bootstrap_list<W: World>(plan: &Plan, names: &Names, world: &W, op
     let Some(sealing) = plan.steps.iter().flat_map(|step| &step.actions).rfind(is_list) else { return true };
     let list = world.object(&names.bootstrap()).await;
     list.found().is_some_and(|list| Window::read(names, list) == Some(Window::Sealed))
-        || act_alone(sealing, names, world, options).await
+        || perform_single_action(sealing, names, world, options).await
 }
 
 /// Reads the pods of the members in the journal, with their ordinals.
@@ -197,7 +199,7 @@ async fn member_pods<W: World>(journal: &Journal, names: &Names, world: &W) -> V
 }
 
 /// Returns true if a member's pod was deleted by something other than this run, for example by a node drain.
-async fn is_disturbed<W: World>(
+async fn was_pod_deleted_externally<W: World>(
     plan: &Plan,
     names: &Names,
     before: &[(usize, Lookup<Pod>)],
@@ -209,7 +211,8 @@ async fn is_disturbed<W: World>(
         let is_gone = |before: &Pod| {
             now.is_absent() || now.found().is_some_and(|now| now.uid != before.uid || now.terminating)
         };
-        let has_lost_data = now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_loss);
+        let has_lost_data =
+            now.found().and_then(|pod| pod.trouble.as_ref()).is_some_and(Trouble::shows_data_loss);
         // The run itself deletes the pod of a member that it replaces.
         let is_replaced = plan.intended.replace.contains_key(&names.member(*ordinal));
         if before.is_some_and(is_gone) && (!is_replaced || names.data_in_pods && has_lost_data) {

@@ -45,7 +45,7 @@ impl From<Error> for StoodDown {
 const REAPPLY_HELP: &str = "`etcdctl-stack apply FILE` restores the guard's objects";
 
 impl Guard<'_> {
-    pub(super) async fn round(&mut self) -> Next {
+    pub(super) async fn run_round(&mut self) -> Next {
         let StoodDown(why, message) = match self.try_round().await {
             Ok(next) => return next,
             Err(stood_down) => stood_down,
@@ -100,15 +100,15 @@ impl Guard<'_> {
     async fn observe_and_decide(&mut self) -> Result<Option<(Desired, Decision)>, StoodDown> {
         let Some(stack) = self.read_approved_stack().await? else { return Ok(None) };
         self.names = Names::of(&stack);
-        self.since = self.reader.since_now(&self.names).await?;
+        self.since = self.reader.capture_watch_start(&self.names).await?;
         let (desired, observed, pulse) = observe_for_guard(&self.reader, &stack).await?;
         let now = self.handle.now();
         let mut decision = decide(&desired, &observed, &mut self.waits, now);
-        self.check_view(&desired, &mut decision).await;
+        self.check_cluster_permissions(&desired, &mut decision).await;
         self.bucket.set_stack(&stack);
-        if let Some(why) = self.bucket.failure() {
-            let notice = |repair| Notice::without_bucket(repair, &why, &desired.names);
-            decision.notices.extend(stack.repairs_with_a_snapshot().map(notice));
+        if let Some(why) = self.bucket.last_failure() {
+            let notice = |repair| Notice::bucket_test_failed(repair, &why, &desired.names);
+            decision.notices.extend(stack.repairs_needing_snapshot().map(notice));
         }
         let set = observed.live.object(&self.names.stateful_set());
         self.published.stateful_set_uid = set.and_then(|set| set.uid()).map(str::to_owned);
@@ -125,12 +125,12 @@ impl Guard<'_> {
 
     /// Warns in advance if the guard lacks the cluster-wide permissions that its repairs need. While the stack is
     /// unhealthy, granted permissions are not rechecked: if they were revoked, the guard's list requests would fail.
-    async fn check_view(&mut self, desired: &Desired, decision: &mut Decision) {
+    async fn check_cluster_permissions(&mut self, desired: &Desired, decision: &mut Decision) {
         if decision.is_calm || self.view != ClusterView::Granted {
             self.view = self.reader.own_cluster_access(desired).await;
         }
         if let ClusterView::Lacks(lacks) = &self.view {
-            let notice = |repair| Notice::without_view(repair, lacks, &desired.names);
+            let notice = |repair| Notice::missing_list_permission(repair, lacks, &desired.names);
             decision.notices.extend(repairs_needing_cluster_view(&desired.stack).map(notice));
         }
     }
@@ -154,9 +154,9 @@ impl Guard<'_> {
         };
         let holder = self.reader.lease(&self.names).await;
         let in_progress = journal.unfinished().zip(holder.found());
-        if in_progress
-            .is_some_and(|(run, holder)| run.who == holder.identity && holder.holds_at(self.handle.now()))
-        {
+        if in_progress.is_some_and(|(run, holder)| {
+            run.who == holder.identity && holder.holds_lock_at(self.handle.now())
+        }) {
             self.since = Since::default();
             self.status.get().stand_down(Inactive::RunInProgress);
             return Ok(None);
@@ -173,7 +173,8 @@ impl Guard<'_> {
             Task::Repair(proofs, _) => proofs.keys().copied().collect(),
             Task::OpenBreaker(..) => return Ok(()),
         };
-        let lacking = self.reader.lacking(&desired.names, &rules_to_repair(desired, repairs)).await?;
+        let lacking =
+            self.reader.missing_permissions(&desired.names, &rules_to_repair(desired, repairs)).await?;
         let lacking: Vec<String> =
             lacking.iter().map(|permission| format!("{} {}", permission.verb, permission.resource)).collect();
         if lacking.is_empty() {

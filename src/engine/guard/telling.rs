@@ -29,7 +29,12 @@ pub struct Published {
 
 impl Published {
     /// Returns the current notices that are new or due to be repeated.
-    fn due(&mut self, mut current: BTreeSet<Notice>, is_calm: bool, now: Timestamp) -> BTreeSet<Notice> {
+    fn notices_to_publish(
+        &mut self,
+        mut current: BTreeSet<Notice>,
+        is_calm: bool,
+        now: Timestamp,
+    ) -> BTreeSet<Notice> {
         // A crash-looping pod's notice disappears during each restart. Remember the notice, so that it is not
         // published again after the next crash.
         let keeps_all = !is_calm && self.notices.len() <= MAX_REMEMBERED;
@@ -45,7 +50,7 @@ impl Guard<'_> {
     /// Publishes the current notices, except those that were published recently.
     pub(super) async fn publish_changes(&mut self, current: impl IntoIterator<Item = Notice>, is_calm: bool) {
         let now = self.handle.now();
-        for notice in self.published.due(current.into_iter().collect(), is_calm, now) {
+        for notice in self.published.notices_to_publish(current.into_iter().collect(), is_calm, now) {
             if self.publish(&notice).await {
                 self.published.notices.insert(notice, now);
             }
@@ -63,11 +68,11 @@ impl Guard<'_> {
     pub(super) async fn publish(&self, notice: &Notice) -> bool {
         let reason = notice.reason.to_string();
         let set = self.names.stateful_set();
-        let message = self.names.in_commands(&notice.message);
+        let message = self.names.replace_file_in_commands(&notice.message);
         (self.log)(&format!("{reason}: {message}"));
         let about = (&set, self.published.stateful_set_uid.as_deref());
         let published =
-            self.writer.event(about, (&reason, &message), !notice.is_good_news(), self.handle.now());
+            self.writer.create_event(about, (&reason, &message), !notice.is_good_news(), self.handle.now());
         let Err(error) = published.await else { return true };
         (self.log)(&format!("no Event was written: {error}"));
         !error.is_ambiguous()
@@ -84,7 +89,7 @@ mod tests {
         let paused = Notice::stood_down("paused".to_owned());
         let is_published = |minute: &i64| {
             let now = Timestamp::UNIX_EPOCH + SignedDuration::from_mins(*minute);
-            let due = published.due([paused.clone()].into(), true, now);
+            let due = published.notices_to_publish([paused.clone()].into(), true, now);
             published.notices.extend(due.iter().map(|notice| (notice.clone(), now)));
             !due.is_empty()
         };

@@ -56,7 +56,8 @@ impl Handle {
     async fn close_breakers(&self, names: &Names) -> Result<Vec<Repair>, Error> {
         let writer = self.writer();
         let lock = async || writer.lock(names, &self.who, self.now(), LOCK_SECONDS, identity::is_dead).await;
-        let lock = self.wait_for_guard(names, Duration::from_secs(1)).until(lock, |_| {}).await?;
+        let lock =
+            self.guard_lock_wait(names, Duration::from_secs(1)).retry_while_locked(lock, |_| {}).await?;
         let closed = async {
             let Lookup::Found((mut journal, version)) = self.reader().journal(names).await? else {
                 return Ok(Vec::new());
@@ -74,7 +75,7 @@ impl Handle {
     pub(super) async fn take_over_from_guard(&self, names: &Names, live: &Live) -> Result<bool, Error> {
         let require_guard_idle = |lease: &Lookup<LeaseHolder>| match lease.found() {
             Some(holder @ LeaseHolder { identity, .. })
-                if is_guard(identity) && holder.holds_at(self.now()) =>
+                if is_guard(identity) && holder.holds_lock_at(self.now()) =>
             {
                 Err(Error::Locked { holder: identity.clone(), until: holder.until })
             }
@@ -89,8 +90,8 @@ impl Handle {
         };
         let mut was_asked = false;
         match self
-            .wait_for_guard(names, Duration::from_millis(500))
-            .until(check_lease, |_| was_asked = true)
+            .guard_lock_wait(names, Duration::from_millis(500))
+            .retry_while_locked(check_lease, |_| was_asked = true)
             .await
         {
             Err(error) if !was_asked => Err(error),
@@ -100,9 +101,9 @@ impl Handle {
     }
 
     /// Returns a `LockWait` that waits for the guard, but not for another user.
-    fn wait_for_guard<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
+    fn guard_lock_wait<'a>(&'a self, names: &'a Names, pause: Duration) -> LockWait<'a> {
         let cluster = &self.cluster;
-        let clock = self.clock.machine();
+        let clock = self.clock.local_clock();
         let who = &self.who;
         LockWait {
             cluster,

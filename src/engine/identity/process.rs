@@ -14,7 +14,7 @@ pub fn is_running(id: u32) -> bool {
 /// Returns true if the process has exited but has not been reaped. In a container without an init process, a zombie
 /// persists for as long as its parent runs.
 fn is_zombie(id: u32) -> bool {
-    stat(id)
+    read_stat_fields(id)
         .and_then(|stat| stat.into_iter().next())
         .is_some_and(|state| ["Z", "X"].contains(&state.as_str()))
 }
@@ -22,12 +22,12 @@ fn is_zombie(id: u32) -> bool {
 /// Returns the process's start time in clock ticks since boot, or `None` if `/proc` does not show the
 /// process.
 pub fn start_time(id: u32) -> Option<String> {
-    stat(id)?.into_iter().nth(19)
+    read_stat_fields(id)?.into_iter().nth(19)
 }
 
 /// Returns the fields of `/proc/PID/stat` that follow the command name, starting with the state (field 3 in
 /// `proc(5)`).
-fn stat(id: u32) -> Option<Vec<String>> {
+fn read_stat_fields(id: u32) -> Option<Vec<String>> {
     let stat = input::text(format!("/proc/{id}/stat"), limit::SYSTEM_FILE).ok()?;
     Some(stat.rsplit_once(')')?.1.split_whitespace().map(str::to_owned).collect())
 }
@@ -45,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn a_zombie_does_not_run() {
+    fn zombie_is_not_considered_running() {
         let mut child =
             std::process::Command::new("cat").stdin(std::process::Stdio::piped()).spawn().unwrap();
         assert!(is_running(child.id()));

@@ -28,8 +28,9 @@ pub async fn observe_for_guard(reader: &Reader, stack: &Stack) -> Result<(Desire
     let wanted = desired(stack);
     let intent = Intent::default();
     let mut survey = Survey::new(reader, &intent);
-    let read = survey
-        .stack(&wanted, reads::GUARD, |desired, observed, _| reads::for_repairs(desired, &observed.live));
+    let read = survey.read_stack(&wanted, reads::GUARD, |desired, observed, _| {
+        reads::for_repairs(desired, &observed.live)
+    });
     let (desired, mut observed) = read.await?;
     observed.proposals = predict(&desired, &observed.live, &intent);
     Ok((desired, observed, Pulse(survey.clients)))
@@ -38,14 +39,14 @@ pub async fn observe_for_guard(reader: &Reader, stack: &Stack) -> Result<(Desire
 impl Pulse {
     /// Polls the members and returns their updated status. Returns `None` if the stack must be observed
     /// again, for example because a member's reachability, role, leader or errors have changed.
-    pub async fn if_steady(&self, before: &Members) -> Option<Members> {
+    pub async fn poll_if_unchanged(&self, before: &Members) -> Option<Members> {
         let asked = self.0.iter().map(async |(name, client)| (name.clone(), client.status().await.ok()));
         let answers: BTreeMap<String, Option<Status>> = join_all(asked).await.into_iter().collect();
         let Members::Read(mut reading) = before.clone() else {
             return answers.values().all(Option::is_none).then(|| before.clone());
         };
         // The etcd status does not show whether a failed peer connection has recovered.
-        if !links::cuts(&reading).is_empty() {
+        if !links::confirmed_failures(&reading).is_empty() {
             return None;
         }
         let shape = |status: &Status| (status.member_id, status.role, status.leader, status.errors.clone());

@@ -6,7 +6,7 @@ use crate::{
         Names,
         guard::{PORT, pod_labels},
     },
-    value::shell::inert,
+    value::shell::sanitize_untrusted,
     world::observed::{
         Lookup,
         guard::{OBSTACLES_PATH, Obstacle},
@@ -15,15 +15,15 @@ use crate::{
 
 /// Returns the obstacles that the guard reports, or `Absent` if no guard pod is running, since the Deployment already
 /// shows that problem.
-pub async fn obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> {
+pub async fn fetch_obstacles(reader: &Reader, names: &Names) -> Lookup<Vec<Obstacle>> {
     let pod = match reader.running_pod(&names.namespace, &pod_labels(names)).await {
         Ok(Some(pod)) => pod,
         Ok(None) => return Lookup::Absent,
         Err(error) => return Lookup::Failed(error.to_string()),
     };
-    match etcd::page(tunnel::dial(reader, pod, PORT)(), OBSTACLES_PATH).await {
+    match etcd::fetch_body(tunnel::dial(reader, pod, PORT)(), OBSTACLES_PATH).await {
         Ok(page) => serde_json::from_slice(&page)
-            .map_or_else(|error| Lookup::Failed(inert(&error.to_string())), Lookup::Found),
+            .map_or_else(|error| Lookup::Failed(sanitize_untrusted(&error.to_string())), Lookup::Found),
         Err(etcd::Error::Unusable(_)) => Lookup::Failed("its image is from an earlier release".to_owned()),
         Err(error) => Lookup::Failed(error.to_string()),
     }

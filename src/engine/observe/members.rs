@@ -25,7 +25,7 @@ use crate::{
 pub type Clients = BTreeMap<String, etcd::Client>;
 
 /// Returns the client of a voter, preferring a follower to the leader. Returns `None` without a quorum.
-pub fn follower<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etcd::Client> {
+pub fn preferred_voter_client<'a>(observed: &Observed, clients: &'a Clients) -> Option<&'a etcd::Client> {
     let Members::Read(reading) = &observed.members else { return None };
     let answers = reading
         .statuses
@@ -91,9 +91,9 @@ pub fn add_handshakes(handshakes: &mut Handshakes, said: HandshakeResults) {
 }
 
 /// Probes every pod's peer port concurrently to find out which CAs it has loaded.
-pub async fn ask_as_peer(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> HandshakeResults {
+pub async fn probe_peer_ports(reader: &Reader, names: &Names, pods: &Lookup<Vec<Pod>>) -> HandshakeResults {
     let Some(pods) = pods.found().filter(|pods| !pods.is_empty()) else { return HandshakeResults::new() };
-    reader.expect_forwards(pods.len());
+    reader.preconnect_for_forwards(pods.len());
     let credentials = reader.credentials_in(names, &names.peer_secret()).await;
     let asked = pods.iter().map(async |pod| {
         let said = tunnel::said_to_peers(reader, names, pod, credentials.found()).await?;
@@ -112,7 +112,7 @@ pub struct ClientResponses {
 }
 
 /// Queries every pod's client port concurrently for its status, member list and loaded CAs.
-pub async fn ask_as_client(
+pub async fn query_client_ports(
     reader: &Reader,
     desired: &Desired,
     pods: impl Future<Output = Result<Lookup<Vec<Pod>>, kubernetes::Error>>,
@@ -120,7 +120,7 @@ pub async fn ask_as_client(
 ) -> ClientResponses {
     let pods = pods.shared();
     let found = pods.clone().map(|pods| pods.ok().and_then(|pods| pods.found().cloned()).unwrap_or_default());
-    let operator = operator(reader, &desired.names, found).await;
+    let operator = read_operator_login(reader, &desired.names, found).await;
     let without_responses = |members: Members| ClientResponses {
         members,
         said: Vec::new(),
@@ -144,7 +144,7 @@ pub async fn ask_as_client(
         (*ordinal, tunnel::client(reader, &desired.names, *ordinal, pod, &operator))
     };
     let clients: Vec<_> = known.iter().map(client).collect();
-    let ask_all = || join_all(clients.iter().map(|(ordinal, client)| ask(*ordinal, client)));
+    let ask_all = || join_all(clients.iter().map(|(ordinal, client)| query_member(*ordinal, client)));
     let began = tokio::time::Instant::now();
     let (mut answers, journal) = tokio::join!(ask_all(), journal);
     let mut mixups = reject_mismatched_members(&mut answers, &desired.names, journal.as_ref());
@@ -153,7 +153,7 @@ pub async fn ask_as_client(
         answers = ask_all().await;
         mixups = reject_mismatched_members(&mut answers, &desired.names, journal.as_ref());
     }
-    let alarms = alarms(&clients, &answers).await;
+    let alarms = read_alarms(&clients, &answers).await;
     let said =
         clients.iter().zip(&answers).zip(&known).map(async |(((ordinal, client), answer), (_, pod))| {
             let said = match (client, &answer.status) {
@@ -180,7 +180,7 @@ pub async fn ask_as_client(
 
 /// Creates a client for each pod, without connecting yet.
 pub async fn connect(reader: &Reader, names: &Names, pods: &[Pod]) -> Result<Clients, String> {
-    let operator = operator(reader, names, async { pods.to_vec() }).await?;
+    let operator = read_operator_login(reader, names, async { pods.to_vec() }).await?;
     let client = |pod: &Pod| {
         let client = tunnel::client(reader, names, names.ordinal_named(&pod.name)?, pod, &operator);
         Some((pod.name.clone(), client.ok()?))
@@ -189,7 +189,7 @@ pub async fn connect(reader: &Reader, names: &Names, pods: &[Pod]) -> Result<Cli
 }
 
 /// Reads the credentials for logging in to the pods. The Secrets are fetched concurrently with `pods`.
-async fn operator(
+async fn read_operator_login(
     reader: &Reader,
     names: &Names,
     pods: impl Future<Output = Vec<Pod>>,
@@ -256,7 +256,7 @@ fn reject_mismatched_members(
     let journal = if has_majority && answers.iter().all(is_successor) { None } else { journal };
     let identified = answers.iter_mut().filter_map(|answer| {
         let name = names.member(answer.ordinal);
-        let mixup = Mixup::of(&name, answer.status.as_ref().ok()?, journal?)?;
+        let mixup = Mixup::detect(&name, answer.status.as_ref().ok()?, journal?)?;
         let why = format!("its pod runs on {mixup}");
         answer.status = Err(why.clone());
         answer.list = Err(why);
@@ -280,7 +280,7 @@ fn is_electing(answers: &[MemberResponse]) -> bool {
         && !(agree && lists().any(|(_, confirmed)| *confirmed))
 }
 
-async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> MemberResponse {
+async fn query_member(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> MemberResponse {
     let client = match client {
         Ok(client) => client,
         Err(error) => {
@@ -300,7 +300,7 @@ async fn ask(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> Memb
 
 /// Returns the active alarms. Listing alarms writes an entry to the Raft log, so we only do it if a member's
 /// status mentions an alarm.
-async fn alarms(
+async fn read_alarms(
     clients: &[(usize, Result<etcd::Client, etcd::Error>)],
     answers: &[MemberResponse],
 ) -> Result<Vec<Alarm>, String> {
@@ -349,7 +349,7 @@ mod tests {
     use super::*;
 
     /// Builds the response of a voter in a three-member cluster.
-    fn answer(leader: u64, confirmed: bool) -> MemberResponse {
+    fn voter_response(leader: u64, confirmed: bool) -> MemberResponse {
         let status = json!({
             "cluster_id": Id(9), "member_id": Id(1), "leader": Id(leader), "role": Role::Voter,
             "version": "", "storage_version": "", "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
@@ -364,7 +364,7 @@ mod tests {
     #[test]
     fn unresponsive_member_of_adopted_cluster_may_be_older_than_the_others() {
         let may_be_old = |versions: [Option<&str>; 3], is_adopted| {
-            let MemberResponse { status, list, .. } = answer(1, true);
+            let MemberResponse { status, list, .. } = voter_response(1, true);
             let status = |(version, id): (Option<&str>, u64)| {
                 let version = version.ok_or_else(String::new)?.to_owned();
                 Ok(Status { version, member_id: Id(id), ..status.clone()? })
@@ -394,7 +394,8 @@ mod tests {
         let stack =
             crate::stack::parse_and_check("s.toml", "[stack]\nname = 's'\nnamespace = 'n'").unwrap().stack;
         let desired = crate::desired::desired(&stack);
-        let mut answers = vec![answer(1, true), MemberResponse { ordinal: 1, ..answer(0, false) }];
+        let mut answers =
+            vec![voter_response(1, true), MemberResponse { ordinal: 1, ..voter_response(0, false) }];
         answers[0].status.as_mut().unwrap().cluster_id = Id(7);
         let journal = Journal { cluster_id: Some(Id(9)), ..Journal::default() };
         let mixups = reject_mismatched_members(&mut answers, &desired.names, Some(&journal));
@@ -407,10 +408,10 @@ mod tests {
 
     #[test]
     fn an_election_is_waited_for_but_a_lost_quorum_is_not() {
-        assert!(!is_electing(&[answer(1, true), answer(1, true)]));
-        assert!(is_electing(&[answer(1, true), answer(2, true)]));
-        assert!(is_electing(&[answer(0, true), answer(0, true)]));
-        assert!(is_electing(&[answer(1, false), answer(1, false)]));
-        assert!(!is_electing(&[answer(0, false)]) && !is_electing(&[]));
+        assert!(!is_electing(&[voter_response(1, true), voter_response(1, true)]));
+        assert!(is_electing(&[voter_response(1, true), voter_response(2, true)]));
+        assert!(is_electing(&[voter_response(0, true), voter_response(0, true)]));
+        assert!(is_electing(&[voter_response(1, false), voter_response(1, false)]));
+        assert!(!is_electing(&[voter_response(0, false)]) && !is_electing(&[]));
     }
 }

@@ -21,7 +21,7 @@ const METRICS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Returns the pods, after adding the last eviction to each unready pod. Also returns the reason why each missing pod
 /// could not be created.
-pub async fn setbacks(
+pub async fn read_pod_failures(
     reader: &Reader,
     names: &Names,
     live: &Live,
@@ -32,11 +32,11 @@ pub async fn setbacks(
             pod.evicted = reader.last_eviction(&names.pod(ordinal)).await;
         }
     });
-    let (_, refusals) = join(join_all(down), refusals(reader, names, live)).await;
+    let (_, refusals) = join(join_all(down), read_creation_failures(reader, names, live)).await;
     (Lookup::Found(pods), refusals)
 }
 
-async fn refusals(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey, Proposal)> {
+async fn read_creation_failures(reader: &Reader, names: &Names, live: &Live) -> Vec<(ObjectKey, Proposal)> {
     let Some(set) = live.object(&names.stateful_set()) else { return Vec::new() };
     let expected = (0..set.replicas().unwrap_or(1)).map(|ordinal| names.pod(ordinal));
     let refusals = expected.filter(|pod| live.pod(&pod.name).is_none()).map(async |pod| {
@@ -66,24 +66,27 @@ pub async fn evidence(
         Some(pod) => {
             known.answer().is_none()
                 || roster.ailment(known).is_some()
-                || known.is_voter() && pod.stays_unready(now)
+                || known.is_voter() && pod.is_unready_too_long(now)
         }
         None => known.ordinal < replicas,
     };
     let id = |known: &Known<'_>| known.id().or(known.record.map(|record| record.id));
     let down: Vec<_> = roster.members().filter(is_down).map(|known| (known.ordinal, id(known))).collect();
-    let mut by_member =
-        if down.is_empty() { BTreeMap::new() } else { reader.evidence(names, pods, &down, now).await };
+    let mut by_member = if down.is_empty() {
+        BTreeMap::new()
+    } else {
+        reader.collect_evidence(names, pods, &down, now).await
+    };
     // If we cannot query any member, assume that Ready pods are serving unless there is evidence of a fault.
     by_member.retain(|name, evidence| {
-        let has_fault = evidence.log.iter().flatten().any(|line| crash_log::is_lasting_fault(&line.text));
+        let has_fault = evidence.log.iter().flatten().any(|line| crash_log::is_root_cause(&line.text));
         roster.reading.is_some()
             || has_fault
             || evidence.is_unpublished
             || live.pod(name).is_none_or(|pod| !pod.ready)
     });
     if roster.reading.is_none() {
-        let running = by_member.iter_mut().filter(|(name, _)| live.pod(name).is_some_and(Pod::runs));
+        let running = by_member.iter_mut().filter(|(name, _)| live.pod(name).is_some_and(Pod::is_running));
         join_all(
             running.map(async |(name, evidence)| evidence.has_leader = has_leader(reader, names, name).await),
         )
@@ -96,6 +99,7 @@ pub async fn evidence(
 /// not on its client port.
 async fn has_leader(reader: &Reader, names: &Names, member: &str) -> Option<bool> {
     let dial = tunnel::dial(reader, names.pod(names.ordinal_named(member)?), names.ports.metrics);
-    let page = tokio::time::timeout(METRICS_TIMEOUT, etcd::page(dial(), "/metrics")).await.ok()?.ok()?;
+    let page =
+        tokio::time::timeout(METRICS_TIMEOUT, etcd::fetch_body(dial(), "/metrics")).await.ok()?.ok()?;
     vitals::has_leader(&String::from_utf8_lossy(&page))
 }

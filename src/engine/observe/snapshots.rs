@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Compares the live keys with those that a partial or full restore would write.
-pub async fn compare(
+pub async fn compare_restored_keys(
     (asked, is_whole): (PutBack, bool),
     sources: Sources<'_>,
 ) -> Result<KeyChanges, NotCompared> {
@@ -27,7 +27,7 @@ pub async fn compare(
 
 /// Returns true if the last run's snapshot still exists. Only an unfinished run or a `destroy` counts. A snapshot can
 /// disappear, for example if it was saved on a CI runner that has since been deleted.
-pub async fn has_saved(live: &Live, stack: &Stack) -> bool {
+pub async fn saved_snapshot_exists(live: &Live, stack: &Stack) -> bool {
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let counts = |run: &&Run| run.finished_at.is_none() || run.intended.end == Some(Ending::Destroy);
     let Some(saved) = run.filter(counts).and_then(|run| run.snapshot.clone()) else { return false };

@@ -19,7 +19,7 @@ use jiff::Timestamp;
 
 use super::{
     members::{self, ClientResponses, Clients, add_handshakes},
-    setbacks::{evidence, setbacks},
+    setbacks::{evidence, read_pod_failures},
     snapshots, vitals,
 };
 use crate::{
@@ -28,11 +28,11 @@ use crate::{
         etcd,
         kubernetes::{Error, Reader},
     },
-    desired::{Desired, ORDINALS, holder, restorer, saver, volume_reader},
+    desired::{Desired, ORDINALS, holder, restorer, snapshot_pod_key, volume_reader_key},
     plan::{
         Intent, Plan, Restore, adoptions, in_its_folder, plan, questions,
         reads::{self, Milestone, Read, Reads},
-        recovering_pod, settle, snapshot_pods, to_compare,
+        recovering_pod, settle, snapshot_objects_to_dry_run, to_compare,
     },
     value::object::{Kind, ObjectKey},
     world::observed::{Live, Members, Observed},
@@ -70,7 +70,7 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// Identifies the Kubernetes cluster and reads the [stack](Self::stack) in it.
+    /// Identifies the Kubernetes cluster and reads the [stack](Self::read_stack) in it.
     pub async fn begin(
         &mut self,
         wanted: &Desired,
@@ -80,15 +80,15 @@ impl<'a> Survey<'a> {
         let reader = self.reader;
         // Without boxing, every caller would embed copies of this large future and overflow the thread's
         // stack.
-        let stack = Box::pin(self.stack(wanted, set, select_reads));
-        let (target, (desired, mut observed)) = reader.on_one_connection(reader.target(), stack).await?;
+        let stack = Box::pin(self.read_stack(wanted, set, select_reads));
+        let (target, (desired, mut observed)) = reader.join_on_one_connection(reader.target(), stack).await?;
         observed.live.target = target;
         Ok((desired, observed))
     }
 
     /// Reads the objects and members, and performs the reads in `set`. Also returns the desired state,
     /// adjusted to the live objects.
-    pub async fn stack(
+    pub async fn read_stack(
         &mut self,
         wanted: &Desired,
         set: &[Read],
@@ -106,21 +106,25 @@ impl<'a> Survey<'a> {
                 members: Members::Failed("they were not asked".to_owned()),
                 handshakes: BTreeMap::new(),
             };
-            let first = reads::due(set, Milestone::File, wanted, &observed, intent);
+            let first = reads::reads_due_at(set, Milestone::File, wanted, &observed, intent);
             let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
             let (live, updates) = try_join(live, self.fetch_all(first, wanted, &observed)).await?;
             observed.live = in_its_folder(wanted, live);
             drop(journal_sender.send(observed.live.journal.found().cloned()));
             updates.into_iter().for_each(|update| update(&mut observed));
-            self.read(reads::due(set, Milestone::Objects, wanted, &observed, intent), wanted, &mut observed)
-                .await?;
+            self.read(
+                reads::reads_due_at(set, Milestone::Objects, wanted, &observed, intent),
+                wanted,
+                &mut observed,
+            )
+            .await?;
             let desired = settle(wanted, &observed.live);
             self.read(select_reads(&desired, &mut observed, intent), &desired, &mut observed).await?;
             Ok((desired, observed))
         };
         let (objects, ClientResponses { members, said, clients, mixups }) = join(
             objects,
-            members::ask_as_client(reader, wanted, pods.clone(), async { journal.await.ok()? }),
+            members::query_client_ports(reader, wanted, pods.clone(), async { journal.await.ok()? }),
         )
         .await;
         let (desired, mut observed) = objects?;
@@ -128,8 +132,12 @@ impl<'a> Survey<'a> {
         observed.live.mixups = mixups;
         self.clients = clients;
         add_handshakes(&mut observed.handshakes, said);
-        self.read(reads::due(set, Milestone::Members, &desired, &observed, intent), &desired, &mut observed)
-            .await?;
+        self.read(
+            reads::reads_due_at(set, Milestone::Members, &desired, &observed, intent),
+            &desired,
+            &mut observed,
+        )
+        .await?;
         Ok((desired, observed))
     }
 
@@ -142,7 +150,7 @@ impl<'a> Survey<'a> {
     ) -> Result<Plan, Error> {
         loop {
             let made = plan(desired, observed, self.intent, now);
-            let lacking = reads::lacking(&made, self.intent, desired, observed, &self.done);
+            let lacking = reads::missing_reads(&made, self.intent, desired, observed, &self.done);
             if lacking.is_empty() {
                 return Ok(made);
             }
@@ -180,62 +188,81 @@ impl<'a> Survey<'a> {
         Ok(match read {
             Read::Passwords => {
                 let Some(auth) = &stack.auth else { return Ok(no_update()) };
-                update(reader.passwords(&stack.namespace, auth).await?, |to, value| to.live.passwords = value)
+                deferred_update(reader.passwords(&stack.namespace, auth).await?, |to, value| {
+                    to.live.passwords = value
+                })
             }
             Read::Bindings => {
                 let read = crate::plan::bindings::all(desired, live).into_iter().map(|binding| async move {
-                    match reader.bound(&binding).await {
+                    match reader.inspect_binding(&binding).await {
                         Err(error) if error.is_fatal() => Err(error),
                         found => Ok((binding.object.key, found.map_err(|error| error.to_string()))),
                     }
                 });
-                update(try_join_all(read).await?, |to, value| to.live.bound = value.into_iter().collect())
+                deferred_update(try_join_all(read).await?, |to, value| {
+                    to.live.bound = value.into_iter().collect()
+                })
             }
-            Read::Kinds => {
-                update(reader.unknown_kinds(desired).await?, |to, value| to.live.unknown_kinds = value)
-            }
-            Read::LimitRanges => update(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
-                to.live.limit_ranges = ranges
+            Read::Kinds => deferred_update(reader.unknown_kinds(desired).await?, |to, value| {
+                to.live.unknown_kinds = value
             }),
-            Read::GuardView => {
-                update(reader.guard_node_access(desired).await, |to, value| to.live.guard_view = value)
+            Read::LimitRanges => {
+                deferred_update(reader.limit_ranges(&names.namespace).await?, |to, ranges| {
+                    to.live.limit_ranges = ranges
+                })
             }
+            Read::GuardView => deferred_update(reader.guard_node_access(desired).await, |to, value| {
+                to.live.guard_view = value
+            }),
             Read::WholeGuardView => {
-                update(reader.guard_cluster_access(desired).await, |to, value| to.live.guard_view = value)
+                deferred_update(reader.guard_cluster_access(desired).await, |to, value| {
+                    to.live.guard_view = value
+                })
             }
-            Read::GuardObstacles => update(super::guard::obstacles(reader, names).await, |to, value| {
-                to.live.guard_obstacles = value
+            Read::GuardObstacles => {
+                deferred_update(super::guard::fetch_obstacles(reader, names).await, |to, value| {
+                    to.live.guard_obstacles = value
+                })
+            }
+            Read::Prometheuses => deferred_update(reader.list_prometheus_instances().await, |to, value| {
+                to.live.prometheuses = value
             }),
-            Read::Prometheuses => {
-                update(reader.prometheuses().await, |to, value| to.live.prometheuses = value)
-            }
-            Read::Slices => update(reader.slices(names).await?, |to, value| to.live.network.slices = value),
+            Read::Slices => deferred_update(reader.endpoint_slices(names).await?, |to, value| {
+                to.live.network.slices = value
+            }),
             Read::Policies => {
-                let policies = reader.policies(&names.namespace).await?;
-                let has_foreign =
-                    policies.found().into_iter().flatten().any(|policy| !desired.is_own_policy(policy));
+                let policies = reader.network_policies(&names.namespace).await?;
+                let has_foreign = policies
+                    .found()
+                    .into_iter()
+                    .flatten()
+                    .any(|policy| !desired.matches_desired_policy(policy));
                 let asked = if has_foreign { desired.application_namespaces() } else { [].into() };
-                update((policies, reader.namespace_labels(asked).await), |to, value| {
+                deferred_update((policies, reader.namespace_labels(asked).await), |to, value| {
                     (to.live.network.policies, to.live.network.namespaces) = value
                 })
             }
             Read::Rejections => {
                 let Some(pods) = live.pods.found() else { return Ok(no_update()) };
-                update(reader.rejections(desired, pods).await, |to, value| to.live.network.rejections = value)
+                deferred_update(reader.rejected_clients(desired, pods).await, |to, value| {
+                    to.live.network.rejections = value
+                })
             }
-            Read::Revisions => {
-                update(reader.revisions(desired).await?, |to, value| to.live.revisions = value)
-            }
+            Read::Revisions => deferred_update(reader.controller_revisions(desired).await?, |to, value| {
+                to.live.revisions = value
+            }),
             Read::Former => {
                 let Some(set) = live.object(&names.stateful_set()) else { return Ok(no_update()) };
-                update(reader.former(names, set).await, |to, value| to.live.former = value)
+                deferred_update(reader.former(names, set).await, |to, value| to.live.former = value)
             }
             Read::SavedSnapshot => {
-                update(snapshots::has_saved(live, stack).await, |to, value| to.live.has_snapshot = value)
+                deferred_update(snapshots::saved_snapshot_exists(live, stack).await, |to, value| {
+                    to.live.has_snapshot = value
+                })
             }
-            Read::Snapshots => {
-                update(store::everywhere(stack, folder).await, |to, value| to.live.snapshots = value)
-            }
+            Read::Snapshots => deferred_update(store::list_all_backups(stack, folder).await, |to, value| {
+                to.live.snapshots = value
+            }),
             Read::Source => {
                 let journal = names.journal();
                 let target = reader.target().await?;
@@ -243,17 +270,19 @@ impl<'a> Survey<'a> {
                     let limits = Some(stack.etcd.request_limits());
                     etcd::Source::from_environment()?.read(&journal, target.cluster_uid.found(), limits).await
                 };
-                update(read.await, |to, value| to.live.source = Some(value))
+                deferred_update(read.await, |to, value| to.live.source = Some(value))
             }
             Read::SnapshotAuth => {
                 let Some(Restore::Snapshot { path, .. }) = &intent.restore else { return Ok(no_update()) };
-                update(snapshot::auth(Path::new(path)), |to, value| to.live.snapshot_auth = value)
+                deferred_update(snapshot::read_auth(Path::new(path)), |to, value| {
+                    to.live.snapshot_auth = value
+                })
             }
             Read::BackupClaim => {
-                let Some(name) = stack.backup_claim() else { return Ok(no_update()) };
+                let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
                 let found =
                     reader.object(&ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name)).await;
-                update(found.is_absent(), |to, value| to.live.lacks_backup_claim = value)
+                deferred_update(found.is_absent(), |to, value| to.live.lacks_backup_claim = value)
             }
             Read::FreeSpace => {
                 // Skip unready pods, whose nodes may be unresponsive.
@@ -262,14 +291,17 @@ impl<'a> Survey<'a> {
                     ready.filter_map(|pod| names.ordinal_named(&pod.name)).map(|ordinal| async move {
                         (names.member(ordinal), reader.free_bytes(names, ordinal).await)
                     });
-                update(join_all(asked).await, |to, value| to.live.free_bytes = value.into_iter().collect())
+                deferred_update(join_all(asked).await, |to, value| {
+                    to.live.free_bytes = value.into_iter().collect()
+                })
             }
             Read::Keys => {
                 let Some(asked) = to_compare(desired, observed, intent) else { return Ok(no_update()) };
-                let member = members::follower(observed, clients);
-                update(snapshots::compare(asked, Sources { member, stack, folder }).await, |to, value| {
-                    to.live.keys = Some(value)
-                })
+                let member = members::preferred_voter_client(observed, clients);
+                deferred_update(
+                    snapshots::compare_restored_keys(asked, Sources { member, stack, folder }).await,
+                    |to, value| to.live.keys = Some(value),
+                )
             }
             Read::Neighbours => {
                 // An object whose name the stack uses is not a neighbour, even if someone else created it. The plan
@@ -279,33 +311,38 @@ impl<'a> Survey<'a> {
                 // them first.
                 let is_unfinished =
                     live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
-                let left =
-                    is_unfinished.then(|| [restorer, holder, saver, volume_reader].map(|pod| pod(names)));
+                let left = is_unfinished
+                    .then(|| [restorer, holder, snapshot_pod_key, volume_reader_key].map(|pod| pod(names)));
                 let ours: Vec<_> =
                     live.objects.keys().cloned().chain(claims).chain(left.into_iter().flatten()).collect();
-                update(reader.neighbours(names, &ours).await?, |to, value| to.live.neighbours = value)
+                deferred_update(reader.neighbours(names, &ours).await?, |to, value| {
+                    to.live.neighbours = value
+                })
             }
             Read::AdoptedStacks => {
                 let adopted = reader.adopted_stacks(names).await;
-                update(adopted, |to, value| to.live.neighbours.adopted = value)
+                deferred_update(adopted, |to, value| to.live.neighbours.adopted = value)
             }
-            Read::Setbacks => update(setbacks(reader, names, live).await, |to, (pods, refusals)| {
-                to.live.pods = pods;
-                to.proposals.extend(refusals);
-            }),
-            Read::Evidence => {
-                update(evidence(reader, names, observed, reader.corrected(clock())).await, |to, value| {
-                    to.live.evidence = value
+            Read::Setbacks => {
+                deferred_update(read_pod_failures(reader, names, live).await, |to, (pods, refusals)| {
+                    to.live.pods = pods;
+                    to.proposals.extend(refusals);
                 })
             }
+            Read::Evidence => deferred_update(
+                evidence(reader, names, observed, reader.to_server_time(clock())).await,
+                |to, value| to.live.evidence = value,
+            ),
             Read::Surroundings => {
-                update(reader.read_surroundings(desired).await?, |to, apply| apply(&mut to.live))
+                deferred_update(reader.read_surroundings(desired).await?, |to, apply| apply(&mut to.live))
             }
             Read::PermissionsToAdopt => {
-                update(reader.permissions_to_adopt(names).await?, |to, value| to.live.rights.extend(value))
+                deferred_update(reader.permissions_to_adopt(names).await?, |to, value| {
+                    to.live.rights.extend(value)
+                })
             }
             Read::PermissionToDelete(kind) => {
-                update(reader.permissions_to_delete(names, &[kind].into()).await?, |to, value| {
+                deferred_update(reader.permissions_to_delete(names, &[kind].into()).await?, |to, value| {
                     to.live.rights.extend(value)
                 })
             }
@@ -315,38 +352,46 @@ impl<'a> Survey<'a> {
                     Some(_) => (Vec::new(), Vec::new()),
                     None => (questions(desired, live), adoptions(desired, live, intent)),
                 };
-                questions.extend(snapshot_pods(desired, live, intent));
+                questions.extend(snapshot_objects_to_dry_run(desired, live, intent));
                 let both = join(reader.ask(&questions), reader.ask_adopting(&adoptions)).await;
-                update(both, |to, (asked, adopted)| to.proposals.extend(asked.into_iter().chain(adopted)))
+                deferred_update(both, |to, (asked, adopted)| {
+                    to.proposals.extend(asked.into_iter().chain(adopted))
+                })
             }
             Read::RecoveringPod => {
                 let pod = Vec::from_iter(recovering_pod(desired, observed, intent));
-                update(reader.ask(&pod).await, |to, value| to.proposals.extend(value))
+                deferred_update(reader.ask(&pod).await, |to, value| to.proposals.extend(value))
             }
             Read::Successor(ordinal) => {
                 let proposal = (names.pod(ordinal), reader.dry_run_replacement_pod(names, ordinal).await);
-                update(proposal, |to, value| to.proposals.extend([value]))
+                deferred_update(proposal, |to, value| to.proposals.extend([value]))
             }
-            Read::Nodes => update(reader.nodes().await?, |to, value| to.live.nodes = value),
-            Read::Volumes => update(reader.volumes(desired).await?, |to, value| to.live.volumes = value),
-            Read::Peers => update(members::ask_as_peer(reader, names, &live.pods).await, |to, value| {
-                add_handshakes(&mut to.handshakes, value)
-            }),
-            Read::Auth => update(members::auth(observed, clients, stack).await, |to, auth| {
+            Read::Nodes => deferred_update(reader.nodes().await?, |to, value| to.live.nodes = value),
+            Read::Volumes => {
+                deferred_update(reader.volumes(desired).await?, |to, value| to.live.volumes = value)
+            }
+            Read::Peers => {
+                deferred_update(members::probe_peer_ports(reader, names, &live.pods).await, |to, value| {
+                    add_handshakes(&mut to.handshakes, value)
+                })
+            }
+            Read::Auth => deferred_update(members::auth(observed, clients, stack).await, |to, auth| {
                 if let Members::Read(reading) = &mut to.members {
                     reading.auth = auth;
                 }
             }),
-            Read::Vitals => update(vitals::read(reader, desired, observed, clients).await, |to, vitals| {
-                if let Members::Read(reading) = &mut to.members {
-                    reading.vitals = vitals;
-                }
-            }),
+            Read::Vitals => {
+                deferred_update(vitals::read(reader, desired, observed, clients).await, |to, vitals| {
+                    if let Members::Read(reading) = &mut to.members {
+                        reading.vitals = vitals;
+                    }
+                })
+            }
         })
     }
 }
 
-fn update<T: Send + 'static>(found: T, apply: fn(&mut Observed, T)) -> Update {
+fn deferred_update<T: Send + 'static>(found: T, apply: fn(&mut Observed, T)) -> Update {
     Box::new(move |observed| apply(observed, found))
 }
 

@@ -10,7 +10,7 @@ use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
     plan::{Intent, MISSING_RIGHTS, Plan},
-    stack::{Theirs, from_cluster_with, parse_and_check, selector},
+    stack::{Theirs, from_cluster_with_long_names, parse_and_check, selector},
     value::{
         object::{Kind, Named, Object, selects},
         options::{Refusal, Starts, unseen},
@@ -32,7 +32,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         return Err("the cluster was created by this tool, so it already has a stack file".to_owned());
     }
     let starts = reader.their_options(&stateful_set).await.map_err(|error| error.to_string())?;
-    let stateful_set = as_started(stateful_set, &starts)?;
+    let stateful_set = with_running_options(stateful_set, &starts)?;
     let named = |name: &str| services.iter().find(|service| service.key.name == name);
     let peers = stateful_set.body["spec"]["serviceName"].as_str().and_then(named);
     let selector = selector(&stateful_set, peers);
@@ -54,25 +54,27 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         stateful_set,
     };
     let observe_draft = async |has_long_names: bool| {
-        let file = from_cluster_with(&theirs, has_long_names)?;
+        let file = from_cluster_with_long_names(&theirs, has_long_names)?;
         let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
         let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
         Ok::<_, String>((Names::of(&stack), observed))
     };
     let (names, observed) = observe_draft(false).await?;
-    let has_long_names = has_long_names(&names, &observed);
+    let has_long_names = needs_qualified_host_names(&names, &observed);
     let observed = if has_long_names { observe_draft(true).await?.1 } else { observed };
     let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
-            Some(oldest) => return from_cluster_with(&Theirs { version: *oldest, ..theirs }, has_long_names),
+            Some(oldest) => {
+                return from_cluster_with_long_names(&Theirs { version: *oldest, ..theirs }, has_long_names);
+            }
             None => "no member answers".to_owned(),
         },
         Members::NotRunning => "it has no pods".to_owned(),
         Members::Failed(reason) => reason,
     };
     if tag.is_some() {
-        from_cluster_with(&theirs, has_long_names)
+        from_cluster_with_long_names(&theirs, has_long_names)
     } else {
         Err(format!("cannot determine which etcd version its members run: {why}"))
     }
@@ -80,16 +82,20 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
 
 /// Returns true if the server certificate covers the first pod's fully qualified host name, but not the same name
 /// without the cluster domain.
-fn has_long_names(names: &Names, observed: &Observed) -> bool {
+fn needs_qualified_host_names(names: &Names, observed: &Observed) -> bool {
     let certificate =
         observed.live.secrets.get(&names.server_secret()).and_then(|secret| secret.certificate.as_ref());
     let Some(Ok(facts)) = certificate else { return false };
-    !facts.is_for(&names.host(0)) && facts.is_for(&format!("{}.{}", names.host(0), names.domain))
+    !facts.covers_host(&names.host(0)) && facts.covers_host(&format!("{}.{}", names.host(0), names.domain))
 }
 
 /// Plans the adoption with this stack file and returns the plan if it is blocked, so that `init` can report
 /// the reasons early.
-pub(crate) async fn refused_adoption(reader: &Reader, file: &str, clock: fn() -> Timestamp) -> Option<Plan> {
+pub(crate) async fn blocked_adoption_plan(
+    reader: &Reader,
+    file: &str,
+    clock: fn() -> Timestamp,
+) -> Option<Plan> {
     let stack = parse_and_check("the new file", file).ok()?.stack;
     let adopt = [Named { kind: Kind::StatefulSet, name: stack.name.clone() }].into();
     let mut plan = observe(reader, &stack, &Intent { adopt, ..Intent::default() }, clock).await.ok()?.plan;
@@ -101,7 +107,7 @@ pub(crate) async fn refused_adoption(reader: &Reader, file: &str, clock: fn() ->
 
 /// Returns the StatefulSet with the options that its members actually run with. If no member is running, returns
 /// `declared` unchanged, and the generated stack file lists what could not be read.
-fn as_started(declared: Object, starts: &Starts) -> Result<Object, String> {
+fn with_running_options(declared: Object, starts: &Starts) -> Result<Object, String> {
     let namespace = declared.key.namespace.as_deref().unwrap_or_default();
     if let Some(Refusal { why, help }) = unseen(namespace, starts).into_iter().next() {
         return Err(format!("{why}\nhelp: {help}"));

@@ -29,26 +29,27 @@ pub async fn read(
         return BTreeMap::new();
     };
     // Metrics come over HTTP/1.1, so each member gets another connection.
-    reader.expect_forwards(links::answering(reading).count());
+    reader.preconnect_for_forwards(links::responding_voters(reading).count());
     let clients =
         if clients.is_empty() { &connect(reader, names, pods).await.unwrap_or_default() } else { clients };
-    let requests = links::answering(reading).filter_map(|(name, _)| clients.get_key_value(name));
+    let requests = links::responding_voters(reading).filter_map(|(name, _)| clients.get_key_value(name));
     let requests = requests
         .map(async |(name, client)| (name.clone(), client.vitals().await.map_err(|error| error.to_string())));
     let mut reading =
         EtcdReading { vitals: join_all(requests).await.into_iter().collect(), ..reading.clone() };
-    for name in links::witnesses(&reading) {
+    for name in links::members_with_relevant_logs(&reading) {
         if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
         {
             vitals.unreached = reader.peers_logged_unreachable(&names.pod(ordinal)).await;
         }
     }
-    let answering: BTreeSet<Id> = links::answering(&reading).map(|(_, status)| status.member_id).collect();
+    let answering: BTreeSet<Id> =
+        links::responding_voters(&reading).map(|(_, status)| status.member_id).collect();
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let unresponsive = &voters.map(|member| member.id).collect::<BTreeSet<Id>>() - &answering;
     let logs_warnings = ["debug", "info", "warn"].contains(&stack.etcd.log_level.to_string().as_str());
     // The guard has no permission to read logs.
-    if !logs_warnings || reader.is_beside_pods() {
+    if !logs_warnings || reader.has_direct_pod_access() {
         return reading.vitals;
     }
     for (name, vitals) in &mut reading.vitals {
@@ -64,13 +65,13 @@ pub async fn read(
 
 /// Reads a member's recent log if its counters alone cannot show whether a problem is ongoing. Adds the findings to
 /// `reading`.
-pub async fn add_recent(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
+pub async fn add_recent_log_findings(reader: &Reader, names: &Names, reading: &mut EtcdReading) {
     let all = reading
         .vitals
         .iter_mut()
         .filter_map(|(name, vitals)| Some((names.ordinal_named(name)?, vitals.as_mut().ok()?)));
     let requests = all.filter(|(_, vitals)| vitals.performance.needs_log()).map(async |(ordinal, vitals)| {
-        vitals.performance.recent = reader.recent(&names.pod(ordinal)).await;
+        vitals.performance.recent = reader.summarize_recent_log(&names.pod(ordinal)).await;
     });
     join_all(requests).await;
 }

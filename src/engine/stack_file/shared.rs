@@ -9,7 +9,7 @@ use std::{
     path::{Component, Path, PathBuf},
 };
 
-use super::folder_of;
+use super::parent_directory;
 use crate::{
     clients::input,
     stack::{Shared, Unusable},
@@ -18,8 +18,8 @@ use crate::{
 
 /// Reads the shared file at `path`, which `stack_file` extends.
 pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
-    let (name, found) = find(stack_file, path)?;
-    let text = input::text(found, limit::STACK_FILE).map_err(|error| unreadable(&name, &error))?;
+    let (name, found) = resolve_path(stack_file, path)?;
+    let text = input::text(found, limit::STACK_FILE).map_err(|error| read_error(&name, &error))?;
     let shared = Shared { name, text };
     // A failed shell redirect or a bad merge can leave an empty file. Accepting it would reset every stack to
     // the defaults.
@@ -31,12 +31,12 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
 }
 
 /// Returns the shared file's display name and absolute path.
-fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
-    let name = normalized(&folder_of(stack_file).join(path)).display().to_string();
-    let unreadable = |error: io::Error| unreadable(&name, &error);
-    let folder = fs::canonicalize(folder_of(stack_file)).map_err(unreadable)?;
+fn resolve_path(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
+    let name = normalized(&parent_directory(stack_file).join(path)).display().to_string();
+    let unreadable = |error: io::Error| read_error(&name, &error);
+    let folder = fs::canonicalize(parent_directory(stack_file)).map_err(unreadable)?;
     let found = normalized(&folder.join(path));
-    let (root, outside) = root(&folder);
+    let (root, outside) = allowed_root(&folder);
     if !found.starts_with(&root) {
         return Err(outside);
     }
@@ -52,7 +52,7 @@ fn find(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
 }
 
 /// Returns the directory that must contain all shared files, and the error to report for a file outside it.
-fn root(folder: &Path) -> (PathBuf, Unusable) {
+fn allowed_root(folder: &Path) -> (PathBuf, Unusable) {
     if let Some(repository) = folder.ancestors().find(|above| above.join(".git").exists()) {
         let outside = Unusable::new("it is outside the repository", "move it into the repository");
         return (repository.to_owned(), outside);
@@ -63,7 +63,7 @@ fn root(folder: &Path) -> (PathBuf, Unusable) {
     (here.unwrap_or_else(|| folder.to_owned()), Unusable::new("it is outside the current folder", help))
 }
 
-fn unreadable(name: &str, error: &io::Error) -> Unusable {
+fn read_error(name: &str, error: &io::Error) -> Unusable {
     let (why, help) = match error.kind() {
         ErrorKind::NotFound => {
             ("does not exist".to_owned(), "the path is relative to the folder that contains this file")

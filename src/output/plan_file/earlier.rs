@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::value::certificate::Writes;
 
 /// Adds the `writes` field to each `issue` action that lacks it.
-pub fn translate(saved: &mut Value) {
+pub fn upgrade_format(saved: &mut Value) {
     let steps = saved.pointer_mut("/content/plan/plan/steps").and_then(Value::as_array_mut);
     let actions = steps.into_iter().flatten().filter_map(|step| step.get_mut("actions")?.as_array_mut());
     for action in actions.flatten().filter(|action| action["do"] == "issue" && action.get("writes").is_none())

@@ -3,7 +3,7 @@
 use super::style::{Style, padded};
 use crate::{
     plan::{AccessChange, Plan, Verb},
-    value::shell::inert,
+    value::shell::sanitize_untrusted,
 };
 
 /// Renders the "Access" section: the users and roles that change, and those that the stack does not manage.
@@ -15,19 +15,19 @@ pub fn access(plan: &Plan, style: Style) -> String {
     let longest = plan.access.iter().map(|change| change.of.to_string().chars().count()).max().unwrap_or(0);
     for AccessChange { of, verb, detail } in &plan.access {
         let symbol = match verb {
-            Some(Verb::Create) => style.good(sign(*verb)),
-            Some(Verb::Delete) => style.bad(sign(*verb)),
-            _ => style.mind(sign(*verb)),
+            Some(Verb::Create) => style.good(diff_symbol(*verb)),
+            Some(Verb::Delete) => style.bad(diff_symbol(*verb)),
+            _ => style.mind(diff_symbol(*verb)),
         };
-        let first = format!("  {symbol} {}  ", padded(&inert(&of.to_string()), longest.min(30)));
-        text += &style.line(&first, 6, &inert(&detail.join(", ")));
+        let first = format!("  {symbol} {}  ", padded(&sanitize_untrusted(&of.to_string()), longest.min(30)));
+        text += &style.line(&first, 6, &sanitize_untrusted(&detail.join(", ")));
     }
     text.push('\n');
     text
 }
 
 /// Returns the diff symbol for a user or role. `None` means that the plan leaves it unchanged.
-pub fn sign(verb: Option<Verb>) -> &'static str {
+pub fn diff_symbol(verb: Option<Verb>) -> &'static str {
     match verb {
         Some(Verb::Create) => "+",
         Some(Verb::Delete) => "-",

@@ -50,11 +50,11 @@ pub struct Deleted {
 }
 
 /// Returns the PVCs and pods whose data the plan deletes.
-pub fn deleted(plan: &Plan) -> Vec<Deleted> {
+pub fn deleted_data(plan: &Plan) -> Vec<Deleted> {
     let claims = needed(plan).data_loss.into_iter();
     claims
         .map(|claim| Deleted {
-            recreated: plan.steps.iter().any(|step| empties_a_member(step, &claim)),
+            recreated: plan.steps.iter().any(|step| wipes_member_data(step, &claim)),
             key: ObjectKey::new(pod_or_pvc_kind(plan, &claim), &plan.namespace, &claim),
         })
         .collect()
@@ -68,13 +68,13 @@ fn pod_or_pvc_kind(plan: &Plan, name: &str) -> Kind {
     if is_pod { Kind::Pod } else { Kind::PersistentVolumeClaim }
 }
 
-fn empties_a_member(step: &Step, claim: &str) -> bool {
+fn wipes_member_data(step: &Step, claim: &str) -> bool {
     step.costs.contains(&Cost::DataLoss { claim: claim.to_owned() })
         && step.actions.iter().any(|action| matches!(action, Action::Empty { .. }))
 }
 
 /// Returns the note shown next to a step's voter counts if the step causes downtime or a restart.
-pub fn remark(step: &Step) -> Option<&'static str> {
+pub fn disruption_note(step: &Step) -> Option<&'static str> {
     let is_down = |cost: &Cost| matches!(cost, Cost::Downtime { .. });
     let restarts = |cost: &Cost| matches!(cost, Cost::Restart { .. });
     if step.costs.iter().any(is_down) {
@@ -87,7 +87,7 @@ pub fn remark(step: &Step) -> Option<&'static str> {
 }
 
 /// Summarizes the plan's impact in one line, such as `No restart. No data is deleted.`
-pub fn in_total(plan: &Plan) -> String {
+pub fn summarize_impact(plan: &Plan) -> String {
     let while_down = |clause: &str| match plan.needs().downtime.is_empty() {
         true => String::new(),
         false => format!("; the cluster is unavailable while {clause}"),
@@ -107,7 +107,7 @@ pub fn in_total(plan: &Plan) -> String {
         }
         members => format!("Restarts {members} members, one by one{}.", while_down("each restarts")),
     };
-    let at_risk = plan.on_emptied_nodes().len();
+    let at_risk = plan.pvcs_on_emptied_nodes().len();
     let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
     let data = match plan.needs().data_loss.len() {
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),

@@ -50,7 +50,7 @@ impl Danger {
 }
 
 /// Counts the stacks at each risk level, as in `2 blocked`. Omits levels that have no stacks.
-pub fn counted(dangers: &[Danger]) -> Vec<(Danger, String)> {
+pub fn count_by_level(dangers: &[Danger]) -> Vec<(Danger, String)> {
     let labels = [
         (Danger::Stopped, "failed"),
         (Danger::Error, "with errors"),

@@ -1,11 +1,11 @@
 //! Renders the "Objects" section of a plan: new objects, deleted objects and changed fields.
 
 use super::{
-    cost::{Deleted, badge, deleted},
+    cost::{Deleted, badge, deleted_data},
     detail::Detail,
-    field::{fields, whole},
+    field::{render_changed_fields, render_full_value},
     new_object::{Fact, describe, facts_for_existing_members},
-    style::{Style, count, padded, visible},
+    style::{Style, count, padded, visible_width},
 };
 use crate::{
     plan::{Change, Confidence, Plan, Verb, makers},
@@ -14,7 +14,7 @@ use crate::{
 
 /// Lists the objects that the plan changes, followed by the number of unchanged objects.
 pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
-    let deleted = deleted(plan);
+    let deleted = deleted_data(plan);
     let has_no_changes = plan.changes.is_empty() && deleted.is_empty();
     if has_no_changes && (plan.unchanged.is_empty() || detail == Detail::Counted) {
         return String::new();
@@ -37,9 +37,9 @@ pub fn objects(plan: &Plan, detail: Detail, style: Style) -> String {
             text += &format!("      in each of these {group_size} objects:\n");
         }
         group_size = 1;
-        text.push_str(&fields(change, detail, style));
+        text.push_str(&render_changed_fields(change, detail, style));
         if detail == Detail::Whole {
-            text.push_str(&format!("      full object:\n{}", whole(&change.wanted, 8, style)));
+            text.push_str(&format!("      full object:\n{}", render_full_value(&change.wanted, 8, style)));
         }
     }
     for claim in &deleted {
@@ -143,8 +143,8 @@ fn has_same_field_changes(current: &Change, next: &Change) -> bool {
 
 /// Formats `badge` for appending to `text`: on the same line if it fits, and otherwise on a new line.
 fn badge_suffix(text: &str, badge: &str, style: Style) -> String {
-    let last = text.lines().last().map_or(0, visible);
-    match visible(badge) {
+    let last = text.lines().last().map_or(0, visible_width);
+    match visible_width(badge) {
         0 => String::new(),
         width if last + 2 + width <= style.width => format!("  {}", style.mind(badge)),
         _ => format!("\n{}", style.wrap("      ", 8, badge)),

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{
-    field::{difference, symbol},
-    json::access,
+    field::{format_change, symbol},
+    json::access_change_json,
     style::{Style, count, when},
 };
 use crate::{
@@ -75,7 +75,7 @@ fn drifted_objects(drift: &Drift, style: Style) -> String {
 fn drifted_field(drifted: &Drifted, style: Style) -> String {
     let Drifted { object: _, path, applied, now, by } = drifted;
     let first = format!("      {} ", symbol(applied, now, style));
-    let first = style.wrap(&first, 10, &difference(path, applied, now));
+    let first = style.wrap(&first, 10, &format_change(path, applied, now));
     let who = style.wrap("          ", 12, &describe_field_manager(by.as_ref()));
     format!("{first}\n{}\n", style.dim(&who))
 }
@@ -122,7 +122,7 @@ pub fn drift_json(file: &str, stack: &str, since: &LastApply, drift: &Drift) -> 
         })).collect::<Vec<_>>(),
     });
     if !drift.access.is_empty() {
-        document["access_changes"] = drift.access.iter().map(access).collect();
+        document["access_changes"] = drift.access.iter().map(access_change_json).collect();
     }
     document
 }

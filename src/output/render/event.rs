@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::style::{Style, count, visible};
+use super::style::{Style, count, visible_width};
 use crate::{
     plan::Ending,
     report::{Event, Outcome, Report, WayBack},
@@ -19,7 +19,7 @@ pub(super) struct RunWording {
     inspect: NextCommand,
 }
 
-pub(super) fn wording(end: Option<Ending>) -> RunWording {
+pub(super) fn run_wording(end: Option<Ending>) -> RunWording {
     let (done, resume, inspect) = match end {
         None => ("Applied", "apply", "plan"),
         Some(Ending::Destroy) => ("Destroyed", "destroy", "plan --destroy"),
@@ -53,7 +53,7 @@ pub fn event(event: &Event, style: Style) -> Option<String> {
             let column = style.width.min(100).saturating_sub(DURATION_WIDTH);
             let mark = style.good("✓");
             let title = Style { width: column, ..style }.wrap(&format!(" {mark} {number:>2} "), 6, title);
-            let last = title.lines().last().map_or(0, visible);
+            let last = title.lines().last().map_or(0, visible_width);
             // A long name cannot be wrapped and may overflow. The duration then goes on the next line.
             let space = match column.checked_sub(last) {
                 Some(space) => " ".repeat(space),
@@ -73,18 +73,18 @@ pub(super) fn format_duration(milliseconds: u64) -> String {
 
 /// Renders the outcome of a run and, if the run is unfinished, the command to run next.
 pub fn report(report: &Report, end: Option<Ending>, target: &str, style: Style) -> String {
-    report_with(report, end, target, "", style)
+    report_with_resume_flags(report, end, target, "", style)
 }
 
 /// Like `report`, but appends `flags` to the command that resumes the run.
-pub(crate) fn report_with(
+pub(crate) fn report_with_resume_flags(
     report: &Report,
     end: Option<Ending>,
     target: &str,
     flags: &str,
     style: Style,
 ) -> String {
-    let wording = wording(end);
+    let wording = run_wording(end);
     let Report { outcome, done, left } = report;
     let steps = format!("{} done, {} left", count(*done, "step"), left.len());
     let bad = style.bad("✗");
@@ -127,12 +127,12 @@ pub(crate) fn report_with(
 
 /// Renders the warning that a run has left the cluster down. The suggested commands are never wrapped.
 pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> String {
-    cluster_down_with(way_back, None, target, "", style)
+    cluster_down_with_resume_flags(way_back, None, target, "", style)
 }
 
 /// Like `cluster_down`, but customizes the command that resumes the run. `end` selects the subcommand, and `resume`
 /// holds the flags.
-pub(crate) fn cluster_down_with(
+pub(crate) fn cluster_down_with_resume_flags(
     way_back: Option<WayBack>,
     end: Option<Ending>,
     target: &str,
@@ -140,7 +140,7 @@ pub(crate) fn cluster_down_with(
     style: Style,
 ) -> String {
     let mut text = format!("{}\n", style.bad("The cluster is down, and stays down until you act."));
-    let (verb, _) = wording(end).resume;
+    let (verb, _) = run_wording(end).resume;
     for (purpose, flags) in recovery_options(way_back, resume) {
         let _infallible = writeln!(text, "  {purpose}:\n    etcdctl-stack {verb} {target}{flags}");
     }
@@ -195,7 +195,7 @@ fn remaining_steps_and_command(
     }
     // The command is meant to be copied, so it is never wrapped.
     let command = format!("Next: etcdctl-stack {verb} {target}");
-    let fits = visible(&command) + 2 + purpose.len() <= style.width;
+    let fits = visible_width(&command) + 2 + purpose.len() <= style.width;
     let between = if fits { "  " } else { "\n      " };
     let _infallible = writeln!(text, "{command}{between}{purpose}");
     text
@@ -207,7 +207,7 @@ mod tests {
 
     #[test]
     fn a_destroy_that_leaves_the_cluster_down_is_resumed_with_destroy() {
-        let text = cluster_down_with(
+        let text = cluster_down_with_resume_flags(
             None,
             Some(Ending::Destroy),
             "orders.toml",

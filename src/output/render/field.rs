@@ -6,7 +6,7 @@ use similar::{Algorithm, capture_diff_slices};
 
 use super::{
     detail::Detail,
-    style::{Style, count, visible},
+    style::{Style, count, visible_width},
     text,
 };
 use crate::plan::{Change, FieldChange, Source};
@@ -18,8 +18,9 @@ const SERVER_ALLOCATED_PLACEHOLDER: &str = "(chosen by the API server)";
 
 /// Renders an object's changed fields: first those that the stack sets, then those that Kubernetes adds. Without
 /// `-v`, API server defaults are only counted.
-pub fn fields(change: &Change, detail: Detail, style: Style) -> String {
-    let (chosen, rest): (Vec<_>, Vec<_>) = change.fields.iter().partition(|field| chosen(change, field));
+pub fn render_changed_fields(change: &Change, detail: Detail, style: Style) -> String {
+    let (chosen, rest): (Vec<_>, Vec<_>) =
+        change.fields.iter().partition(|field| is_server_allocated(change, field));
     let (defaults, rest): (Vec<_>, Vec<_>) =
         rest.into_iter().partition(|field| field.source == Source::Default);
     let (added, requested): (Vec<_>, Vec<_>) =
@@ -53,7 +54,7 @@ const DEFAULT_LABEL: Label = ("default: ", "");
 
 /// Returns true if the API server allocated the field's value, such as a node port. No manager owns such a field in
 /// `managedFields`.
-pub fn chosen(change: &Change, field: &FieldChange) -> bool {
+pub fn is_server_allocated(change: &Change, field: &FieldChange) -> bool {
     let Some(name) = SERVER_ALLOCATED_FIELDS.iter().find(|name| field.path.ends_with(**name)) else {
         return false;
     };
@@ -74,11 +75,11 @@ fn render_labelled_field(
 ) -> String {
     let FieldChange { path, before, after, source: _ } = change;
     let symbol = symbol(before, after, style);
-    let line = difference(path, before, after);
+    let line = format_change(path, before, after);
     let first = format!("{}{label}{symbol} ", " ".repeat(indent));
     let below = indent + 4;
     let head = || style.wrap(&first, below, &format!("{path}:{remark}"));
-    let is_too_wide = visible(&first) + line.chars().count() > style.width;
+    let is_too_wide = visible_width(&first) + line.chars().count() > style.width;
     match (before, after) {
         (Some(Value::String(before)), Some(Value::String(after)))
             if before.contains('\n') || after.contains('\n') =>
@@ -98,7 +99,7 @@ fn render_labelled_field(
             format!("{}\n{}", head(), parts.collect::<Vec<_>>().join("\n"))
         }
         (None, Some(value)) | (Some(value), None) if is_too_wide && is_nested(value) => {
-            format!("{}\n{}", head(), whole(value, below, style).trim_end())
+            format!("{}\n{}", head(), render_full_value(value, below, style).trim_end())
         }
         _ => style.wrap(&first, below, &format!("{line}{remark}")),
     }
@@ -114,7 +115,7 @@ pub fn symbol(before: &Option<Value>, after: &Option<Value>, style: Style) -> St
 }
 
 /// Formats a change on one line, such as `spec.replicas: 3 -> 5`.
-pub fn difference(path: &str, before: &Option<Value>, after: &Option<Value>) -> String {
+pub fn format_change(path: &str, before: &Option<Value>, after: &Option<Value>) -> String {
     match (before, after) {
         (None, Some(value)) | (Some(value), None) => format!("{path}: {value}"),
         (Some(before), Some(after)) => format!("{path}: {before} -> {after}"),
@@ -123,8 +124,8 @@ pub fn difference(path: &str, before: &Option<Value>, after: &Option<Value>) -> 
 }
 
 /// Renders a complete value as indented, YAML-like lines.
-pub fn whole(value: &Value, indent: usize, style: Style) -> String {
-    let lines = tree(value, style.width.saturating_sub(indent));
+pub fn render_full_value(value: &Value, indent: usize, style: Style) -> String {
+    let lines = format_as_tree(value, style.width.saturating_sub(indent));
     let line =
         |line: &Line| style.line(&" ".repeat(indent + line.indent), indent + line.indent + 2, &line.text);
     lines.iter().map(line).collect()
@@ -186,7 +187,7 @@ fn align_list_items<'a>(
     pairs
 }
 
-/// One line of a value that `tree` has formatted.
+/// One line of a value that `format_as_tree` has formatted.
 pub struct Line {
     /// The indentation, in spaces.
     pub indent: usize,
@@ -195,7 +196,7 @@ pub struct Line {
 }
 
 /// Formats a value like YAML. A field that holds a list of scalars stays on one line if it fits in `room` columns.
-pub fn tree(value: &Value, room: usize) -> Vec<Line> {
+pub fn format_as_tree(value: &Value, room: usize) -> Vec<Line> {
     let deeper = |lines: Vec<Line>, by: usize| {
         lines.into_iter().map(move |Line { indent, text }| Line { indent: indent + by, text })
     };
@@ -207,13 +208,15 @@ pub fn tree(value: &Value, room: usize) -> Vec<Line> {
                     return vec![Line { indent: 0, text: format!("{name}: {value}") }];
                 }
                 let head = Line { indent: 0, text: format!("{name}:") };
-                std::iter::once(head).chain(deeper(tree(value, room.saturating_sub(2)), 2)).collect()
+                std::iter::once(head)
+                    .chain(deeper(format_as_tree(value, room.saturating_sub(2)), 2))
+                    .collect()
             })
             .collect(),
         Value::Array(items) => items
             .iter()
             .flat_map(|item| {
-                let mut lines: Vec<Line> = deeper(tree(item, room.saturating_sub(2)), 2).collect();
+                let mut lines: Vec<Line> = deeper(format_as_tree(item, room.saturating_sub(2)), 2).collect();
                 if let Some(first) = lines.first_mut() {
                     *first = Line { indent: 0, text: format!("- {}", first.text) };
                 }

@@ -4,12 +4,13 @@
 use super::style::{Style, count};
 use crate::{
     plan::{Foreign, Plan},
-    value::shell::inert,
+    value::shell::sanitize_untrusted,
 };
 
 /// Renders the "Not managed by this stack" section. Fields that block the plan are shown with its errors instead.
 pub fn foreign_fields_section(plan: &Plan, style: Style) -> String {
-    let lines: String = not_blocking(plan).map(|foreign| render_foreign_field(foreign, style)).collect();
+    let lines: String =
+        non_blocking_fields(plan).map(|foreign| render_foreign_field(foreign, style)).collect();
     if lines.is_empty() { lines } else { format!("{}\n{lines}\n", style.bold("Not managed by this stack")) }
 }
 
@@ -17,7 +18,7 @@ fn render_foreign_field(foreign: &Foreign, style: Style) -> String {
     let first = format!("  {} {}  ", style.mind("!"), foreign.key);
     format!(
         "{}\n{}\n",
-        style.wrap(&first, 6, &inert(&foreign.field)),
+        style.wrap(&first, 6, &sanitize_untrusted(&foreign.field)),
         style.wrap("      ", 8, &owner_and_outcome(foreign))
     )
 }
@@ -25,11 +26,11 @@ fn render_foreign_field(foreign: &Foreign, style: Style) -> String {
 /// Describes who set a foreign field, and whether the plan keeps it.
 pub fn owner_and_outcome(foreign: &Foreign) -> String {
     let who = crate::value::field::who(&foreign.manager, None, foreign.time.as_deref());
-    format!("set by {who}; {}", outcome(foreign, "lost"))
+    format!("set by {who}; {}", describe_kept_or_lost(foreign, "lost"))
 }
 
 /// Describes whether the plan keeps a foreign field. `lost` is the word "lost", formatted by the caller.
-pub fn outcome(foreign: &Foreign, lost: &str) -> String {
+pub fn describe_kept_or_lost(foreign: &Foreign, lost: &str) -> String {
     match (foreign.lost, foreign.tolerated) {
         (true, _) => format!("{lost}: the object is recreated without it"),
         (_, true) => "kept: the stack file tolerates it".to_owned(),
@@ -39,12 +40,12 @@ pub fn outcome(foreign: &Foreign, lost: &str) -> String {
 
 /// Returns a sentence that says how many foreign fields are kept, or `None` if there are none.
 pub fn foreign_field_count_notice(plan: &Plan) -> Option<String> {
-    let number = not_blocking(plan).count();
+    let number = non_blocking_fields(plan).count();
     let (verb, pronoun) = if number == 1 { ("is", "it") } else { ("are", "them") };
     (number > 0).then(|| format!("{} {verb} kept (-v lists {pronoun}).", count(number, "foreign field")))
 }
 
 /// Returns the foreign fields that do not block the plan.
-pub fn not_blocking(plan: &Plan) -> impl Iterator<Item = &Foreign> {
+pub fn non_blocking_fields(plan: &Plan) -> impl Iterator<Item = &Foreign> {
     plan.foreign.iter().filter(|foreign| !foreign.blocks())
 }

@@ -17,7 +17,7 @@ mod members;
 mod plans;
 
 pub use clusters::clusters;
-pub(crate) use clusters::in_contexts;
+pub(crate) use clusters::clusters_with_contexts;
 pub use plans::plans;
 
 const STYLE: &str = include_str!("html/style.css");
@@ -72,7 +72,7 @@ fn badge(tone: Tone, words: &str) -> Markup {
 }
 
 /// Converts text in backquotes to `<code>` elements. An unmatched backquote is kept as text.
-fn prose(text: &str) -> Markup {
+fn render_code_spans(text: &str) -> Markup {
     let mut parts = Vec::new();
     let mut rest = text;
     while let Some((words, after)) = rest.split_once('`')
@@ -85,10 +85,10 @@ fn prose(text: &str) -> Markup {
 }
 
 /// Renders `lines` as a list, or nothing if there are none.
-fn notes(tone: Tone, lines: &[String]) -> Markup {
+fn note_list(tone: Tone, lines: &[String]) -> Markup {
     html! {
         @if !lines.is_empty() {
-            ul.notes.(tone.class()) { @for line in lines { li { (prose(line)) } } }
+            ul.notes.(tone.class()) { @for line in lines { li { (render_code_spans(line)) } } }
         }
     }
 }
@@ -99,6 +99,9 @@ mod tests {
 
     #[test]
     fn backquotes_become_code_and_nothing_else_becomes_markup() {
-        assert_eq!(prose("run `a <b>` or ` c").into_string(), "run <code>a &lt;b&gt;</code> or ` c");
+        assert_eq!(
+            render_code_spans("run `a <b>` or ` c").into_string(),
+            "run <code>a &lt;b&gt;</code> or ` c"
+        );
     }
 }

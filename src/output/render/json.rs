@@ -24,13 +24,13 @@ mod stepwise;
 
 use document::{Check, Document, Etcd, Members, StackFile, Step, Summary, Target};
 pub use document::{Conflict, Diagnostic, ForeignField, Severity};
-pub use foreign::foreign;
+pub use foreign::convert_foreign_field;
 pub(super) use schema::of;
 pub use schema::schema;
 
 use super::{
     About,
-    cost::{Deleted, deleted},
+    cost::{Deleted, deleted_data},
 };
 use crate::{
     plan::{Blocked, Confidence, Contested, Counts, Outcome, Plan, Tally, Verb},
@@ -49,7 +49,7 @@ pub fn json(plan: &Plan, about: About<'_>) -> Value {
 fn document(plan: &Plan, about: About<'_>) -> Document {
     let About { file, permissions, unfinished } = about;
     let missing = permissions.missing(plan);
-    let deleted = deleted(plan);
+    let deleted = deleted_data(plan);
     Document {
         stack: StackFile { name: Some(plan.stack.clone()), file: file.to_owned(), sha256: None },
         target: Some(Target {
@@ -67,14 +67,14 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
         summary: Some(summary(plan, &deleted)),
         end: plan.intended.end,
         goes_on_with: unfinished.cloned(),
-        resource_changes: change::changes(plan, &deleted),
+        resource_changes: change::list_resource_changes(plan, &deleted),
         access_changes: plan.access.iter().map(access::change).collect(),
         key_changes: plan.keys.clone(),
-        foreign_fields: plan.foreign.iter().map(foreign).collect(),
+        foreign_fields: plan.foreign.iter().map(convert_foreign_field).collect(),
         conflicts: conflicts(plan),
-        etcd: plan.etcd.as_ref().map(|cluster| etcd(plan, cluster)),
-        steps: plan.steps.iter().enumerate().map(step).collect(),
-        checks: plan.checks.iter().map(check).collect(),
+        etcd: plan.etcd.as_ref().map(|cluster| convert_etcd(plan, cluster)),
+        steps: plan.steps.iter().enumerate().map(convert_step).collect(),
+        checks: plan.checks.iter().map(convert_check).collect(),
         warnings: plan.warnings.clone(),
         diagnostics: diagnostics(plan, &missing),
         ..Document::of_file(file)
@@ -82,7 +82,7 @@ fn document(plan: &Plan, about: About<'_>) -> Document {
 }
 
 /// Renders a change to an etcd user or role as JSON.
-pub(super) fn access(change: &crate::plan::AccessChange) -> Value {
+pub(super) fn access_change_json(change: &crate::plan::AccessChange) -> Value {
     json!(access::change(change))
 }
 
@@ -111,13 +111,13 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
         verified: count_with(Confidence::Verified),
         predicted: count_with(Confidence::Predicted),
         unchecked: plan.checks.iter().filter(|check| check.outcome == Outcome::Unchecked).count(),
-        members: members(plan),
+        members: voter_counts(plan),
         needs: plan.needs(),
     }
 }
 
 /// Returns the voter counts before and after the plan, and the step with the lowest fault tolerance.
-fn members(plan: &Plan) -> Members {
+fn voter_counts(plan: &Plan) -> Members {
     let lowest = plan.lowest().map(|(step, Tally { voters, quorum, can_lose })| document::Lowest {
         step,
         members: voters,
@@ -127,7 +127,7 @@ fn members(plan: &Plan) -> Members {
     Members { before: plan.voters.before, after: plan.voters.after, lowest }
 }
 
-fn etcd(plan: &Plan, etcd: &crate::plan::Etcd) -> Etcd {
+fn convert_etcd(plan: &Plan, etcd: &crate::plan::Etcd) -> Etcd {
     let crate::plan::Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota, .. } = etcd.clone();
     let db_size = plan.against.is_none().then_some(db_size);
     Etcd { cluster_id, members, healthy, leader, alarms, db_size, quota }
@@ -135,17 +135,17 @@ fn etcd(plan: &Plan, etcd: &crate::plan::Etcd) -> Etcd {
 
 /// Fields that another tool or user owns and that the plan would change.
 pub(super) fn conflicts(plan: &Plan) -> Vec<Conflict> {
-    plan.blocked.iter().filter_map(|blocked| blocked.contested.as_deref()).map(conflict).collect()
+    plan.blocked.iter().filter_map(|blocked| blocked.contested.as_deref()).map(convert_conflict).collect()
 }
 
-fn conflict(contested: &Contested) -> Conflict {
+fn convert_conflict(contested: &Contested) -> Conflict {
     let Contested { object, field, path, yours, theirs, manager, subresource, time, meaning } =
         contested.clone();
     let address = object.to_string();
     Conflict { address, field, path, yours, theirs, manager, subresource, time, meaning }
 }
 
-fn step((index, step): (usize, &crate::plan::Step)) -> Step {
+fn convert_step((index, step): (usize, &crate::plan::Step)) -> Step {
     Step {
         id: format!("s{}", index + 1),
         kind: step_kind(step),
@@ -170,7 +170,7 @@ fn step_kind(step: &crate::plan::Step) -> String {
     main.or(all.first()).cloned().unwrap_or_else(|| "wait".to_owned())
 }
 
-fn check(check: &crate::plan::Check) -> Check {
+fn convert_check(check: &crate::plan::Check) -> Check {
     let status = match check.outcome {
         Outcome::Pass => "pass",
         Outcome::Fail => "fail",

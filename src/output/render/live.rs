@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use super::{
     event::format_duration,
-    status::cells,
-    style::{Style, padded, plain, visible},
+    status::member_cells,
+    style::{Style, padded, plain, visible_width},
 };
 use crate::{report::status::MemberStatus, value::transfer::Transfer};
 
@@ -38,7 +38,7 @@ pub fn redraw(picture: &str, columns: usize, rows: usize) -> String {
 
 /// Shortens a line to `columns`. A shortened line loses its colours.
 fn truncate_line(line: &str, columns: usize) -> String {
-    if visible(line) <= columns {
+    if visible_width(line) <= columns {
         return line.to_owned();
     }
     let bare = anstream::adapter::strip_str(line).to_string();
@@ -66,9 +66,9 @@ pub fn transfer(transfer: &Transfer, style: Style) -> String {
 
 /// Renders one status line per member. `age` is the time since the statuses were fetched.
 pub fn members(members: &[MemberStatus], age: Duration, style: Style) -> String {
-    let widest = members.iter().map(|member| visible(&plain(&member.name))).max().unwrap_or(0);
+    let widest = members.iter().map(|member| visible_width(&plain(&member.name))).max().unwrap_or(0);
     let line = |member: &MemberStatus| {
-        let [name, role, _, version, ..] = cells(member);
+        let [name, role, _, version, ..] = member_cells(member);
         let (mark, state) = match (&member.problem, member.healthy) {
             (Some(problem), _) => (style.mind("○"), plain(problem)),
             (None, Some(true)) => (style.good("●"), format!("ok, etcd {version}")),

@@ -94,8 +94,8 @@ pub struct Markdown {
 pub fn markdown(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     match told {
         [] => Markdown { text: "✅ No stack was planned.\n".to_owned(), truncated: false },
-        [plan] => page::alone(plan, links, limit),
-        plans => many::many(plans, links, limit),
+        [plan] => page::render_single_plan(plan, links, limit),
+        plans => many::render_multiple_plans(plans, links, limit),
     }
 }
 

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use super::detail::Detail;
 use crate::value::{
     object::{DATA_MOUNT, ENDPOINT_VARIABLES, Kind, items, words},
-    repair::what_it_may,
+    repair::describe_allowed_repairs,
 };
 
 /// One line of an object's summary.
@@ -38,9 +38,10 @@ pub fn describe(kind: Kind, body: &Value, detail: Detail) -> Vec<Fact> {
             vec![fact("", format!("lets Prometheus find the {component}'s metrics"))]
         }
         Kind::PodMonitor => vec![fact("", "lets Prometheus find the members' metrics".into())],
-        Kind::ConfigMap if body["data"].get("initial-cluster").is_none() => {
-            what_it_may(body).into_iter().map(|words| fact("", format!("the guard {words}"))).collect()
-        }
+        Kind::ConfigMap if body["data"].get("initial-cluster").is_none() => describe_allowed_repairs(body)
+            .into_iter()
+            .map(|words| fact("", format!("the guard {words}")))
+            .collect(),
         Kind::Deployment if body["spec"]["template"]["spec"]["containers"][0]["name"] == "stream" => {
             backup_pod_facts("every change", &body["spec"]["template"]["spec"])
         }

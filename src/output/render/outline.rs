@@ -9,7 +9,7 @@ use crate::{
 
 /// Drops an updated object's full manifests if the renderers only show its changed fields. Afterwards the plan cannot
 /// be saved, applied, or printed as JSON or with `-vv`.
-pub(crate) fn outline(plan: &mut Plan) {
+pub(crate) fn drop_unused_manifests(plan: &mut Plan) {
     // The renderers need these manifests to show where a CronJob sends backups, which traffic a NetworkPolicy
     // allows, and which Service fields the API server allocated.
     let shown_whole = [Kind::CronJob, Kind::NetworkPolicy, Kind::Service];

@@ -19,21 +19,21 @@ fn stage_name(checked: &Checked) -> String {
 }
 
 /// Describes a failure at one stage of the network path, with its evidence and probable cause.
-pub(super) fn failure(checked: &Checked, failure: &Failure) -> Problem {
-    (format!("{}: {}", stage_name(checked), failure.problem), details(failure))
+pub(super) fn describe_failure(checked: &Checked, failure: &Failure) -> Problem {
+    (format!("{}: {}", stage_name(checked), failure.problem), failure_details(failure))
 }
 
-pub(super) fn details(failure: &Failure) -> Vec<String> {
+pub(super) fn failure_details(failure: &Failure) -> Vec<String> {
     let seen =
         |Seen { source, at, text }: &Seen| format!("seen: {} {source}: {text}", at.strftime("%H:%M:%S"));
-    failure.seen.iter().map(seen).chain(failure.likely.iter().map(likely)).collect()
+    failure.seen.iter().map(seen).chain(failure.likely.iter().map(format_likely_cause)).collect()
 }
 
-pub(super) fn likely(Likely(explanation): &Likely) -> String {
+pub(super) fn format_likely_cause(Likely(explanation): &Likely) -> String {
     format!("likely: {explanation}")
 }
 
-pub(super) fn changed(Changed { at, text }: &Changed) -> String {
+pub(super) fn format_recent_change(Changed { at, text }: &Changed) -> String {
     let at = at.map(|at| format!("{} ", at.strftime("%Y-%m-%d %H:%M:%S"))).unwrap_or_default();
     format!("changed: {at}{text}")
 }
@@ -50,7 +50,7 @@ pub(super) fn render_problems(problems: &[Problem], style: Style) -> String {
 
 /// Returns `(label, text)` rows for the stages that passed, failed or were not checked. Unchecked stages are
 /// grouped by reason.
-pub(super) fn summary(path: &[Checked]) -> Vec<(&'static str, String)> {
+pub(super) fn stage_summary_rows(path: &[Checked]) -> Vec<(&'static str, String)> {
     let names = |predicate: &dyn Fn(&Checked) -> bool| {
         let names: Vec<String> = path.iter().filter(|checked| predicate(checked)).map(stage_name).collect();
         (!names.is_empty()).then(|| names.join(", "))

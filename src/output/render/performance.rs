@@ -7,7 +7,7 @@ use crate::{
 };
 
 /// Renders latencies, leader changes and memory use for each member that reported metrics.
-pub fn performance(status: &ClusterStatus, style: Style) -> String {
+pub fn performance_section(status: &ClusterStatus, style: Style) -> String {
     let line = |member: &MemberStatus| {
         let metrics = member.performance.as_ref()?;
         let peer =

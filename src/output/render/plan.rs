@@ -4,12 +4,12 @@ use std::{collections::BTreeSet, fmt::Write as _};
 
 use super::{
     access::access,
-    cost::in_total,
+    cost::summarize_impact,
     detail::Detail,
     diff::objects,
     foreign::{foreign_field_count_notice, foreign_fields_section},
     keys::keys,
-    steps::steps,
+    steps::render_steps,
     style::{Style, bytes, count, plain, when},
 };
 use crate::{
@@ -18,7 +18,7 @@ use crate::{
     value::{
         member::{Member, Role, quorum},
         object::Kind,
-        shell::inert,
+        shell::sanitize_untrusted,
     },
 };
 
@@ -83,7 +83,7 @@ fn follow_up_notice(plan: &Plan) -> [&'static str; 2] {
 }
 
 /// Returns a warning about the remaining work if the plan can be applied but is incomplete.
-pub fn plan_again(plan: &Plan) -> Option<String> {
+pub fn incomplete_plan_warning(plan: &Plan) -> Option<String> {
     (!plan.complete && plan.is_applicable() && !plan.is_empty()).then(|| follow_up_notice(plan).concat())
 }
 
@@ -94,7 +94,7 @@ pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
             .then(|| access(plan, style) + &foreign_fields_section(plan, style));
         vec![
             keys(plan, view.detail, style),
-            nothing_to_do(plan, view, style),
+            render_empty_plan(plan, view, style),
             unmanaged.unwrap_or_default(),
             warnings_section(plan, style),
         ]
@@ -104,10 +104,10 @@ pub fn plan(plan: &Plan, view: View<'_>, style: Style) -> String {
             access(plan, style),
             foreign_fields_section(plan, style),
             keys(plan, view.detail, style),
-            steps(plan, style),
+            render_steps(plan, style),
             checks_section(plan, style),
             warnings_section(plan, style),
-            blocked(plan, style),
+            blocked_section(plan, style),
             footer(plan, view, style),
         ]
     };
@@ -137,7 +137,7 @@ fn header(plan: &Plan, view: View<'_>, style: Style) -> String {
     parts.extend(plan.digest.as_ref().map(|digest| format!("plan {}", digest.short())));
     let mut text = format!("{}\n", style.join(2, &parts));
     if let Some(etcd) = &plan.etcd {
-        let _infallible = writeln!(text, "{}", style.join(2, &running(plan, etcd, style)));
+        let _infallible = writeln!(text, "{}", style.join(2, &describe_etcd_state(plan, etcd, style)));
     }
     if let Some(unfinished) = view.about.unfinished {
         let (first, words) = resumes(unfinished);
@@ -158,7 +158,7 @@ pub fn resumes(unfinished: &Unfinished) -> (&'static str, String) {
     let Unfinished { who, started_at, digest: _, steps, asked_for, holds_lock } = unfinished;
     let asked = report::requested(asked_for);
     let first = if *holds_lock { "in progress: " } else { "resumes " };
-    let from = format!("the apply by {}, started {}", inert(short_name(who)), when(*started_at));
+    let from = format!("the apply by {}, started {}", sanitize_untrusted(short_name(who)), when(*started_at));
     (first, format!("{from}, with {} of {} done{asked}", steps.done, count(steps.all, "step")))
 }
 
@@ -176,7 +176,7 @@ fn namespace_suffix(plan: &Plan) -> &'static str {
 
 /// Returns the parts of the header line that describes etcd's current state: health, leader, database size and
 /// alarms.
-pub fn running(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
+pub fn describe_etcd_state(plan: &Plan, etcd: &Etcd, style: Style) -> Vec<String> {
     let Etcd { cluster_id, members, healthy, has_quorum, leader, alarms, .. } = etcd;
     let (voters, learners): (Vec<&Member>, Vec<&Member>) =
         members.iter().partition(|member| member.role == Role::Voter);
@@ -220,7 +220,7 @@ fn format_database_size(etcd: &Etcd) -> String {
     }
 }
 
-fn nothing_to_do(plan: &Plan, view: View<'_>, style: Style) -> String {
+fn render_empty_plan(plan: &Plan, view: View<'_>, style: Style) -> String {
     match plan.intended.end {
         Some(Ending::Destroy) => return format!("{}\n", style.good("Nothing left to destroy.")),
         Some(Ending::Release) => return format!("{}\n", style.good("Nothing left to release.")),
@@ -255,11 +255,11 @@ fn checks_section(plan: &Plan, style: Style) -> String {
         let line = format!("{}: {detail}", names.join(", "));
         text += &style.line("Not checked  ", 13, &line);
     }
-    paragraph(text)
+    with_trailing_blank_line(text)
 }
 
 /// Appends a blank line, unless `lines` is empty.
-fn paragraph(lines: String) -> String {
+fn with_trailing_blank_line(lines: String) -> String {
     if lines.is_empty() { lines } else { lines + "\n" }
 }
 
@@ -272,7 +272,7 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
         if *outcome != Outcome::Unchecked {
             continue;
         }
-        let name = Check::in_words(name);
+        let name = Check::display_name(name);
         match reasons.iter_mut().find(|(reason, _)| reason == detail) {
             Some((_, names)) if names.contains(&name) => {}
             Some((_, names)) => names.push(name),
@@ -289,10 +289,10 @@ fn warnings_section(plan: &Plan, style: Style) -> String {
         let first = style.line(&mark, 2, lines.next().unwrap_or_default());
         lines.fold(first, |text, line| text + &style.line("    ", 6, line))
     };
-    paragraph(plan.warnings.iter().map(warning).collect())
+    with_trailing_blank_line(plan.warnings.iter().map(warning).collect())
 }
 
-pub(crate) fn blocked(plan: &Plan, style: Style) -> String {
+pub(crate) fn blocked_section(plan: &Plan, style: Style) -> String {
     let mut text = String::new();
     let mark = style.bad("✗");
     for reason in unread(plan) {
@@ -329,7 +329,7 @@ fn footer(plan: &Plan, view: View<'_>, style: Style) -> String {
         return style.line(&style.bad("Blocked "), 0, &line);
     }
     let mut text = format!("{}\n", style.bold(&style.wrap("Plan: ", 0, &in_numbers(plan))));
-    text += &style.line("", 0, &in_total(plan));
+    text += &style.line("", 0, &summarize_impact(plan));
     if !plan.complete {
         let [when, what] = follow_up_notice(plan);
         text += &style.line(&style.mind(when), 0, what);

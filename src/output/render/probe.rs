@@ -9,16 +9,16 @@ pub fn probe(probed: &Probed, from: &str, target: &str, style: Style) -> String 
     let failures = probed
         .path
         .iter()
-        .flat_map(|link| link.failures().iter().map(move |failure| path::failure(link, failure)));
+        .flat_map(|link| link.failures().iter().map(move |failure| path::describe_failure(link, failure)));
     let unclassified =
-        probed.unclassified.iter().map(|failure| (failure.problem.clone(), path::details(failure)));
+        probed.unclassified.iter().map(|failure| (failure.problem.clone(), path::failure_details(failure)));
     let mut problems: Vec<path::Problem> = failures.chain(unclassified).collect();
     if let Some((_, below)) = problems.last_mut() {
-        below.extend(probed.changed.iter().map(path::changed));
+        below.extend(probed.changed.iter().map(path::format_recent_change));
     }
     let mut text = style.line("", 2, from) + &path::render_problems(&problems, style);
     text.extend(probed.notes.iter().map(|note| style.line(&format!("{} ", style.mind("!")), 2, note)));
-    for (title, words) in path::summary(&probed.path) {
+    for (title, words) in path::stage_summary_rows(&probed.path) {
         text += &style.line(&format!("{title:<14}"), 14, &words);
     }
     text.extend(probed.next.as_ref().map(|next| remedy(next, target, style)));

@@ -3,7 +3,7 @@
 use super::style::{Style, plain};
 use crate::{
     plan::{Advice, LastResort, Remedy},
-    value::shell::{quoted, with_stack},
+    value::shell::{fill_stack_placeholder, quoted},
 };
 
 /// Renders a fix after the label `Next:`. Commands are never wrapped, so that they can be copied.
@@ -29,7 +29,7 @@ fn render_labelled_remedy(label: &str, remedy: &Remedy, target: &str, style: Sty
     let command = |command: String, purpose: &str| {
         format!("{label}{}\n{}\n", plain(&command), style.wrap("      ", 6, purpose))
     };
-    let words = |first: &str, text: &str| style.line(first, 6, &with_stack(text, target));
+    let words = |first: &str, text: &str| style.line(first, 6, &fill_stack_placeholder(text, target));
     match remedy {
         Remedy::Apply { flags, purpose } => {
             let flags: String = flags.iter().map(|flag| format!(" {flag}")).collect();

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, fmt::Write as _};
 
 use super::{
     path::{self, Problem},
-    performance::performance,
+    performance::performance_section,
     plan::recording,
     remedy::advice,
     style::{Style, bytes, count, padded, plain, when},
@@ -20,11 +20,11 @@ use crate::{
 
 /// Renders a cluster's status. `target` names the stack in suggested commands.
 pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
-    status_with(status, target, false, style)
+    status_with_metrics(status, target, false, style)
 }
 
 /// Like `status`, but includes the members' performance metrics if `show_metrics` is true.
-pub fn status_with(status: &ClusterStatus, target: &str, show_metrics: bool, style: Style) -> String {
+pub fn status_with_metrics(status: &ClusterStatus, target: &str, show_metrics: bool, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
     text.push_str(&member_table(&status.members, style));
     text.push_str(&problems_and_warnings(status, style));
@@ -32,9 +32,9 @@ pub fn status_with(status: &ClusterStatus, target: &str, show_metrics: bool, sty
         text.push('\n');
     }
     if show_metrics {
-        text.push_str(&performance(status, style));
+        text.push_str(&performance_section(status, style));
     }
-    for Fact { name, mark, words } in facts(status, style) {
+    for Fact { name, mark, words } in cluster_facts(status, style) {
         text += &style.line(&format!("{name:<14}{mark}"), 14, &words);
     }
     for reason in &status.unread {
@@ -52,7 +52,7 @@ pub(super) fn next_step(status: &ClusterStatus, target: &str, style: Style) -> O
     exact.or_else(|| Some(format!("{}\n", next_command(status.next?, target))))
 }
 
-pub(super) fn health(status: &ClusterStatus, style: Style) -> String {
+pub(super) fn health_label(status: &ClusterStatus, style: Style) -> String {
     match status.state {
         State::Absent if status.snapshot.is_some() => style.bad("GONE"),
         State::Absent => style.mind("not created yet"),
@@ -77,9 +77,9 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
                 continue;
             }
         };
-        let mut parts = vec![health(status, style)];
+        let mut parts = vec![health_label(status, style)];
         parts.extend(status.voters_up.map(|up| count(up, "healthy voter")));
-        parts.extend(tolerated_failures(status, style));
+        parts.extend(describe_fault_tolerance(status, style));
         let version = status.members.iter().find_map(|member| member.version.as_deref());
         parts.extend(version.map(|version| format!("etcd {}", plain(version))));
         let _infallible = writeln!(text, "{name}  {}", style.join(widest + 2, &parts));
@@ -96,17 +96,17 @@ pub fn statuses(all: &[(&str, Result<&ClusterStatus, String>)], style: Style) ->
 }
 
 fn header(status: &ClusterStatus, style: Style) -> Vec<String> {
-    let health = health(status, style);
+    let health = health_label(status, style);
     let mut parts = vec![style.bold(&status.stack), format!("namespace {}", status.namespace)];
     parts.extend(status.against.as_ref().map(recording));
     parts.extend(status.cluster_id.map(|id| format!("cluster {id}")));
     parts.push(health);
-    parts.extend(tolerated_failures(status, style));
+    parts.extend(describe_fault_tolerance(status, style));
     parts
 }
 
 /// Describes the quorum and how many more voters can fail. Returns `None` if that is unknown.
-pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option<String> {
+pub(super) fn describe_fault_tolerance(status: &ClusterStatus, style: Style) -> Option<String> {
     if status.state == State::Unknown {
         return None;
     }
@@ -121,30 +121,33 @@ pub(super) fn tolerated_failures(status: &ClusterStatus, style: Style) -> Option
 fn problems_and_warnings(status: &ClusterStatus, style: Style) -> String {
     let mind = format!("{} ", style.mind("!"));
     let notes = status.notes.iter().chain(&status.attention).map(|note| style.line(&mind, 2, note));
-    path::render_problems(&everything_wrong(status), style) + &notes.collect::<String>()
+    path::render_problems(&collect_problems(status), style) + &notes.collect::<String>()
 }
 
 /// Collects member problems, cluster problems and alarms, in that order. Recent changes are attached to the last
 /// problem before the alarms.
-pub(super) fn everything_wrong(status: &ClusterStatus) -> Vec<Problem> {
+pub(super) fn collect_problems(status: &ClusterStatus) -> Vec<Problem> {
     let mut shown = BTreeSet::new();
     let member_problem = |member: &MemberStatus| {
         let unready = (!member.evidence.is_empty()).then_some("is not Ready");
         let problem = format!("{} {}", member.name, member.problem.as_deref().or(unready)?);
         let cause = member.cause.iter().map(|cause| format!("cause: {cause}"));
-        let explained = cause.chain(member.likely.iter().map(path::likely));
-        Some((problem, explained.chain(Clue::lines(&member.evidence, &mut shown)).collect()))
+        let explained = cause.chain(member.likely.iter().map(path::format_likely_cause));
+        Some((problem, explained.chain(Clue::format_new_clues(&member.evidence, &mut shown)).collect()))
     };
     let cluster_problem = |problem: &String| {
         let mut failures =
             status.path.iter().flat_map(|link| link.failures().iter().map(move |failure| (link, failure)));
         let found = failures.find(|(link, failure)| failure.problem == *problem && link.link != Link::Quorum);
-        found.map_or_else(|| (problem.clone(), Vec::new()), |(link, failure)| path::failure(link, failure))
+        found.map_or_else(
+            || (problem.clone(), Vec::new()),
+            |(link, failure)| path::describe_failure(link, failure),
+        )
     };
     let mut all: Vec<Problem> = status.members.iter().filter_map(member_problem).collect();
     all.extend(status.problems.iter().map(cluster_problem));
     if let Some((_, below)) = all.last_mut() {
-        below.extend(status.changed.iter().map(path::changed));
+        below.extend(status.changed.iter().map(path::format_recent_change));
     }
     all.extend(status.describe_alarms().into_iter().map(|alarm| (alarm, Vec::new())));
     all
@@ -168,7 +171,7 @@ fn member_table(members: &[MemberStatus], style: Style) -> String {
     if members.is_empty() {
         return String::new();
     }
-    let rows: Vec<[String; 8]> = members.iter().map(cells).collect();
+    let rows: Vec<[String; 8]> = members.iter().map(member_cells).collect();
     let widest = |column: usize| {
         let cells = rows.iter().map(|row| row[column].chars().count());
         cells.chain([TITLES[column].len()]).max().unwrap_or(0)
@@ -187,7 +190,7 @@ fn member_table(members: &[MemberStatus], style: Style) -> String {
     std::iter::once(head).chain(rows.into_iter().map(line)).collect()
 }
 
-pub(super) fn cells(member: &MemberStatus) -> [String; 8] {
+pub(super) fn member_cells(member: &MemberStatus) -> [String; 8] {
     let dash = || "-".to_owned();
     let role = match (member.role, member.leader) {
         (_, Some(true)) => "leader",
@@ -242,11 +245,11 @@ pub(super) struct Fact {
 }
 
 /// Returns the cluster-wide rows of the status, such as the address, certificates, backups and drift.
-pub(super) fn facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
+pub(super) fn cluster_facts(status: &ClusterStatus, style: Style) -> Vec<Fact> {
     let unmarked = |name, words: String| Fact { name, mark: String::new(), words };
     let secrets = status.application_secrets.iter().map(|(key, state)| format!("{key} is {state}"));
     let address = status.address.clone().map(|address| unmarked("address", address));
-    let links = path::summary(&status.path).into_iter().map(|(name, words)| unmarked(name, words));
+    let links = path::stage_summary_rows(&status.path).into_iter().map(|(name, words)| unmarked(name, words));
     let all = [
         secrets
             .reduce(|joined, secret| format!("{joined}, {secret}"))

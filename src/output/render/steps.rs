@@ -1,8 +1,8 @@
 //! Renders a plan's steps, with the voter count, quorum and fault tolerance at each step.
 
 use super::{
-    cost::remark,
-    style::{Style, count, padded, visible},
+    cost::disruption_note,
+    style::{Style, count, padded, visible_width},
 };
 use crate::plan::{Plan, Step, Tally};
 
@@ -33,16 +33,16 @@ fn join_remarks(remarks: &[Remark]) -> String {
 }
 
 /// Renders the "Steps" section. The voter counts are shown in columns if the terminal is wide enough.
-pub fn steps(plan: &Plan, style: Style) -> String {
+pub fn render_steps(plan: &Plan, style: Style) -> String {
     if plan.steps.is_empty() {
         return String::new();
     }
     let lowest = lowest(plan);
     let remarks: Vec<Vec<Remark>> =
         plan.steps.iter().enumerate().map(|(index, step)| remarks(step, lowest == Some(index))).collect();
-    let widest = remarks.iter().map(|remarks| visible(&join_remarks(remarks))).max().unwrap_or(0);
+    let widest = remarks.iter().map(|remarks| visible_width(&join_remarks(remarks))).max().unwrap_or(0);
     let table = Table::new(widest, plan.steps.iter().any(|step| step.tally.is_some()), style);
-    let mut text = table.head();
+    let mut text = table.header_row();
     for (index, (step, remarks)) in plan.steps.iter().zip(&remarks).enumerate() {
         text.push_str(&table.row(index + 1, step, remarks));
     }
@@ -59,7 +59,7 @@ pub fn lowest(plan: &Plan) -> Option<usize> {
 
 /// Returns a step's remarks. Set `lowest` for the step with the lowest fault tolerance.
 pub fn remarks(step: &Step, lowest: bool) -> Vec<Remark> {
-    remark(step).map(Remark::Cost).into_iter().chain(lowest.then_some(Remark::Lowest)).collect()
+    disruption_note(step).map(Remark::Cost).into_iter().chain(lowest.then_some(Remark::Lowest)).collect()
 }
 
 struct Table {
@@ -80,7 +80,7 @@ impl Table {
         Table { style, column, remarks_fit_inline }
     }
 
-    fn head(&self) -> String {
+    fn header_row(&self) -> String {
         let title = self.style.bold("Steps");
         match self.column {
             Some(column) => {
@@ -117,7 +117,7 @@ impl Table {
         let before = if before.is_empty() { String::new() } else { format!("{before}\n") };
         let numbers = format!("{before}{}{voters:>7}{quorum:>8}{can_lose:>10}", padded(last, column));
         let remark = self.style.mind(remark);
-        match visible(&remark) {
+        match visible_width(&remark) {
             0 => format!("{numbers}\n"),
             _ if self.remarks_fit_inline => format!("{numbers} {remark}\n"),
             width => {

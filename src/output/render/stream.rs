@@ -24,8 +24,8 @@ use serde_json::{Value, json};
 
 use super::{
     About,
-    cost::deleted,
-    event::{format_duration, recovery_options, wording},
+    cost::deleted_data,
+    event::{format_duration, recovery_options, run_wording},
     json::{self, Conflict, Diagnostic, ForeignField, Severity},
     style::count,
 };
@@ -250,18 +250,19 @@ pub fn version_json(now: Timestamp) -> Value {
 pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value> {
     let missing = about.permissions.missing(plan);
     let changed = plan.changes.iter().map(|change| (&change.key, terraform_action(change.verb)));
-    let deleted = deleted(plan);
+    let deleted = deleted_data(plan);
     let gone =
         deleted.iter().map(|object| (&object.key, if object.recreated { "replace" } else { "delete" }));
     let changes = changed.chain(gone).map(|(key, action)| planned_change_line(key, action, now));
-    let foreign = plan.foreign.iter().map(|field| foreign_field(json::foreign(field), now));
+    let foreign =
+        plan.foreign.iter().map(|field| foreign_field_line(json::convert_foreign_field(field), now));
     let conflicts = json::conflicts(plan).into_iter().map(|conflict| {
         let message = format!("{}: `{}` is set by {}", conflict.address, conflict.field, conflict.manager);
         line("error", &message, now, Line::Conflict { conflict })
     });
     let errors = json::diagnostics(plan, &missing).into_iter();
     let warnings = plan.warnings.iter().map(|text| Diagnostic::warning("plan::warning", text.clone()));
-    let diagnostics = errors.chain(warnings).map(|finding| diagnostic(finding, now));
+    let diagnostics = errors.chain(warnings).map(|finding| diagnostic_line(finding, now));
     let summary = Line::ChangeSummary { changes: count_changes(plan, "plan"), digest: digest(plan) };
     let summary = line("info", &format!("plan: {}", in_numbers(plan)), now, summary);
     changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([summary]).collect()
@@ -286,26 +287,26 @@ fn planned_change_line(key: &ObjectKey, action: &'static str, now: Timestamp) ->
     line("info", &format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
 }
 
-fn foreign_field(foreign_field: ForeignField, now: Timestamp) -> Value {
+fn foreign_field_line(foreign_field: ForeignField, now: Timestamp) -> Value {
     let ForeignField { address, field, manager, severity, .. } = &foreign_field;
     let message = format!("{address}: `{field}` is set by {manager}, not by this stack");
-    line(level(*severity), &message, now, Line::ForeignField { foreign_field })
+    line(log_level(*severity), &message, now, Line::ForeignField { foreign_field })
 }
 
-fn diagnostic(diagnostic: Diagnostic, now: Timestamp) -> Value {
+fn diagnostic_line(diagnostic: Diagnostic, now: Timestamp) -> Value {
     let message = match diagnostic.severity {
         Severity::Error => format!("error: {}", diagnostic.summary),
         Severity::Warning | Severity::Info => format!("warning: {}", diagnostic.summary),
     };
-    line(level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
+    line(log_level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
 }
 
 /// Returns an error `diagnostic` line, for example to explain why a run could not start.
 pub fn stopped_json(code: &str, what: &str, help: Option<&str>, now: Timestamp) -> Value {
-    diagnostic(Diagnostic::error(code, what.to_owned(), help.map(str::to_owned)), now)
+    diagnostic_line(Diagnostic::error(code, what.to_owned(), help.map(str::to_owned)), now)
 }
 
-fn level(severity: Severity) -> &'static str {
+fn log_level(severity: Severity) -> &'static str {
     match severity {
         Severity::Error => "error",
         Severity::Warning => "warn",
@@ -315,7 +316,7 @@ fn level(severity: Severity) -> &'static str {
 
 fn count_changes(plan: &Plan, operation: &'static str) -> Changes {
     let Counts { create, change, recreate, release, delete } = plan.counts();
-    let recreated_empty = deleted(plan).iter().filter(|object| object.recreated).count();
+    let recreated_empty = deleted_data(plan).iter().filter(|object| object.recreated).count();
     Changes {
         add: create + recreate + recreated_empty,
         change,
@@ -375,11 +376,14 @@ pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Durati
             Line::StepComplete { number, title, milliseconds },
         ),
         Event::StepNote { number, text } => {
-            return diagnostic(Diagnostic::warning("apply::note", format!("step {number}: {text}")), now);
+            return diagnostic_line(
+                Diagnostic::warning("apply::note", format!("step {number}: {text}")),
+                now,
+            );
         }
-        Event::Warning { code, text } => return diagnostic(Diagnostic::warning(&code, text), now),
+        Event::Warning { code, text } => return diagnostic_line(Diagnostic::warning(&code, text), now),
         Event::ClusterDown { way_back } => {
-            let (verb, _) = wording(end).resume;
+            let (verb, _) = run_wording(end).resume;
             let ways: Vec<String> = recovery_options(way_back, " ALLOWANCES")
                 .into_iter()
                 .map(|(purpose, flags)| format!("{purpose}: `etcdctl-stack {verb} FILE{flags}`"))
@@ -396,7 +400,7 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     let end = plan.intended.end;
     let is_complete = outcome == Outcome::Completed && left.is_empty();
     let (level, how) = match &outcome {
-        Outcome::Completed => ("info", wording(end).done.to_lowercase()),
+        Outcome::Completed => ("info", run_wording(end).done.to_lowercase()),
         Outcome::Interrupted => ("warn", "interrupted between two steps".to_owned()),
         Outcome::BrokenOff { number, .. } => ("warn", format!("interrupted in the middle of step {number}")),
         Outcome::Stopped { number, reason, .. } => ("error", format!("stopped at step {number}: {reason}")),

@@ -61,7 +61,7 @@ impl Style {
     /// not escaped, and must be trusted.
     pub fn wrap(&self, first: &str, indent: usize, words: &str) -> String {
         let mut text = first.to_owned();
-        let mut column = visible(first);
+        let mut column = visible_width(first);
         for (number, line) in words.trim_end().lines().enumerate() {
             let mut is_first_word = true;
             if number > 0 {
@@ -97,12 +97,12 @@ impl Style {
         let mut text = String::new();
         let mut column = 0;
         for part in parts {
-            let length = visible(part);
-            if column > 0 && column + visible(SEPARATOR) + length > self.width {
+            let length = visible_width(part);
+            if column > 0 && column + visible_width(SEPARATOR) + length > self.width {
                 column = new_line(&mut text, indent);
             } else if column > 0 {
                 text.push_str(SEPARATOR);
-                column += visible(SEPARATOR);
+                column += visible_width(SEPARATOR);
             }
             text.push_str(part);
             column += length;
@@ -149,13 +149,13 @@ pub fn target(file: &str, context: Option<&str>, kubeconfig: Option<&Path>) -> S
 }
 
 /// Counts the characters in `text`, ignoring colour codes.
-pub fn visible(text: &str) -> usize {
+pub fn visible_width(text: &str) -> usize {
     anstream::adapter::strip_str(text).to_string().chars().count()
 }
 
 /// Pads `text` with trailing spaces to `width` columns.
 pub fn padded(text: &str, width: usize) -> String {
-    format!("{text}{}", " ".repeat(width.saturating_sub(visible(text))))
+    format!("{text}{}", " ".repeat(width.saturating_sub(visible_width(text))))
 }
 
 /// Formats a size, such as `20 KiB` or `1.2 GiB`.

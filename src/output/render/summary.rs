@@ -1,7 +1,7 @@
 //! Summarizes several plans on one line each, most dangerous first.
 
 use super::{
-    danger::{Danger, counted},
+    danger::{Danger, count_by_level},
     style::{Style, count, padded},
 };
 use crate::{
@@ -15,7 +15,7 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
         return "No stack was planned.\n".to_owned();
     }
     let row = |(file, plan): &(&'_ str, Result<&Plan, String>)| {
-        (danger(plan, allowances), (*file).to_owned(), line(plan, allowances))
+        (danger(plan, allowances), (*file).to_owned(), summarize_plan(plan, allowances))
     };
     let mut rows: Vec<(Danger, String, String)> = plans.iter().map(row).collect();
     rows.sort();
@@ -27,7 +27,7 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
         text += &style.line(&first, 6, line);
     }
     let dangers: Vec<Danger> = rows.iter().map(|row| row.0).collect();
-    let parts: Vec<String> = counted(&dangers).into_iter().map(|(_, words)| words).collect();
+    let parts: Vec<String> = count_by_level(&dangers).into_iter().map(|(_, words)| words).collect();
     text + &style.line("", 0, &format!("{}: {}", count(rows.len(), "stack"), parts.join(", ")))
 }
 
@@ -52,7 +52,7 @@ fn symbol(danger: Danger, style: Style) -> String {
     }
 }
 
-fn line(plan: &Result<&Plan, String>, allowances: &Allowances) -> String {
+fn summarize_plan(plan: &Result<&Plan, String>, allowances: &Allowances) -> String {
     let plan = match plan {
         Err(reason) => return format!("error: {reason}"),
         Ok(plan) => plan,

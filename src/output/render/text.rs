@@ -10,7 +10,7 @@ use std::ops::Range;
 
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
-use super::style::{Style, plain, visible};
+use super::style::{Style, plain, visible_width};
 
 /// The characters after which a string is split for comparison.
 const SEPARATORS: [char; 4] = [',', ';', ' ', '&'];
@@ -63,7 +63,7 @@ fn shorten_unchanged(all: &[&str], shared: Range<usize>, is_at_end: bool) -> Vec
 
 /// Renders `before` above `after`, each with its label, and highlights their differences.
 pub fn pair(labels: [&str; 2], before: &str, after: &str, indent: usize, style: Style) -> String {
-    let (old, new) = diff_parts(before, after, style.width.saturating_sub(visible(labels[0])));
+    let (old, new) = diff_parts(before, after, style.width.saturating_sub(visible_width(labels[0])));
     let old = render_parts(labels[0], &old, |part| style.bad(part), indent, style);
     format!("{old}\n{}", render_parts(labels[1], &new, |part| style.good(part), indent, style))
 }
@@ -76,7 +76,7 @@ fn render_parts(
     style: Style,
 ) -> String {
     let mut text = label.to_owned();
-    let mut column = visible(label);
+    let mut column = visible_width(label);
     for (part, differs) in parts {
         let part = plain(part);
         let length = part.trim_end().chars().count();

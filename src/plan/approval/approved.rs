@@ -57,9 +57,9 @@ impl Approval {
     ///
     /// Operations on members are left out, because the journal already records them by each member's identity.
     /// Resolving the names again could select a member that the run has already replaced.
-    pub(crate) fn resumed(&self, live: &Live, intent: &Intent) -> Option<Intent> {
+    pub(crate) fn intent_to_resume(&self, live: &Live, intent: &Intent) -> Option<Intent> {
         let run = live.journal.found()?.unfinished()?;
-        if !run.digest.starts_with(&self.digest) || !self.repeats(intent, run) {
+        if !run.digest.starts_with(&self.digest) || !self.requests_same_operations(intent, run) {
             return None;
         }
         let Intent { end, delete, skip_snapshot, stop_first, verify, restore, .. } = intent.clone();
@@ -69,7 +69,12 @@ impl Approval {
 
     /// Checks that this approval covers `plan`, and returns the plan's full digest. If the approved run has already
     /// started, returns that run's digest instead.
-    pub(crate) fn covers(&self, plan: &Plan, live: &Live, intent: &Intent) -> Result<String, NotApproved> {
+    pub(crate) fn require_covers(
+        &self,
+        plan: &Plan,
+        live: &Live,
+        intent: &Intent,
+    ) -> Result<String, NotApproved> {
         let journal = live.journal.found();
         if let Some(SavedApproval { target, last_run }) = &self.saved {
             if let (Lookup::Found(approved), Lookup::Found(found)) =
@@ -78,7 +83,7 @@ impl Approval {
             {
                 return Err(NotApproved::OtherCluster { approved: approved.clone(), found: found.clone() });
             }
-            let used = journal.and_then(|journal| carried_out(&self.digest, *last_run, journal));
+            let used = journal.and_then(|journal| find_completed_run(&self.digest, *last_run, journal));
             if let Some((who, at)) = used
                 && !plan.is_empty()
             {
@@ -96,8 +101,8 @@ impl Approval {
         let is_approved_run = |run: &&Run| {
             let unfinished = run.finished_at.is_none() || plan.is_empty();
             // No operation may be added or dropped after the approval.
-            let has_same_operations =
-                plan.intended.is_same(&run.intended) || (plan.is_empty() && self.repeats(intent, run));
+            let has_same_operations = plan.intended.is_same(&run.intended)
+                || (plan.is_empty() && self.requests_same_operations(intent, run));
             unfinished
                 && has_same_operations
                 && run.digest.starts_with(&self.digest)
@@ -113,13 +118,13 @@ impl Approval {
     }
 
     /// Returns true if the command-line flags request the same operations as `run`. Always true for a saved plan.
-    fn repeats(&self, requested: &Intent, run: &Run) -> bool {
+    fn requests_same_operations(&self, requested: &Intent, run: &Run) -> bool {
         self.saved.is_some() || requested.repeats(&run.intended)
     }
 }
 
 /// Looks for a finished run with this digest that started later than `after`. Returns who ran it and when it started.
-pub fn carried_out<'a>(
+pub fn find_completed_run<'a>(
     digest: &str,
     after: Option<Timestamp>,
     journal: &'a Journal,

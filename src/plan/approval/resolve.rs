@@ -13,7 +13,7 @@ use crate::{
     plan::{
         Blocked, Code, Intent,
         data::{keys, lost_in_pods, restore},
-        model::facts::scalers,
+        model::facts::foreign_replica_owners,
         ownership::{
             adopt, adopt_cluster,
             foreign::{self, Foreign},
@@ -25,7 +25,7 @@ use crate::{
         member::Id,
         object::Object,
         repair::Repair,
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::{
         observed::{Intended, Live, Observed, journal::Replaced},
@@ -60,14 +60,14 @@ pub fn resolve(
             |old: &Replaced| old.id.and_then(|id| roster.with_id(id)).and_then(Known::answer).is_some();
         intended.replace.retain(|_, old| !is_back(old));
     }
-    let mut unresolved = replacements(desired, observed, roster, intent, &mut intended.replace);
-    let every_pod = every_pod(live);
+    let mut unresolved = resolve_replacements(desired, observed, roster, intent, &mut intended.replace);
+    let every_pod = pod_uids_by_name(live);
     let left = every_pod.iter().any(|(name, uid)| intended.restart.get(name) == Some(uid));
     if intent.restart && !left {
         intended.restart = every_pod;
     }
     for id in &intent.remove - &intended.remove {
-        match check_unknown_member(desired, roster, id) {
+        match require_unknown_member(desired, roster, id) {
             Ok(()) => drop(intended.remove.insert(id)),
             Err(reason) => unresolved.push(reason),
         }
@@ -76,21 +76,22 @@ pub fn resolve(
         // A second `--maintain` starts over, because there may be more space to free by now.
         (intended.maintain, intended.maintained) = (true, None);
     }
-    unresolved.extend(takes(desired, observed, intent, foreign, &mut intended.take));
+    unresolved.extend(resolve_fields_to_take(desired, observed, intent, foreign, &mut intended.take));
     unresolved.extend(adopt::resolve(desired, live, intent, &mut intended.adopt));
     unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
     lost_authority::resolve(desired, live, intent, &mut intended, now);
     unresolved.extend(keys::resolve(desired, observed, intent, &mut intended));
-    let restore = intent.restore.clone().filter(|_| !keys::is_asked(desired, intent));
+    let restore = intent.restore.clone().filter(|_| !keys::is_key_restore_requested(desired, intent));
     let intent = &Intent { restore, ..intent.clone() };
     unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));
-    let warning = if unresolved.is_empty() { restore::stays_full(desired, roster, intent) } else { None };
+    let warning =
+        if unresolved.is_empty() { restore::full_database_warning(desired, roster, intent) } else { None };
     Resolved { intended, unresolved, warning }
 }
 
 /// Adds the members named by `--replace` to `replace`. Also adds adopted members that have no volume yet, and members
 /// whose data was lost with their pod. Returns an error for each name that cannot be resolved.
-fn replacements(
+fn resolve_replacements(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
@@ -99,8 +100,8 @@ fn replacements(
 ) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for name in &intent.replace {
-        if !is_pending(roster, replace, name) {
-            match replaced(desired, roster, name) {
+        if !is_replacement_pending(roster, replace, name) {
+            match resolve_member_to_replace(desired, roster, name) {
                 Ok(one) => drop(replace.insert(name.clone(), one)),
                 Err(reason) => blocked.push(reason),
             }
@@ -114,8 +115,8 @@ fn replacements(
         }
     }
     if desired.names.data_in_pods && roster.has_quorum() {
-        for (known, lost) in lost_in_pods::lost(roster, desired.stack.members.into()) {
-            if !is_pending(roster, replace, &known.name) {
+        for (known, lost) in lost_in_pods::members_to_replace(roster, desired.stack.members.into()) {
+            if !is_replacement_pending(roster, replace, &known.name) {
                 replace.insert(known.name.clone(), lost);
             }
         }
@@ -125,7 +126,7 @@ fn replacements(
 
 /// Adds the fields named by `--take` and `ownership.take` to `take`. If others are allowed to scale the stack, or a
 /// repair scales it, also adds the StatefulSet's replica count. Returns an error for each invalid `--take`.
-fn takes(
+fn resolve_fields_to_take(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
@@ -134,8 +135,9 @@ fn takes(
 ) -> Vec<Blocked> {
     let standing = &desired.stack.ownership.take;
     let asked: BTreeSet<Owned> = take.iter().chain(&intent.take).chain(standing).cloned().collect();
-    let may_take =
-        |one: &Owned| foreign::check_removal(foreign, takeable(desired, observed, one)?, &asked, one);
+    let may_take = |one: &Owned| {
+        foreign::check_removal(foreign, require_takeable_field(desired, observed, one)?, &asked, one)
+    };
     let mut blocked = Vec::new();
     for one in &intent.take - &*take {
         match may_take(&one) {
@@ -146,20 +148,26 @@ fn takes(
     take.extend(standing.iter().filter(|one| may_take(one).is_ok()).cloned());
     let scales = intent.scope.as_ref().is_some_and(|scope| scope.any(Repair::scales));
     if desired.stack.sizes().is_some() || scales {
-        take.extend(observed.live.object(&desired.names.stateful_set()).into_iter().flat_map(scalers));
+        take.extend(
+            observed.live.object(&desired.names.stateful_set()).into_iter().flat_map(foreign_replica_owners),
+        );
     }
     blocked
 }
 
 /// Returns the UID of each existing pod, keyed by pod name.
-pub fn every_pod(live: &Live) -> BTreeMap<String, String> {
+pub fn pod_uids_by_name(live: &Live) -> BTreeMap<String, String> {
     let pods = live.pods.found().into_iter().flatten();
     pods.map(|pod| (pod.name.clone(), pod.uid.clone())).collect()
 }
 
 /// Returns the live object that contains the field to take. Fails if the object is not part of this stack, or if the
 /// named manager does not own the field.
-fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Result<&'a Object, Blocked> {
+fn require_takeable_field<'a>(
+    desired: &Desired,
+    observed: &'a Observed,
+    one: &Owned,
+) -> Result<&'a Object, Blocked> {
     let Some(object) = desired.objects().into_iter().find(|object| one.is_of(&object.key)) else {
         return Err(Blocked::because(
             Code::NoSuchObject,
@@ -180,7 +188,7 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
     }
     let help = match others.as_slice() {
         [] => "nobody else sets it: leave `--take` out".to_owned(),
-        others => format!("it is set by {}", inert(&others.join(", "))),
+        others => format!("it is set by {}", sanitize_untrusted(&others.join(", "))),
     };
     Err(Blocked::because(
         Code::NothingToTake,
@@ -191,7 +199,7 @@ fn takeable<'a>(desired: &Desired, observed: &'a Observed, one: &Owned) -> Resul
 
 /// Returns true if the replacement of `name` is unfinished: etcd lists either the old member or no member for that
 /// name. Once etcd lists the new member, `name` refers to the new member.
-fn is_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &str) -> bool {
+fn is_replacement_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &str) -> bool {
     let Some(old) = replace.get(name) else { return false };
     let listed = roster.members().find(|known| known.name == name).and_then(|known| known.listed);
     listed.is_none_or(|member| old.is_still(member.id, !member.name.is_empty()))
@@ -200,7 +208,11 @@ fn is_pending(roster: &Roster<'_>, replace: &BTreeMap<String, Replaced>, name: &
 /// Resolves `name` to the member ID and PVC UID to replace. If the PVC was recreated after the member was recorded,
 /// the new PVC has none of the member's data, so we use the recorded UID. The exception is a new PVC that is
 /// annotated with a cluster ID, because that PVC was restored from a backup.
-fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replaced, Blocked> {
+fn resolve_member_to_replace(
+    desired: &Desired,
+    roster: &Roster<'_>,
+    name: &str,
+) -> Result<Replaced, Blocked> {
     let highest = roster.highest_listed();
     // A member that does not exist yet cannot be replaced. The plan adds it even without `--replace`.
     let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
@@ -236,7 +248,7 @@ fn replaced(desired: &Desired, roster: &Roster<'_>, name: &str) -> Result<Replac
     })
 }
 
-fn check_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
+fn require_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Result<(), Blocked> {
     let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NoSuchMember, reason, help));
     let mut listed = roster.reading.into_iter().flat_map(|reading| &reading.membership.members);
     match listed.find(|member| member.id == id) {

@@ -73,7 +73,7 @@ fn without_saved_checksum(run: &Run, steps: &[Step]) -> Vec<Step> {
 
 /// Returns true if the current plan removes a member or replaces a data directory that the earlier plan did not.
 /// This happens when another run has completed the same request in the meantime.
-pub(crate) fn destroys_other(earlier: (&[Step], &Intended), now: (&[Step], &Intended)) -> bool {
+pub(crate) fn destroys_different_data(earlier: (&[Step], &Intended), now: (&[Step], &Intended)) -> bool {
     let replaced = |intended: &Intended| Some(intended.restore.as_ref()?.instead_of.clone());
     removed(now.0).any(|id| !removed(earlier.0).any(|shown| shown == id))
         || replaced(now.1).is_some_and(|folder| Some(folder) != replaced(earlier.1))
@@ -326,11 +326,11 @@ mod tests {
                 .unwrap()
         };
         let nothing = Intended::default();
-        assert!(destroys_other((&replaces(1), &nothing), (&replaces(2), &nothing)));
-        assert!(!destroys_other((&replaces(1), &nothing), (&replaces(1), &nothing)));
-        assert!(destroys_other((&[], &restores("a")), (&[], &restores("b"))));
-        assert!(!destroys_other((&[], &restores("a")), (&[], &restores("a"))));
-        assert!(!destroys_other((&replaces(1), &restores("a")), (&[], &nothing)));
+        assert!(destroys_different_data((&replaces(1), &nothing), (&replaces(2), &nothing)));
+        assert!(!destroys_different_data((&replaces(1), &nothing), (&replaces(1), &nothing)));
+        assert!(destroys_different_data((&[], &restores("a")), (&[], &restores("b"))));
+        assert!(!destroys_different_data((&[], &restores("a")), (&[], &restores("a"))));
+        assert!(!destroys_different_data((&replaces(1), &restores("a")), (&[], &nothing)));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use crate::{
     desired::Desired,
     world::{
         observed::Live,
-        rules::policies::{Client, isolates, keep_out},
+        rules::policies::{Client, is_client_blocked, isolates},
     },
 };
 
@@ -24,8 +24,9 @@ pub fn warning(desired: &Desired, live: &Live) -> Option<String> {
     let labels = &desired.pod.body["metadata"]["labels"];
     let member = Client { namespace: &desired.names.namespace, namespace_labels: None, labels: Some(labels) };
     let mut policies = live.network.policies.found().into_iter().flatten();
-    let is_open = policies
-        .any(|policy| isolates(policy, "Ingress", labels) && !keep_out(&[policy], TUNNEL_PORT, member));
+    let is_open = policies.any(|policy| {
+        isolates(policy, "Ingress", labels) && !is_client_blocked(&[policy], TUNNEL_PORT, member)
+    });
     (has_policy_in_ambient_mode(desired, live) && !is_open).then(|| {
         format!(
             "the members are in Istio's ambient mode, so mesh traffic from peers and clients arrives on \

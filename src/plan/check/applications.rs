@@ -13,12 +13,12 @@ use crate::{
     value::{certificate::Usage, object::ObjectKey},
     world::{
         observed::Live,
-        rules::policies::{Client, isolates, keep_out},
+        rules::policies::{Client, is_client_blocked, isolates},
     },
 };
 
 /// Returns true if the plan should run these checks. A plan without changes skips them unless `verify` is set.
-pub fn are_due(plan: &Plan, intent: &Intent) -> bool {
+pub fn should_check(plan: &Plan, intent: &Intent) -> bool {
     let has_changes = !plan.changes.is_empty() || !plan.steps.is_empty();
     (has_changes || intent.verify) && intent.end.is_none() && intent.scope.is_none()
 }
@@ -28,12 +28,12 @@ pub fn are_due(plan: &Plan, intent: &Intent) -> bool {
 /// If the plan creates an application's Secret, the command uses the first such application's identity. Otherwise, a
 /// new stack gets a probe for any allowed client, and an existing stack gets `None`. Also returns `None` if `probe`
 /// might refuse the command.
-pub fn probe_after(plan: &Plan, desired: &Desired) -> Option<String> {
+pub fn suggested_probe_command(plan: &Plan, desired: &Desired) -> Option<String> {
     let creates =
         |key: &ObjectKey| plan.changes.iter().any(|change| change.key == *key && change.verb == Verb::Create);
     let mut users = desired.stack.tls.users.iter();
     match users.find(|user| user.mounted.as_ref().is_some_and(creates)) {
-        Some(user) => probes::command_for(desired, &user.name),
+        Some(user) => probes::command_for_user(desired, &user.name),
         None if plan.recorded.is_none() => probes::command(desired),
         None => None,
     }
@@ -52,7 +52,9 @@ pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
 pub fn foreign_policies<'a>(desired: &Desired, live: &'a Live, direction: &str) -> Vec<&'a Value> {
     let policies = live.network.policies.found().into_iter().flatten();
     let labels = &desired.stateful_set.body["spec"]["template"]["metadata"]["labels"];
-    policies.filter(|policy| !desired.is_own_policy(policy) && isolates(policy, direction, labels)).collect()
+    policies
+        .filter(|policy| !desired.matches_desired_policy(policy) && isolates(policy, direction, labels))
+        .collect()
 }
 
 /// Returns a note if foreign policies select the members and no policy admits an application's namespace.
@@ -62,7 +64,11 @@ fn blocked_namespaces_note(desired: &Desired, live: &Live) -> Option<String> {
     let all: Vec<&Value> = foreign.iter().copied().chain(own).collect();
     let is_kept_out = |namespace: &&str| {
         let namespace_labels = live.network.namespaces.get(*namespace);
-        keep_out(&all, desired.names.ports.client, Client { namespace, namespace_labels, labels: None })
+        is_client_blocked(
+            &all,
+            desired.names.ports.client,
+            Client { namespace, namespace_labels, labels: None },
+        )
     };
     let namespaces: Vec<&str> = desired.application_namespaces().into_iter().filter(is_kept_out).collect();
     let names: Vec<&str> = foreign.iter().filter_map(|policy| policy["metadata"]["name"].as_str()).collect();

@@ -1,7 +1,7 @@
 //! Reports the dry runs of the CronJobs' pods. The API server accepts a CronJob even if it refuses all its pods.
 
 use crate::{
-    desired::{DISK, disk_request_and_limit, limit_range, scheduled_pod},
+    desired::{DISK, disk_request_and_limit, limit_range, pod_from_cron_job},
     plan::{
         Blocked, Code,
         model::{admission_help, given::Given},
@@ -16,7 +16,7 @@ use crate::{
 pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<String>) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for job in changed_cron_jobs(desired, &observed.live) {
-        let message = match observed.proposals.get(&scheduled_pod(job).key) {
+        let message = match observed.proposals.get(&pod_from_cron_job(job).key) {
             // Ignore a missing ServiceAccount. The dry run uses the default ServiceAccount, which appears a moment
             // after the namespace is created.
             Some(Proposal::Rejected { message, .. })
@@ -36,7 +36,7 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Stri
                         size plus 150Mi";
             blocked.push(Blocked::because(Code::PodRefused, reason, help));
         } else if let Lookup::Failed(why) = &observed.live.limit_ranges
-            && limit_range::can_fit(message)
+            && limit_range::is_fixable_rejection(message)
         {
             warnings.push(format!(
                 "{reason}. The pods' resources were not adjusted, because the namespace's LimitRanges \

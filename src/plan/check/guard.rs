@@ -8,12 +8,12 @@ use super::placement::are_statically_provisioned;
 use crate::{
     desired::{
         Desired,
-        guard::{how_to_grant, repairs_needing_cluster_view},
+        guard::{describe_grant_commands, repairs_needing_cluster_view},
     },
     value::{
         object::{Kind, items},
-        repair::{EMPTY_VOLUME_RULE, Repair, mandated},
-        shell::inert,
+        repair::{EMPTY_VOLUME_RULE, Repair, repairs_in_mandate},
+        shell::sanitize_untrusted,
     },
     world::observed::{Live, guard::ClusterView},
 };
@@ -33,13 +33,13 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
         format!(
             "the guard is paused until {}, by {}. To end the pause now, run {resume}",
             time(pause.until),
-            inert(&pause.by)
+            sanitize_untrusted(&pause.by)
         )
     });
     let breakers = live.journal.found().into_iter().flat_map(|journal| &journal.guard.breakers);
     let breakers = breakers.map(|(repair, breaker)| {
         let at = time(breaker.at);
-        let reason = inert(&breaker.reason);
+        let reason = sanitize_untrusted(&breaker.reason);
         format!("the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run {resume}")
     });
     pause
@@ -52,18 +52,18 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
 
 /// Returns true if the plan writes a mandate that allows the `lost-volume` repair, and `cluster.data_folder` is set.
 /// That setting limits which empty volumes the guard can repair.
-pub fn approves_limited_repair(desired: &Desired, live: &Live) -> bool {
+pub fn enables_limited_volume_repair(desired: &Desired, live: &Live) -> bool {
     let key = desired.names.guard(Kind::ConfigMap);
     let Some(mandate) = desired.guard.iter().find(|object| object.key == key) else { return false };
     desired.names.own_folder.is_some()
         && desired.claim.is_some()
-        && mandated(&mandate.body).contains(&Repair::LostVolume)
+        && repairs_in_mandate(&mandate.body).contains(&Repair::LostVolume)
         && live.object(&key).is_none_or(|found| found.body["data"] != mandate.body["data"])
 }
 
-/// Explains which empty volumes the guard will not repair, if `approves_limited_repair` is true.
+/// Explains which empty volumes the guard will not repair, if `enables_limited_volume_repair` is true.
 pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
-    if !approves_limited_repair(desired, live) {
+    if !enables_limited_volume_repair(desired, live) {
         return None;
     }
     let consequence = if live.volumes.found().is_some_and(|volumes| are_statically_provisioned(volumes)) {
@@ -82,7 +82,7 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String>
     let repairs: Vec<String> =
         repairs_needing_cluster_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
     let repairs = repairs.join(" or ");
-    let grant = how_to_grant(&desired.names);
+    let grant = describe_grant_commands(&desired.names);
     match &live.guard_view {
         ClusterView::Lacks(lacks) => Some(format!(
             "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
@@ -90,7 +90,7 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String>
         )),
         // Only warn when the repair is first enabled. Otherwise, a user who is not allowed to check the guard's
         // permissions would see the warning in every plan.
-        ClusterView::Unknown(why) if is_newly_allowed(desired, live) => Some(format!(
+        ClusterView::Unknown(why) if is_replacement_newly_allowed(desired, live) => Some(format!(
             "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
              could not be checked ({why}). {grant}"
         )),
@@ -100,9 +100,9 @@ fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String>
 
 /// Returns true if the stack file allows a repair that replaces members, but the live mandate does not allow that
 /// repair yet.
-fn is_newly_allowed(desired: &Desired, live: &Live) -> bool {
+fn is_replacement_newly_allowed(desired: &Desired, live: &Live) -> bool {
     let mandate = live.object(&desired.names.guard(Kind::ConfigMap));
-    let before = mandate.map(|config_map| mandated(&config_map.body)).unwrap_or_default();
+    let before = mandate.map(|config_map| repairs_in_mandate(&config_map.body)).unwrap_or_default();
     desired
         .stack
         .guard

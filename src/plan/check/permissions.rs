@@ -7,7 +7,7 @@ use crate::{
 };
 
 /// Checks the required permissions. A permission that several objects need is counted once.
-pub fn permissions(required: &[Permission]) -> Checked {
+pub fn check_permissions(required: &[Permission]) -> Checked {
     if required.is_empty() {
         return unchecked("rights", NOBODY_ASKED);
     }
@@ -18,19 +18,22 @@ pub fn permissions(required: &[Permission]) -> Checked {
     }
     let share = format!("{} of {} permissions", missing.len(), all.len());
     let are = if missing.len() == 1 { "is" } else { "are" };
-    let reason = format!("{share} {are} missing: {}", describe(&missing));
+    let reason = format!("{share} {are} missing: {}", format_permissions(&missing));
     let has_guard = all.iter().any(|permission| permission.resource == "roles");
-    let blocked = Blocked::because(Code::MissingPermissions, reason, help(&missing, has_guard));
+    let blocked =
+        Blocked::because(Code::MissingPermissions, reason, missing_permissions_help(&missing, has_guard));
     (Check::new("rights", Outcome::Fail, format!("{share} missing")), Some(blocked))
 }
 
 /// Formats permissions as in `get and patch secrets and statefulsets.apps in etcd-orders; create namespaces`.
-fn describe(missing: &[&Permission]) -> String {
-    let kinds = grouped(missing.iter().map(|Permission { verb, group, resource, namespace, allowed: _ }| {
-        let kind = if group.is_empty() { resource.clone() } else { format!("{resource}.{group}") };
-        ((kind, namespace), verb.as_str())
-    }));
-    let alike = grouped(kinds.iter().map(|((kind, namespace), verbs)| ((verbs, namespace), kind.as_str())));
+fn format_permissions(missing: &[&Permission]) -> String {
+    let kinds =
+        group_by_key(missing.iter().map(|Permission { verb, group, resource, namespace, allowed: _ }| {
+            let kind = if group.is_empty() { resource.clone() } else { format!("{resource}.{group}") };
+            ((kind, namespace), verb.as_str())
+        }));
+    let alike =
+        group_by_key(kinds.iter().map(|((kind, namespace), verbs)| ((verbs, namespace), kind.as_str())));
     let phrases = alike.iter().map(|((verbs, namespace), kinds)| {
         let place = namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
         format!("{} {}{place}", join_with_and(verbs), join_with_and(kinds))
@@ -48,7 +51,7 @@ enum Grant {
     NoFile,
 }
 
-fn grant(permission: &Permission, has_guard: bool) -> Grant {
+fn granting_file(permission: &Permission, has_guard: bool) -> Grant {
     match (permission.verb.as_str(), permission.resource.as_str()) {
         ("create" | "delete", "namespaces") => Grant::NoFile,
         (_, "pods/exec") | ("list", "secrets" | "poddisruptionbudgets") => {
@@ -64,11 +67,11 @@ fn grant(permission: &Permission, has_guard: bool) -> Grant {
     }
 }
 
-fn help(missing: &[&Permission], has_guard: bool) -> String {
+fn missing_permissions_help(missing: &[&Permission], has_guard: bool) -> String {
     let mut files = Vec::new();
     let mut plan_only_files = Vec::new();
     let mut rest = "";
-    for grant in distinct(missing.iter().map(|permission| grant(permission, has_guard))) {
+    for grant in distinct(missing.iter().map(|permission| granting_file(permission, has_guard))) {
         match grant {
             Grant::Basic(file) => {
                 files.push("`deploy/apply.yaml`");
@@ -93,11 +96,11 @@ fn help(missing: &[&Permission], has_guard: bool) -> String {
 
 /// Removes duplicates, preserving order.
 fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
-    grouped(items.into_iter().map(|item| (item, ()))).into_iter().map(|(item, _)| item).collect()
+    group_by_key(items.into_iter().map(|item| (item, ()))).into_iter().map(|(item, _)| item).collect()
 }
 
 /// Groups values by key, in the order in which the keys first appear.
-fn grouped<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
+fn group_by_key<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
     let mut groups: Vec<(K, Vec<V>)> = Vec::new();
     for (key, value) in pairs {
         match groups.iter_mut().find(|(known, _)| *known == key) {

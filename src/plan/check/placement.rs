@@ -16,7 +16,7 @@ use crate::{
     },
     world::{
         observed::{Live, Node, Volume},
-        rules::placement::{bound, label, selects_node},
+        rules::placement::{label, selects_node, volume_bound_to},
     },
 };
 
@@ -27,7 +27,7 @@ pub type Reasons = BTreeMap<&'static str, usize>;
 ///
 /// `replicas` is the StatefulSet's size at that point. `reuses_own_volume` counts the member's old volume as free,
 /// provided that the volume is wiped when it is released.
-pub fn room<'a>(
+pub fn find_node_for_member<'a>(
     desired: &Desired,
     live: &'a Live,
     ordinal: usize,
@@ -48,7 +48,7 @@ pub fn room<'a>(
     let mut reasons = Reasons::new();
     for node in nodes {
         let why = rejection_reason(desired, node)
-            .or_else(|| violates_anti_affinity(desired, node, &occupied))
+            .or_else(|| anti_affinity_violation(desired, node, &occupied))
             .or_else(|| violates_topology_spread(desired, node, nodes, &occupied))
             .or_else(|| lacks_free_volume(desired, live, node, is_free));
         match why {
@@ -82,7 +82,7 @@ pub fn stranded_volume<'a>(
     volumes: &'a [Volume],
     ordinal: usize,
 ) -> Option<&'a Volume> {
-    let volume = bound(volumes, &desired.names.claim(ordinal))?;
+    let volume = volume_bound_to(volumes, &desired.names.claim(ordinal))?;
     let nodes = live.nodes.found().into_iter().flatten();
     let mut reached = nodes.filter(|node| selects_node(&volume.nodes, node));
     reached.all(|node| rejection_reason(desired, node).is_some()).then_some(volume)
@@ -90,7 +90,8 @@ pub fn stranded_volume<'a>(
 
 /// Returns true if a newly added node would have a volume for a new member. Always true with dynamic provisioning.
 pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
-    let is_usable = |volume: &Volume| volume.free && can_bind(desired, volume) && volume.reaches_new_nodes();
+    let is_usable =
+        |volume: &Volume| volume.free && can_bind(desired, volume) && volume.is_mountable_on_new_nodes();
     live.volumes
         .found()
         .filter(|all| are_statically_provisioned(all))
@@ -103,7 +104,7 @@ pub fn are_statically_provisioned(volumes: &[Volume]) -> bool {
 }
 
 /// Counts the free volumes that a member's PVC could bind to.
-pub fn free_volumes(desired: &Desired, volumes: &[Volume]) -> usize {
+pub fn count_free_volumes(desired: &Desired, volumes: &[Volume]) -> usize {
     volumes.iter().filter(|volume| volume.free && can_bind(desired, volume)).count()
 }
 
@@ -115,7 +116,7 @@ fn matches_node_constraints(spec: &Value, node: &Node) -> bool {
 }
 
 /// Checks the required anti-affinity between members: one per node, or as set in the stack file.
-fn violates_anti_affinity(desired: &Desired, node: &Node, occupied: &[&Node]) -> Option<&'static str> {
+fn anti_affinity_violation(desired: &Desired, node: &Node, occupied: &[&Node]) -> Option<&'static str> {
     let spec = &desired.pod.body["spec"];
     let terms = &spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
     let is_violated = |term: &Value| {

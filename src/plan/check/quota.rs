@@ -10,10 +10,10 @@ use serde_json::Value;
 use crate::{
     plan::{
         Action, Blocked, Check, Code, Outcome,
-        compare::lower_memory_limit,
+        compare::memory_limit_advice,
         members::procedures::Moved,
         model::given::Given,
-        objects::dry_runs::{admitted, next_claim, next_pod},
+        objects::dry_runs::{admitted_object, next_pod, next_pvc},
     },
     value::{
         object::{Object, items},
@@ -26,8 +26,8 @@ use crate::{
 };
 
 /// Checks the quotas. Returns `None` if there are none, or if the members need no additional resources.
-pub fn quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
-    let mut demand = Demand { growth: growth(given, moves), ..Demand::of(given) };
+pub fn check_quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
+    let mut demand = Demand { growth: expansion_storage(given, moves), ..Demand::of(given) };
     demand.growth.extend(replacement_storage(given));
     if !demand.needs_more() {
         return None;
@@ -89,9 +89,9 @@ impl<'a> Demand<'a> {
         // The dry run used the next pod or PVC to be created. If nothing will be created, it used the first member's
         // pod or PVC.
         let stored = |next: Option<Object>, first: &'a Object| {
-            &admitted(observed, &next.as_ref().unwrap_or(first).key).unwrap_or(first).body
+            &admitted_object(observed, &next.as_ref().unwrap_or(first).key).unwrap_or(first).body
         };
-        let claim = desired.claim.as_ref().map(|first| stored(next_claim(desired, &observed.live), first));
+        let claim = desired.claim.as_ref().map(|first| stored(next_pvc(desired, &observed.live), first));
         let set = observed.live.object(&desired.names.stateful_set());
         Demand {
             members,
@@ -105,7 +105,7 @@ impl<'a> Demand<'a> {
             wanted: &desired.pod.body,
             claim: claim.unwrap_or(&Value::Null),
             growth: Vec::new(),
-            memory_advice: lower_memory_limit(desired),
+            memory_advice: memory_limit_advice(desired),
         }
     }
 
@@ -158,7 +158,10 @@ impl<'a> Demand<'a> {
         };
         Blocked::because(
             Code::Quota,
-            format!("{who} {need} {}, but quota `{quota}` has only {left} of {hard} left", describe(name)),
+            format!(
+                "{who} {need} {}, but quota `{quota}` has only {left} of {hard} left",
+                resource_display_name(name)
+            ),
             help,
         )
     }
@@ -168,7 +171,7 @@ impl<'a> Demand<'a> {
     fn needed_amount(&self, name: &str, with_claims: bool) -> Option<Quantity> {
         let count = |number: usize| Quantity::milli(1000) * number;
         let claims = self.members - self.claims.min(self.members);
-        let storage = || amount(self.claim.pointer("/spec/resources/requests/storage")) * claims;
+        let storage = || parse_quantity(self.claim.pointer("/spec/resources/requests/storage")) * claims;
         let growth = |class: Option<&str>| {
             let of_class =
                 self.growth.iter().filter(|(pvc_class, _)| class.is_none() || pvc_class.as_deref() == class);
@@ -234,7 +237,7 @@ impl<'a> Demand<'a> {
 }
 
 /// Returns the StorageClass and additional size of each PVC that the plan expands.
-fn growth(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
+fn expansion_storage(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> {
     let size = given.desired.stack.storage.size;
     let actions = moves.iter().flat_map(|moved| &moved.step.actions);
     let more = |action: &Action| {
@@ -246,7 +249,7 @@ fn growth(given: Given<'_>, moves: &[Moved]) -> Vec<(Option<String>, Quantity)> 
     actions.filter_map(more).collect()
 }
 
-fn amount(value: Option<&Value>) -> Quantity {
+fn parse_quantity(value: Option<&Value>) -> Quantity {
     value.and_then(|value| value.as_str()?.parse().ok()).unwrap_or(Quantity::ZERO)
 }
 
@@ -254,7 +257,7 @@ fn amount(value: Option<&Value>) -> Quantity {
 fn pod_total(pod: &Value, kind: &str, name: &str) -> Quantity {
     let container_amount = |container: &Value| {
         let resources = &container["resources"];
-        amount(resources[kind].get(name).or(resources["limits"].get(name)))
+        parse_quantity(resources[kind].get(name).or(resources["limits"].get(name)))
     };
     items(&pod["spec"]["containers"])
         .map(container_amount)
@@ -262,7 +265,7 @@ fn pod_total(pod: &Value, kind: &str, name: &str) -> Quantity {
 }
 
 /// Returns a quota resource's name for messages, such as `cpu` for `requests.cpu`.
-fn describe(name: &str) -> String {
+fn resource_display_name(name: &str) -> String {
     match name {
         "requests.cpu" => "cpu".to_owned(),
         "requests.memory" => "memory".to_owned(),

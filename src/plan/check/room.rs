@@ -15,7 +15,7 @@ use crate::{
 const AUTOSCALER_HELP: &str = "If an autoscaler adds nodes, set `autoscaler = true` under `[placement]`";
 
 /// Checks that a node can run a member's replacement, because removing the member cannot be undone.
-pub fn for_replacement(
+pub fn check_node_for_replacement(
     given: Given<'_>,
     ordinal: usize,
     replicas: usize,
@@ -26,7 +26,7 @@ pub fn for_replacement(
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
         return (nodes_unchecked(given), None);
     };
-    let reasons = match placement::room(desired, live, ordinal, replicas, false) {
+    let reasons = match placement::find_node_for_member(desired, live, ordinal, replicas, false) {
         Ok(node) if node.traits.is_none() => {
             return unchecked(Check::NODES, "the recording has no node labels or taints");
         }
@@ -36,7 +36,7 @@ pub fn for_replacement(
         }
         Err(reasons) => reasons,
     };
-    if placement::room(desired, live, ordinal, replicas, true).is_ok() {
+    if placement::find_node_for_member(desired, live, ordinal, replicas, true).is_ok() {
         let detail = format!(
             "the only free volume for {member} is the volume it uses now, so the data on that volume has \
              to be deleted first"
@@ -49,7 +49,7 @@ pub fn for_replacement(
 }
 
 /// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
-pub fn no_node_accepts(given: Given<'_>, warnings: &mut Vec<String>) -> Option<Checked> {
+pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<String>) -> Option<Checked> {
     let mut reasons = placement::Reasons::new();
     for node in given.observed.live.nodes.found()? {
         *reasons.entry(placement::rejection_reason(given.desired, node)?).or_default() += 1;
@@ -59,7 +59,7 @@ pub fn no_node_accepts(given: Given<'_>, warnings: &mut Vec<String>) -> Option<C
 }
 
 /// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
-pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> {
+pub fn check_stranded_volume(given: Given<'_>, ordinal: usize) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let Known { name: member, node: Some(node), .. } = roster.at(ordinal)? else { return None };
     let why = placement::rejection_reason(desired, node)?;
@@ -68,7 +68,7 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> 
         Lookup::Absent => return None,
         Lookup::Failed(reason) => return Some(unchecked(Check::VOLUMES, reason)),
     };
-    let can_follow = volume.reaches_new_nodes();
+    let can_follow = volume.is_mountable_on_new_nodes();
     if can_follow && desired.stack.placement.autoscaler {
         return Some(unchecked(Check::NODES, autoscaler_detail(member)));
     }
@@ -79,7 +79,7 @@ pub fn volume_out_of_place(given: Given<'_>, ordinal: usize) -> Option<Checked> 
          member's data and lets it rejoin on another node",
         Command::replace(member)
     );
-    Some(blocked(member, reason, &help, can_follow))
+    Some(blocking_result(member, reason, &help, can_follow))
 }
 
 /// Blocks the plan, unless an autoscaler is expected and `new_node_helps` is true.
@@ -100,14 +100,14 @@ fn report_no_node(
         ));
         return unchecked(Check::NODES, autoscaler_detail(subject));
     }
-    blocked(subject, format!("no node could run {subject} again: {why}"), help, new_node_helps)
+    blocking_result(subject, format!("no node could run {subject} again: {why}"), help, new_node_helps)
 }
 
 fn autoscaler_detail(subject: &str) -> String {
     format!("the autoscaler has to add a node for {subject}")
 }
 
-fn blocked(subject: &str, reason: String, help: &str, new_node_helps: bool) -> Checked {
+fn blocking_result(subject: &str, reason: String, help: &str, new_node_helps: bool) -> Checked {
     let help = if new_node_helps { format!("{help}. {AUTOSCALER_HELP}") } else { help.to_owned() };
     let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {subject}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))

@@ -65,7 +65,7 @@ impl Comparison {
         );
         let fields = if fields.is_empty() { String::new() } else { format!(" ({})", fields.join(", ")) };
         let reason = format!("the API server rejects `{key}`{fields}: {message}");
-        let of_platform = admission_help::of_platform(Code::Refused, &reason, message);
+        let of_platform = admission_help::blocked_by_platform(Code::Refused, &reason, message);
         self.blocked.push(of_platform.unwrap_or_else(|| Blocked::because(Code::Refused, reason, help)));
     }
 }

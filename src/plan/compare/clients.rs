@@ -33,7 +33,8 @@ impl Comparison {
         let after = accepted_clients(wanted).unwrap_or_default();
         // During an adoption, the TLS options may not be visible in the pod template, so rely on the members'
         // handshakes.
-        let theirs = adopt_cluster::theirs(given.desired, &given.observed.live, &given.intended.adopt);
+        let theirs =
+            adopt_cluster::stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt);
         if let Some(loaded) = theirs.and(given.observed.client_authorities()) {
             before.remove(&Shows::Tls);
             before.insert(Shows::Certificate);
@@ -70,7 +71,7 @@ impl Comparison {
                          clients, and then apply the mode that you want"
                     ),
                 )
-                .about("tls.client"),
+                .with_stack_key("tls.client"),
             );
         }
         let how: Vec<String> = refused.into_iter().map(ToString::to_string).collect();
@@ -111,7 +112,7 @@ fn dropped_ca_reason(Given { desired, observed, .. }: Given<'_>, loaded: &[Strin
             "set `tls.existing.client_trust` to a ConfigMap or Secret whose `ca.crt` contains both that \
              CA and the CA that signed the members' certificate",
         )
-        .about("tls.existing")
+        .with_stack_key("tls.existing")
     })
 }
 
@@ -130,6 +131,6 @@ fn tool_lockout_reason(given: Given<'_>) -> Option<Blocked> {
              certificate, but members would not check client certificates",
             format!("keep `tls.client.mode = \"mutual\"`, {help}"),
         )
-        .about("tls.client")
+        .with_stack_key("tls.client")
     })
 }

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::{Comparison, template::Template};
 use crate::{
-    desired::{DISK, Desired, data_folder_limit},
+    desired::{DISK, Desired, data_volume_size_limit},
     plan::{Blocked, Code, model::given::Given},
     value::{
         object::{Kind, items},
@@ -40,16 +40,16 @@ impl Comparison {
 
 fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
     let key = format!("resources.limits.{DISK}");
-    let limit = desired.stack.evicting_disk_limit()?;
-    let help = format!("remove the limit, or raise it to {}", desired.stack.lowest_disk_limit());
+    let limit = desired.stack.too_low_disk_limit()?;
+    let help = format!("remove the limit, or raise it to {}", desired.stack.min_safe_disk_limit());
     let reason = eviction_reason(&format!("`{key}` limits each member's ephemeral storage to {limit}"), help);
-    Some(reason.about(&key))
+    Some(reason.with_stack_key(&key))
 }
 
 /// Checks a pod's dry run for a low disk limit added by a LimitRange, an admission policy or the platform.
 fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Blocked> {
     let stack = &desired.stack;
-    let lowest = desired.stack.lowest_disk_limit();
+    let lowest = desired.stack.min_safe_disk_limit();
     // Some platforms replace the limit with the request.
     let table = if stack.resources.limits.contains_key(DISK) { "requests" } else { "limits" };
     let help = format!("set `{table}.{DISK} = \"{lowest}\"` under `[resources]`, or store the data on PVCs");
@@ -71,8 +71,8 @@ fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Bl
             help,
         ));
     }
-    let is_added = data_folder_limit(stack, &desired.pod.body["spec"]).is_none();
-    let limit = data_folder_limit(stack, spec).filter(|limit| is_added && *limit < lowest)?;
+    let is_added = data_volume_size_limit(stack, &desired.pod.body["spec"]).is_none();
+    let limit = data_volume_size_limit(stack, spec).filter(|limit| is_added && *limit < lowest)?;
     Some(eviction_reason(
         &format!("an admission webhook or policy gives each member's data volume a `sizeLimit` of {limit}"),
         "exempt the members' pods from the policy that adds the limit, or store the data on PVCs".to_owned(),

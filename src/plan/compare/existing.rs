@@ -16,7 +16,7 @@ use crate::{
         certificate::{Facts, Side, Usage},
         object::ObjectKey,
     },
-    world::rules::certificates::{Flaw, whole},
+    world::rules::certificates::{Flaw, require_complete},
 };
 
 /// Renewal is overdue if a certificate expires within this many days and is in the last quarter of its lifetime.
@@ -25,7 +25,7 @@ const RENEWAL_OVERDUE_DAYS: i64 = 14;
 impl Comparison {
     pub(super) fn check_existing_certificates(&mut self, given: Given<'_>) {
         let names = &given.desired.names;
-        self.warnings.extend(open_peer_port(given.desired));
+        self.warnings.extend(open_peer_port_warning(given.desired));
         self.warnings.extend(shared_ca_warning(given));
         for (key, provided) in names.provided() {
             let is_this_secret = |mounted: ObjectKey| mounted == key;
@@ -41,7 +41,8 @@ impl Comparison {
                     });
                     let reason = format!("`{key}` cannot be used: {reason}");
                     self.blocked.push(
-                        Blocked::because(Code::ExistingCertificate, reason, help).about("tls.existing"),
+                        Blocked::because(Code::ExistingCertificate, reason, help)
+                            .with_stack_key("tls.existing"),
                     );
                 }
             }
@@ -69,7 +70,7 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
             "create it, or name another Secret under `[tls.existing]`",
         );
     };
-    let facts = whole(secret).map_err(|flaw| Unusable { reason: flaw.to_string(), help: None })?;
+    let facts = require_complete(secret).map_err(|flaw| Unusable { reason: flaw.to_string(), help: None })?;
     let left = days_left(facts, given.now);
     let signers = secret.trusts.iter().filter(|ca| facts.signed_by.as_ref() == Some(&ca.key_sha256));
     let signer_left = signers.map(|ca| days_until(ca.not_after, given.now)).max().unwrap_or(left);
@@ -157,7 +158,7 @@ fn require_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Resu
 }
 
 /// Warns if anyone with a certificate from the peer CA can pose as a member.
-pub fn open_peer_port(desired: &Desired) -> Option<String> {
+pub fn open_peer_port_warning(desired: &Desired) -> Option<String> {
     let provided = desired.stack.tls.existing.peer.as_ref()?;
     let advice = match desired.waiting.contains(&NewDefault::PeerNames) {
         true => format!("run {}", Command::restart()),
@@ -167,7 +168,7 @@ pub fn open_peer_port(desired: &Desired) -> Option<String> {
             desired.names.host(0)
         ),
     };
-    (desired.accepts_other_peers() && desired.stack.network.is_none()).then(|| {
+    (desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none()).then(|| {
         format!(
             "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
              certificates to other workloads, those workloads can pose as members. To prevent that, \
@@ -184,7 +185,7 @@ fn shared_ca_warning(given: Given<'_>) -> Option<String> {
     let client = &client?.trusts;
     let peer = &peer?.trusts;
     let is_shared = client.iter().any(|ca| peer.iter().any(|other| other.key_sha256 == ca.key_sha256));
-    let is_open = desired.accepts_other_peers() && desired.stack.network.is_none();
+    let is_open = desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none();
     (is_shared && is_open && uses_auth(given)).then(|| {
         "clients and members share a CA, so a client can pose as a member and bypass auth".to_owned()
     })
@@ -206,7 +207,7 @@ fn missing_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<
         // Allow a wildcard in an adopted cluster, because its members already use the certificate for peer
         // connections.
         let allows_wildcard = !sides.contains(&Side::Peer) || !names.inherited.is_nothing();
-        facts.dns_names.contains(host) || (allows_wildcard && facts.is_for(host))
+        facts.dns_names.contains(host) || (allows_wildcard && facts.covers_host(host))
     };
     let hosts = sides.iter().flat_map(|side| (0..members).map(move |ordinal| names.host_for(*side, ordinal)));
     Vec::from_iter(hosts.filter(|host| !is_named(host)).collect::<BTreeSet<_>>())
@@ -218,7 +219,7 @@ fn uncovered_address<'a>(given: Given<'a>, facts: &Facts) -> Option<&'a str> {
     let host = &advertised.host;
     let is_covered = match advertised.ip_address() {
         Some(address) => facts.ip_addresses.contains(&address),
-        None => facts.is_for(host),
+        None => facts.covers_host(host),
     };
     (given.desired.uses_tls() && !is_covered).then_some(host)
 }

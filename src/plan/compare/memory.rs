@@ -14,16 +14,16 @@ impl Comparison {
                 if message.contains("maximum memory usage") || message.contains("memory max limit to request ratio"))
         };
         if observed.proposals.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
-            self.warnings.extend(lower_memory_limit(desired));
+            self.warnings.extend(memory_limit_advice(desired));
         }
     }
 }
 
 /// Suggests a lower memory limit if the stack uses the default, which is sized for a database of tiny values.
-pub fn lower_memory_limit(desired: &Desired) -> Option<String> {
+pub fn memory_limit_advice(desired: &Desired) -> Option<String> {
     let stack = &desired.stack;
     let limit = stack.resources.limits.get("memory")?;
-    let lower = stack.limit_without_tiny_values(stack.etcd.quota)?;
+    let lower = stack.legacy_default_memory_limit(stack.etcd.quota)?;
     (lower < *limit).then(|| {
         format!(
             "the memory limit of {limit} is a default, sized for a database of very small values. If your \

@@ -22,8 +22,10 @@ impl Comparison {
         let Given { desired, observed, .. } = given;
         let injected = admitted_pod(desired, observed).and_then(Mesh::of);
         let namespace = observed.live.object(&desired.namespace.key).unwrap_or(&desired.namespace);
-        let Some(mesh) = injected.or_else(|| Mesh::asked_for(namespace, &desired.pod)) else { return };
-        self.warn_of_jobs(given, mesh);
+        let Some(mesh) = injected.or_else(|| Mesh::requested_by_labels(namespace, &desired.pod)) else {
+            return;
+        };
+        self.warn_of_jobs_outside_mesh(given, mesh);
         if peers_can_connect(given, mesh) {
             return;
         }
@@ -33,9 +35,9 @@ impl Comparison {
             mesh.name, SIDECAR_ADDRESSES[0]
         );
         match injected {
-            Some(_) => self
-                .blocked
-                .push(Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).about("tls.peer")),
+            Some(_) => self.blocked.push(
+                Blocked::because(Code::Sidecar, reason, sidecar_help(given, mesh)).with_stack_key("tls.peer"),
+            ),
             None => self.warnings.push(format!(
                 "namespace or pod labels enable sidecar injection. If a sidecar is injected, {reason}. To \
                  prevent that, {}",
@@ -44,7 +46,7 @@ impl Comparison {
         }
     }
 
-    fn warn_of_jobs(&mut self, Given { desired, .. }: Given<'_>, mesh: &Mesh) {
+    fn warn_of_jobs_outside_mesh(&mut self, Given { desired, .. }: Given<'_>, mesh: &Mesh) {
         let is_job = |change: &Change| change.key.kind == Kind::CronJob && desired.has(&change.key);
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
             self.warnings.push(format!(

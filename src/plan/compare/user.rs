@@ -59,5 +59,5 @@ fn unassigned_user_reason() -> Blocked {
         "members would not start: `pod.platform_ids` is set, but this cluster does not assign a UID to their pods",
         "remove `pod.platform_ids`",
     )
-    .about("pod.platform_ids")
+    .with_stack_key("pod.platform_ids")
 }

@@ -31,8 +31,8 @@ impl Comparison {
         let Some(runs) = runs.or_else(|| configured_version(desired, &observed.live)) else { return };
         let usable = runs.usable();
         let wanted = desired.stack.version;
-        match image_without_version(desired) {
-            Some(what) if image_changes(desired, observed) => self.block(
+        match unversioned_image_setting(desired) {
+            Some(what) if is_image_changing(desired, observed) => self.block(
                 Code::UnknownVersion,
                 format!(
                     "the members run etcd {runs}, but {what} does not say which version is in the new image"
@@ -156,7 +156,7 @@ fn would_skip_upgrade_checks(Given { desired, observed, roster, bootstrapped, ..
 }
 
 /// If the stack file does not reveal the image's etcd version, returns the setting that selects the image.
-fn image_without_version(desired: &Desired) -> Option<String> {
+fn unversioned_image_setting(desired: &Desired) -> Option<String> {
     let image = &desired.stack.image;
     let is_version_known =
         desired.stack.version_pinned || (image.digest.is_none() && Version::of_tag(&image.tag).is_some());
@@ -169,7 +169,7 @@ fn image_without_version(desired: &Desired) -> Option<String> {
 }
 
 /// Returns true if the desired etcd image differs from the current image.
-fn image_changes(desired: &Desired, observed: &Observed) -> bool {
+fn is_image_changing(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let image = |object: &Object| object.etcd()?.get("image")?.as_str().map(str::to_owned);
     let Some(wanted) = image(&desired.stateful_set) else { return false };

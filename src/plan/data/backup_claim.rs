@@ -14,15 +14,16 @@ use crate::{
 /// warning, so that repairs and restores can continue. If the PVC exists, a plan that adds or changes `[backup]`
 /// warns that deleting the namespace also deletes the backups.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
-    let Some(name) = desired.stack.backup_claim() else { return };
+    let Some(name) = desired.stack.backup_pvc_name() else { return };
     let namespace = &desired.names.namespace;
     let is_resumed = live.journal.found().is_some_and(|journal| journal.unfinished().is_some());
     let configures_backup = is_due(desired, live, plan)
         && live.failed_backup_test.is_none()
         && !is_resumed
         && plan.intended.restore.is_none();
-    let refuse =
-        |reason: String, help: &str| Blocked::because(Code::BackupClaim, reason, help).about("backup.claim");
+    let refuse = |reason: String, help: &str| {
+        Blocked::because(Code::BackupClaim, reason, help).with_stack_key("backup.claim")
+    };
     if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {
         plan.blocked.push(refuse(
             format!("PVC `{name}` is for a member's data"),

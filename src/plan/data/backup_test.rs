@@ -11,7 +11,7 @@ use crate::{
     plan::{Command, Intent, Plan},
     value::{
         object::{Kind, Object, items},
-        point::to_the_second,
+        point::format_utc_seconds,
         policy_delay::may_be_filtered,
         streamer::is_rolled_out,
     },
@@ -39,7 +39,7 @@ pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
 ///
 /// A streamer that was already Ready does not prove that a new pod could connect, because a new NetworkPolicy does
 /// not close existing connections.
-pub fn failure<'a>(
+pub fn unresolved_failure<'a>(
     desired: &Desired,
     live: &'a Live,
     last_backup: Option<Timestamp>,
@@ -67,7 +67,7 @@ pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
     let again = Command::apply(Intent::default());
     format!(
         "the backup has failed its test on {}: {}. Run {again} to repeat the test",
-        to_the_second(*at),
+        format_utc_seconds(*at),
         why.trim_end_matches('.')
     )
 }
@@ -98,7 +98,7 @@ pub const UNFINISHED: &str = "the test did not finish";
 /// Returns a hint that lists the NetworkPolicies that might block the test pod's connection to the bucket. Returns
 /// `None` if the error `why` points to another cause, or if no policy restricts the pod's egress.
 pub fn egress_hint(desired: &Desired, pod: &Object, policies: &[Value], why: &str) -> Option<String> {
-    let backup = desired.stack.backup.as_ref().filter(|backup| backup.bucket.claim().is_none())?;
+    let backup = desired.stack.backup.as_ref().filter(|backup| backup.bucket.pvc_name().is_none())?;
     let may_be_blocked =
         why == UNFINISHED || why.contains(&backup.bucket.to_string()) && may_be_filtered(why);
     let selecting =
@@ -126,7 +126,7 @@ fn host_and_port(url: &str) -> String {
 mod tests {
     use super::*;
     use crate::{
-        desired::{desired, testing_pod},
+        desired::{backup_test_pod, desired},
         world::observed::Lookup,
     };
 
@@ -141,7 +141,7 @@ mod tests {
     #[test]
     fn a_refused_bucket_names_the_egress_policy_and_the_port() {
         let desired = with_backup("endpoint = 'https://minio.invalid/'");
-        let pod = testing_pod(&desired.stack, &desired.names).unwrap();
+        let pod = backup_test_pod(&desired.stack, &desired.names).unwrap();
         let hint = |direction: &str, why: &str| {
             let spec = json!({ "podSelector": {}, "policyTypes": [direction] });
             egress_hint(&desired, &pod, &[json!({ "metadata": { "name": "deny" }, "spec": spec })], why)
@@ -168,8 +168,8 @@ mod tests {
         live.objects.insert(streamer.key.clone(), Lookup::Found(streamer));
         live.failed_backup_test =
             older_image_failure(&desired).map(|why| FailedTest { at: Timestamp::UNIX_EPOCH, why });
-        assert!(failure(&desired, &live, None).is_some());
-        assert!(failure(&desired, &live, Some(Timestamp::MAX)).is_none());
-        assert!(failure(&with_backup(""), &live, None).is_none());
+        assert!(unresolved_failure(&desired, &live, None).is_some());
+        assert!(unresolved_failure(&desired, &live, Some(Timestamp::MAX)).is_none());
+        assert!(unresolved_failure(&with_backup(""), &live, None).is_none());
     }
 }

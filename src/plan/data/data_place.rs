@@ -29,7 +29,7 @@ use crate::{
 /// If the journal does not record where the data is, only `cluster.data_folder` is checked. Its current value comes
 /// from the StatefulSet, the journal of an interrupted bootstrap, or a PVC annotated with a cluster ID, in that
 /// order.
-pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
+pub fn check_location_unchanged(desired: &Desired, live: &Live) -> Option<Blocked> {
     let journal = live.journal.found().filter(|journal| journal.has_data());
     let Some(recorded) = journal.and_then(|journal| journal.place.as_ref()) else {
         let Some(set) = live.object(&desired.names.stateful_set()) else {
@@ -48,7 +48,7 @@ pub fn moved(desired: &Desired, live: &Live) -> Option<Blocked> {
         return check_data_folder(desired, path.and_then(parse_data_folder));
     };
     let mut blocked = check_recorded_location(desired, recorded, journal?.folder.as_ref())?;
-    if !live.has_records() {
+    if !live.has_journal_or_lock() {
         blocked.reason += &format!(", according to the annotation `{VOLUME_RECORD}` of their PVCs");
     }
     Some(blocked)
@@ -127,5 +127,5 @@ fn immutable_key_error(key: &str, place: &str, old: Option<String>) -> Blocked {
         format!("`{key}` cannot change: the members keep their data {place}"),
         format!("{undo}. To move the data, restore a snapshot into a new stack"),
     )
-    .about(key)
+    .with_stack_key(key)
 }

@@ -25,7 +25,11 @@ pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
     let Reconciled { journal, record, unreadable } = reconciled(desired, &live);
     if let Lookup::Found(claims) = &mut live.claims
         && unreadable.is_none()
-        && record.is_due(&journal, journal.folder.as_deref().unwrap_or(desired.names.data_folder()), claims)
+        && record.should_be_written(
+            &journal,
+            journal.folder.as_deref().unwrap_or(desired.names.data_folder()),
+            claims,
+        )
         && let Some(first) = claims.first_mut()
     {
         first.record = Some(record.text());
@@ -51,29 +55,31 @@ fn first_member_pvc<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> 
 }
 
 /// Returns the reconciled volume record, or an error if the record stored on the PVCs cannot be parsed.
-pub(super) fn record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
+pub(super) fn reconciled_volume_record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
     let Reconciled { journal, mut record, unreadable } = reconciled(desired, live);
     // Someone may have started the members by hand.
     if live.object(&desired.names.stateful_set()).is_some_and(|set| journal.may_have_started(set)) {
-        record.served.may_include(&data_folder(desired, live));
+        record.served.mark_possibly_served(&data_folder(desired, live));
     }
     unreadable.map_or(Ok(record), Err)
 }
 
 /// Returns true if something other than a run switched the members away from the data directory that last served
 /// clients.
-pub(super) fn is_unapproved(desired: &Desired, live: &Live) -> bool {
+pub(super) fn has_unapproved_switch(desired: &Desired, live: &Live) -> bool {
     let can_switch_back = live
         .journal
         .found()
         .is_some_and(|journal| journal.previous().is_some() && journal.unfinished_restore().is_none());
-    can_switch_back && reconciled(desired, live).record.served.excludes(&data_folder(desired, live))
+    can_switch_back
+        && reconciled(desired, live).record.served.has_last_served_elsewhere(&data_folder(desired, live))
 }
 
 /// Returns true if another data directory may have newer writes than the active one.
-pub(super) fn may_be_outdated(desired: &Desired, live: &Live) -> bool {
-    record(desired, live)
-        .is_ok_and(|record| record.served.other_than(&data_folder(desired, live)).next().is_some())
+pub(super) fn may_have_newer_directory(desired: &Desired, live: &Live) -> bool {
+    reconciled_volume_record(desired, live).is_ok_and(|record| {
+        record.served.directories_other_than(&data_folder(desired, live)).next().is_some()
+    })
 }
 
 /// Returns true if a bootstrap has started on the first member's PVC. That PVC might hold data even if no cluster ID
@@ -89,8 +95,8 @@ pub fn has_unrecorded_cluster(desired: &Desired, live: &Live) -> bool {
 ///
 /// To be safe, this also returns true if the volume record is unreadable, or if the first PVC has no volume record
 /// and was not created by a restore or a move.
-pub fn is_replaced(desired: &Desired, live: &Live) -> bool {
-    let has_served = !record(desired, live).is_ok_and(|record| record.served.is_nothing());
+pub fn would_replace_used_data(desired: &Desired, live: &Live) -> bool {
+    let has_served = !reconciled_volume_record(desired, live).is_ok_and(|record| record.served.is_nothing());
     // Moves and restores into a new stack create the first PVC themselves.
     let has_created_pvc = |journal: &Journal| {
         journal.moving.is_some() || journal.run.as_ref().is_some_and(|run| run.intended.restore.is_some())

@@ -36,14 +36,14 @@ use crate::{
 const OVERHEAD_BYTES_PER_KEY: u64 = 64;
 
 /// Returns true if `--restore` writes keys into the running cluster instead of replacing the members' databases.
-pub fn means_keys(names: &Names, prefix: Option<&Key>) -> bool {
+pub fn is_key_restore(names: &Names, prefix: Option<&Key>) -> bool {
     prefix.is_some() || names.data_in_pods
 }
 
 /// Returns true if the current command line asks to restore keys. Ignores any unfinished run.
-pub fn is_asked(desired: &Desired, intent: &Intent) -> bool {
-    intent.restore.as_ref().and_then(Restore::origin).is_some()
-        && means_keys(&desired.names, intent.prefix.as_ref())
+pub fn is_key_restore_requested(desired: &Desired, intent: &Intent) -> bool {
+    intent.restore.as_ref().and_then(Restore::key_restore_origin).is_some()
+        && is_key_restore(&desired.names, intent.prefix.as_ref())
 }
 
 /// Returns the key restore that the command line or an unfinished run requests. The boolean is true if the unfinished
@@ -52,15 +52,18 @@ fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
     let unfinished = run.and_then(|run| run.put_back.clone());
     let is_done = run.is_some_and(|run| run.keys_are_back);
-    let from_flags =
-        if is_asked(desired, intent) { request_from_flags(desired, observed, intent) } else { None };
+    let from_flags = if is_key_restore_requested(desired, intent) {
+        request_from_flags(desired, observed, intent)
+    } else {
+        None
+    };
     let Some(request) = from_flags else {
         return (unfinished, is_done);
     };
     // Repeating the command must not restore keys that clients have deleted since the first attempt.
     let is_same = |unfinished: &PutBack| {
-        (&unfinished.prefix, unfinished.overwrite, unfinished.origin.typed().1)
-            == (&request.prefix, request.overwrite, request.origin.typed().1)
+        (&unfinished.prefix, unfinished.overwrite, unfinished.origin.argument_and_identity().1)
+            == (&request.prefix, request.overwrite, request.origin.argument_and_identity().1)
             && intent.planned_at.is_none_or(|typed| typed == unfinished.planned_at)
     };
     match unfinished.filter(is_same) {
@@ -84,7 +87,7 @@ fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -
     Some(PutBack {
         prefix: intent.prefix.clone().unwrap_or_default(),
         overwrite: intent.overwrite || intent.prefix.is_none(),
-        origin: intent.restore.as_ref()?.origin()?,
+        origin: intent.restore.as_ref()?.key_restore_origin()?,
         planned_at: intent.planned_at.or(current_revision).unwrap_or(EMPTY_REVISION),
         cluster_id,
     })
@@ -97,7 +100,7 @@ fn request_from_flags(desired: &Desired, observed: &Observed, intent: &Intent) -
 pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<(PutBack, bool)> {
     let (request, is_preview) = match requested_key_restore(desired, observed, intent) {
         _ if intent.end.is_some() => return None,
-        _ if intent.show_keys && !is_asked(desired, intent) => {
+        _ if intent.show_keys && !is_key_restore_requested(desired, intent) => {
             (request_from_flags(desired, observed, intent)?, true)
         }
         (_, is_done) if is_done => return None,
@@ -116,7 +119,7 @@ pub fn resolve(
 ) -> Option<Blocked> {
     (intended.put_back, intended.keys_are_back) = requested_key_restore(desired, observed, intent);
     let (reason, help) = match &intent.restore {
-        _ if is_asked(desired, intent) => return None,
+        _ if is_key_restore_requested(desired, intent) => return None,
         Some(Restore::Revision(_)) => {
             ("an etcd revision can be used to restore keys, but not the whole cluster", "add `--prefix`")
         }
@@ -187,7 +190,11 @@ fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
     let except = request
         .cluster_id
         .map(|_| format!(", except those that change after revision {}", request.planned_at));
-    format!("put back {back}{} from {from}{deleted}{}", request.prefix.under(), except.unwrap_or_default())
+    format!(
+        "put back {back}{} from {from}{deleted}{}",
+        request.prefix.under_prefix_phrase(),
+        except.unwrap_or_default()
+    )
 }
 
 /// Warns about keys that the plan skips, and warns if there are no keys to write.
@@ -197,14 +204,14 @@ fn skipped_key_warnings(changes: &KeyChanges) -> Vec<String> {
         count(changes.stay, "key")
     );
     let leased = format!("skipping {} with a current or former lease", count(changes.leased, "key"));
-    let nothing = format!("no key{} has to be put back", changes.prefix.under());
+    let nothing = format!("no key{} has to be put back", changes.prefix.under_prefix_phrase());
     let warnings = [(changes.writes() == 0, nothing), (changes.stay > 0, stay), (changes.leased > 0, leased)];
     warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
 }
 
 /// With `--keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
 /// compared. A failed comparison does not block the plan.
-pub fn of_a_whole_restore(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
+pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
     if !intent.show_keys {
         return None;
     }
@@ -282,7 +289,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     {
         let reason = format!(
             "`{}` is in the future: the keys are compared with revision {}",
-            request.origin.typed().0,
+            request.origin.argument_and_identity().0,
             request.planned_at
         );
         return Some(cannot_restore(reason, "`etcdctl-stack changes FILE` lists the revisions"));
@@ -308,7 +315,7 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
     let plan_again = |from: &str| {
         let prefix = Some(prefix.clone()).filter(|prefix| !prefix.0.is_empty());
         Command::plan(Intent {
-            restore: Some(Restore::unread(from.to_owned())),
+            restore: Some(Restore::unread_snapshot(from.to_owned())),
             overwrite: *overwrite && prefix.is_some(),
             prefix,
             abandon: run.is_some(),
@@ -319,7 +326,7 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
     let saved = run.and_then(|run: &Run| run.snapshot.as_ref());
     let from = match (origin, saved) {
         (Origin::Revision(revision), Some(saved)) => format!("{}@{revision}", saved.path),
-        _ => origin.typed().0,
+        _ => origin.argument_and_identity().0,
     };
     match why {
         NotCompared::PlannedAtInFuture => cannot_restore(
@@ -345,7 +352,7 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
                     plan_again("latest")
                 ),
             };
-            cannot_restore(format!("etcd has compacted `{}`{log}", origin.typed().0), help)
+            cannot_restore(format!("etcd has compacted `{}`{log}", origin.argument_and_identity().0), help)
         }
         NotCompared::Failed(why, help) => {
             let help =

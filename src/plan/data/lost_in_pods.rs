@@ -26,7 +26,10 @@ use crate::{
 
 /// Returns the members that have lost their data and should be replaced. `wanted` is the cluster size in the stack
 /// file. Members beyond that size are skipped, because they are being removed anyway.
-pub fn lost<'a>(roster: &'a Roster<'a>, wanted: usize) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
+pub fn members_to_replace<'a>(
+    roster: &'a Roster<'a>,
+    wanted: usize,
+) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
     let highest = roster.highest_listed();
     roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
         let claim_uid = member.record.map(|record| record.claim_uid.clone());
@@ -56,7 +59,7 @@ pub fn warning(given: Given<'_>) -> Option<String> {
 
 /// Blocks the deletion of the pods if an unresponsive member might have the newest data. Returns `None` if a quorum
 /// of voters responds, because one of them has every acknowledged write.
-pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
+pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
     let responding_voters =
         roster.members().filter_map(Known::answer).filter(|status| status.role == Role::Voter).count();
     let may_have_unsaved_data = |member: &&Known<'_>| {
@@ -85,14 +88,15 @@ pub fn unsaved(Given { desired, roster, .. }: Given<'_>) -> Option<Blocked> {
 
 /// Returns advice for a cluster without volumes in which no member responds. In order of preference: repair a member
 /// whose pod may still have data, restore a backup, or start an empty cluster.
-pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> String {
-    let help =
-        unsaved(given).and_then(|reason| reason.help).or_else(|| way_back::help(desired, &observed.live));
+pub fn total_outage_advice(given @ Given { desired, observed, .. }: Given<'_>) -> String {
+    let help = check_unsaved_data(given)
+        .and_then(|reason| reason.help)
+        .or_else(|| way_back::help(desired, &observed.live));
     help.unwrap_or_else(|| {
         format!(
             "{}. If you have a snapshot elsewhere, use {}. For an empty cluster, start over with {}",
             observed.live.snapshots.describe_none(),
-            Command::restore_any(),
+            Command::restore_with_placeholder(),
             Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
         )
     })
@@ -100,7 +104,7 @@ pub fn starting_over(given @ Given { desired, observed, .. }: Given<'_>) -> Stri
 
 /// Blocks the plan if a cluster without volumes has too few voters with data to ever regain quorum. The help points
 /// to the newest remaining data, which is on a surviving member or in a backup.
-pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
+pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
     let roster = given.roster;
     // If the journal was deleted, only the pods show who the members are.
     let are_unrecorded = roster.members().all(|member| member.record.is_none())
@@ -120,7 +124,10 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
     }
     let names: Vec<&str> = lost.iter().map(|member| member.name.as_str()).collect();
     let help = match roster.newest_voter() {
-        Some(member) if let Some(newer_backup) = way_back::has_more(given, member.answer()?.revision) => {
+        Some(member)
+            if let Some(newer_backup) =
+                way_back::block_if_backup_is_newer(given, member.answer()?.revision) =>
+        {
             newer_backup.help?
         }
         Some(member) => format!(
@@ -128,7 +135,7 @@ pub fn beyond_repair(given: Given<'_>) -> Option<Blocked> {
             member.name,
             Command::recover()
         ),
-        None => starting_over(given),
+        None => total_outage_advice(given),
     };
     Some(Blocked::because(
         Code::DataGone,

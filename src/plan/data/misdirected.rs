@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::folders;
 use crate::{
-    desired::{Desired, data_folder, set_folder},
+    desired::{Desired, data_folder, set_data_dir},
     plan::{Blocked, Code},
     value::shell::{backquoted, quoted},
     world::{
@@ -31,13 +31,13 @@ impl Misdirected {
         let roster = Roster::of(&desired.names, observed);
         let mut statuses = roster.members().filter_map(Known::answer);
         let is_running = statuses.any(|status| Some(status.cluster_id) == cluster.cluster_id);
-        if !is_running || !folders::may_be_outdated(desired, live) {
+        if !is_running || !folders::may_have_newer_directory(desired, live) {
             return None;
         }
         let bootstrap = desired.names.bootstrap();
         let named = live.object(&bootstrap).and_then(data_folder).filter(|named| *named != running)?;
         let mut patch = json!({ "data": {} });
-        set_folder(&mut patch["data"], &desired.names, running);
+        set_data_dir(&mut patch["data"], &desired.names, running);
         let patch = patch.to_string();
         let arguments = [
             "-n",

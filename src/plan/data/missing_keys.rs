@@ -7,19 +7,19 @@
 use crate::{
     desired::{Desired, MISSING_KEYS},
     plan::{Command, Intent},
-    value::{put_back::PutBack, shell::inert},
+    value::{put_back::PutBack, shell::sanitize_untrusted},
     world::observed::{Intended, Journal, Live},
 };
 
 /// If a snapshot's keys might still be missing, returns the `--restore` argument for that snapshot. Returns `None`
 /// once the client Service exists.
-pub fn origin(desired: &Desired, live: &Live) -> Option<String> {
+pub fn snapshot_argument(desired: &Desired, live: &Live) -> Option<String> {
     if live.object(&desired.names.client_service()).is_some() {
         return None;
     }
     snapshot_from_annotation(desired, live)
         .map(str::to_owned)
-        .or_else(|| Some(unfinished_key_restore(live)?.origin.typed().0))
+        .or_else(|| Some(unfinished_key_restore(live)?.origin.argument_and_identity().0))
 }
 
 fn snapshot_from_annotation<'a>(desired: &Desired, live: &'a Live) -> Option<&'a str> {
@@ -32,16 +32,16 @@ fn unfinished_key_restore(live: &Live) -> Option<&PutBack> {
 
 /// Returns the command that restores the missing keys, or `None` if none are missing or `intended` restores them.
 pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Command> {
-    let origin = origin(desired, live)?;
+    let origin = snapshot_argument(desired, live)?;
     // The annotation always refers to a whole snapshot, so resuming a `--prefix` run would leave keys missing.
     let unfinished = unfinished_key_restore(live)
         .filter(|keys| keys.prefix.0.is_empty() || snapshot_from_annotation(desired, live).is_none());
     let restores_missing_keys = |keys: &PutBack| match unfinished {
         Some(unfinished) => {
-            keys.origin.typed().1 == unfinished.origin.typed().1
+            keys.origin.argument_and_identity().1 == unfinished.origin.argument_and_identity().1
                 && unfinished.prefix.0.starts_with(&keys.prefix.0)
         }
-        None => keys.origin.typed().0 == origin && keys.prefix.0.is_empty(),
+        None => keys.origin.argument_and_identity().0 == origin && keys.prefix.0.is_empty(),
     };
     if intended.restore.is_some() || intended.put_back.as_ref().is_some_and(restores_missing_keys) {
         return None;
@@ -54,7 +54,7 @@ pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<St
     Some(format!(
         "this plan lets clients into a new cluster that may be missing keys from {}, because the restore was \
          interrupted. To restore those keys first, run {}",
-        inert(&origin(desired, live)?),
+        sanitize_untrusted(&snapshot_argument(desired, live)?),
         command(desired, live, intended)?
     ))
 }

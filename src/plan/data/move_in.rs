@@ -19,7 +19,7 @@ use super::{
     restore::{active_folder, check_database_quota, check_snapshot_compatibility},
 };
 use crate::{
-    desired::{Desired, moving_pod},
+    desired::{Desired, move_in_restore_pod},
     plan::{Action, Blocked, Code, Command, Cost, Intent, MovePart, Restore, Step, model::given::Given},
     value::{
         quantity::{Quantity, count},
@@ -27,14 +27,14 @@ use crate::{
     },
     world::{
         observed::{Intended, Journal, Live, Observed},
-        rules::source::{Unfit, misnamed, unfit},
+        rules::source::{Unfit, find_endpoint_mismatch, find_move_blocker},
     },
 };
 
 mod differences;
 mod unfinished;
 
-pub use unfinished::{CopyWrites, Stage, Unfinished, back_to_source};
+pub use unfinished::{CopyWrites, Stage, Unfinished, lost_copy_advice};
 
 fn recorded_move(live: &Live) -> Option<&Moving> {
     live.journal.found()?.moving.as_ref()
@@ -64,7 +64,7 @@ fn is_move_requested(live: &Live, intent: &Intent) -> bool {
 
 /// Returns true if the plan needs to query the source cluster, because a move is requested or may have fenced it.
 /// Returns false once the stack has its own cluster ID, and for plans that destroy or release the stack.
-pub fn is_about_source(live: &Live, intent: &Intent) -> bool {
+pub fn needs_source_status(live: &Live, intent: &Intent) -> bool {
     let is_over = live.journal.found().is_some_and(|journal| journal.cluster_id.is_some());
     !is_over
         && intent.end.is_none()
@@ -101,7 +101,11 @@ fn move_in_command() -> Command {
 /// - `None`: planning continues, because there is no move, or because the move may begin or continue.
 /// - `Some(Ok(step))`: the move is abandoned, and the plan's only step lets the source accept writes again.
 /// - `Some(Err(reason))`: the plan is blocked.
-pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Result<Step, Blocked>> {
+pub fn planning_override(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+) -> Option<Result<Step, Blocked>> {
     let live = &observed.live;
     let Some(unfinished) = Unfinished::of(desired, observed) else {
         return plan_unfenced_move(desired, live, intent);
@@ -110,18 +114,18 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
         return require_resumable_move(desired, live, unfinished).err().map(Err);
     }
     Some(match unfinished.stage {
-        Stage::CopyLost(_) => Err(cannot_move(unfinished.describe(), unfinished.way_on())),
+        Stage::CopyLost(_) => Err(cannot_move(unfinished.describe(), unfinished.finish_or_abandon_advice())),
         Stage::Serves => Err(cannot_move(
             "the move can no longer be abandoned: this stack already accepts writes, and the source cluster does \
              not have those writes",
-            unfinished.way_on(),
+            unfinished.finish_or_abandon_advice(),
         )),
         Stage::Stopped | Stage::MayServe => Err(cannot_move(
             "a move is unfinished, and its source was stopped",
-            format!("{}. {}", unfinished.way_on(), unfinished.way_back()),
+            format!("{}. {}", unfinished.finish_or_abandon_advice(), unfinished.rollback_advice()),
         )),
         Stage::BeforeTheStop if intent.restore.is_some() || intent.scope.is_some() => {
-            Err(cannot_move("a move is unfinished", unfinished.way_on()))
+            Err(cannot_move("a move is unfinished", unfinished.finish_or_abandon_advice()))
         }
         Stage::BeforeTheStop => require_source_status(live).map(|_| {
             let title =
@@ -131,7 +135,7 @@ pub fn instead(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     })
 }
 
-/// Implements `instead` when the journal records no fence. Either the source has not been fenced yet, or the new
+/// Implements `planning_override` when the journal records no fence. Either the source has not been fenced yet, or the new
 /// cluster already exists and an ordinary plan can finish the run.
 fn plan_unfenced_move(desired: &Desired, live: &Live, intent: &Intent) -> Option<Result<Step, Blocked>> {
     if active_folder(desired, live).is_some() && has_unfinished_move_run(live) {
@@ -159,14 +163,14 @@ fn require_ready_to_move(desired: &Desired, live: &Live) -> Result<(), Blocked> 
             "a move needs persistent volumes to preserve the source cluster's revisions",
             "remove `storage.kind`",
         )
-        .about("storage.kind"));
+        .with_stack_key("storage.kind"));
     }
     let source = require_source_status(live)?;
     let begun =
         recorded_move(live).filter(|moving| moving.phase > Phase::Open || has_unfinished_move_run(live));
-    match unfit(source, begun.map(|moving| moving.fence)) {
+    match find_move_blocker(source, begun.map(|moving| moving.fence)) {
         Some(Unfit { reason, help }) => Err(cannot_move(reason, help)),
-        None => require_compatible_data(desired, source.demands()),
+        None => require_compatible_data(desired, source.stack_requirements()),
     }
 }
 
@@ -205,17 +209,20 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
     if phase == Phase::Stopped && unfinished.source.is_some() {
         let reason = "the source cluster is back up, and this stack must not serve the copied data while the source is \
              running";
-        return Err(cannot_move(reason, format!("{}. {}", unfinished.way_on(), unfinished.way_back())));
+        return Err(cannot_move(
+            reason,
+            format!("{}. {}", unfinished.finish_or_abandon_advice(), unfinished.rollback_advice()),
+        ));
     }
     if let (Phase::Stopping, Some(Ok(source))) = (phase, &live.source)
-        && let Some(Unfit { reason, help }) = misnamed(source, fence.cluster_id)
+        && let Some(Unfit { reason, help }) = find_endpoint_mismatch(source, fence.cluster_id)
     {
         return Err(cannot_move(reason, help));
     }
-    let recorded = || folders::record(desired, live).ok()?.demands;
+    let recorded = || folders::reconciled_volume_record(desired, live).ok()?.demands;
     unfinished
         .source
-        .map(SourceReading::demands)
+        .map(SourceReading::stack_requirements)
         .or_else(recorded)
         .map_or(Ok(()), |demands| require_compatible_data(desired, demands))
 }
@@ -223,7 +230,7 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
 /// Warns if the plan starts members on copied data that could be stale. This applies if the journal no longer has the
 /// run that copied the data, and the source does not respond. We then cannot check whether the source has accepted
 /// writes since the copy.
-pub fn unchecked_copy(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
+pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let unfinished = Unfinished::of(desired, observed)?;
     if has_unfinished_move_run(&observed.live) {
         return None;
@@ -259,7 +266,7 @@ pub fn parts(Given { observed, intended, .. }: Given<'_>) -> Vec<MovePart> {
 /// Builds the step for one part of a move. Fencing counts as downtime, because writes to the source then fail.
 pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     let first = desired.names.member(0);
-    let pod = moving_pod(&desired.stack, &desired.names);
+    let pod = move_in_restore_pod(&desired.stack, &desired.names);
     let title = match part {
         MovePart::Prepare => format!("restore the source once as a trial, and prepare the volume of {first}"),
         MovePart::Fence => "fence the source: its writes fail from now on".to_owned(),
@@ -294,7 +301,7 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     };
     let version = source.statuses().next().map(|status| status.version.as_str()).unwrap_or_default();
     let members = count(source.members.len(), "member");
-    let size = Quantity::in_mebibytes(source.bytes());
+    let size = Quantity::in_mebibytes(source.largest_database_bytes());
     let name =
         if desired.uses_tls() { ", and its host name must be in `tls.server.extra_dns_names`" } else { "" };
     let general = [
@@ -303,7 +310,7 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         ),
         format!(
             "the address that the source's clients use must route to {}{name}. Suspend any job that disarms the source's alarms",
-            desired.address()
+            desired.client_service_url()
         ),
         "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),
     ];

@@ -20,7 +20,7 @@ use crate::{
 
 /// Blocks the plan if the volume with the restored data is lost, or if the journal records no cluster in the active
 /// data directory.
-pub fn reason(given: Given<'_>) -> Option<Blocked> {
+pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
     let Given { desired, observed, roster, .. } = given;
     let live = &observed.live;
     let journal = live.journal.found()?;
@@ -53,15 +53,15 @@ pub fn reason(given: Given<'_>) -> Option<Blocked> {
 }
 
 fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> String {
-    if let Some(intent) = previous::intent(desired, &observed.live) {
+    if let Some(intent) = previous::switch_back_intent(desired, &observed.live) {
         return format!(
             "keep the PVCs and the journal: {} returns to the data that the members had before",
             Command::apply(intent)
         );
     }
     if journal.unfinished().is_some_and(|run| run.intended.move_source_id().is_some()) {
-        return move_in::back_to_source(move_in::CopyWrites::Possible);
+        return move_in::lost_copy_advice(move_in::CopyWrites::Possible);
     }
     way_back::help(desired, &observed.live)
-        .unwrap_or_else(|| format!("restore a snapshot with {}", Command::restore_any()))
+        .unwrap_or_else(|| format!("restore a snapshot with {}", Command::restore_with_placeholder()))
 }

@@ -71,7 +71,7 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
             };
             accept_inherited_folder(names, &mut journal);
         }
-        Freshness::Unknown => record.served.may_include(annotations.active_folder(&journal)),
+        Freshness::Unknown => record.served.mark_possibly_served(annotations.active_folder(&journal)),
     }
     if let Some(folder) = bootstrap_folder {
         add_unknown_folder(&mut journal, folder, &annotations);
@@ -80,12 +80,12 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     // Every release of this tool updates the journal. So if the journal agrees with the volume record, the PVCs'
     // annotations cannot be newer.
     if freshness != Freshness::Agree
-        && let Some(folder) = annotations.cluster_id.and_then(|id| journal.folder_of(id))
+        && let Some(folder) = annotations.cluster_id.and_then(|id| journal.data_directory_of(id))
         && !is_returning_to(&journal, folder)
     {
-        record.served.may_include(folder);
+        record.served.mark_possibly_served(folder);
     }
-    journal.return_to_served(&record.served);
+    journal.point_previous_at_last_served(&record.served);
     record.copy_from(&journal);
     Reconciled { journal, record, unreadable }
 }
@@ -224,7 +224,7 @@ fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder
     let is_switched_by_run = target.is_new || is_returning_to(journal, folder);
     if !is_switched_by_run {
         if let Some(left) = &journal.folder {
-            served.may_include(left);
+            served.mark_possibly_served(left);
         }
         // The unfinished restore was approved for a different data directory, so it must not resume.
         if let Some(run) = &mut journal.run {

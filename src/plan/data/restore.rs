@@ -54,16 +54,18 @@ mod staging;
 pub mod stalled;
 mod version;
 
-pub use larger::too_small;
+pub use larger::ordinals_with_undersized_pvcs;
 pub use lost::{has_lost_restored_volume, is_beyond_repair, may_revive};
 
-use recover::describe_remains;
-pub use recover::{Remains, only_in_logs, recovery_advice, remains, remains_on_request};
+use recover::describe_recoverable_data;
+pub use recover::{
+    Remains, describe_writes_only_in_wal, recoverable_data, recoverable_data_on_request, recovery_advice,
+};
 use room::check_volume_capacity;
-pub use room::{lacks_room, room_needed};
-pub use saving::{already_saved, are_exclusive, saves_again, to_rescue};
-use staging::largest_database;
-pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_pods};
+pub use room::{check_free_space, required_space_warning};
+pub use saving::{data_to_rescue, has_read_write_once_pod_pvc, needs_new_snapshot, reusable_snapshot};
+use staging::largest_database_bytes;
+pub use staging::{Delivery, recovering_pod, restoring_pod, snapshot_objects_to_dry_run};
 pub use version::{changes_version, old_version};
 use version::{check_restore_version, version_for_data};
 
@@ -88,7 +90,7 @@ pub fn resolve(
     (intended.restore, blocked) = requested_restore(desired, live, roster, intent);
     // Record which volumes hold another cluster's data. Once the pods are gone, a recovery has no other way to tell.
     if pending(desired, live, intended).is_some_and(|restored| restored.is_recovery()) {
-        let foreign = roster.members().filter(|member| member.is_foreign());
+        let foreign = roster.members().filter(|member| member.has_other_cluster_data());
         intended.read.extend(foreign.map(|member| (member.name.clone(), FOREIGN_DATA_REVISION)));
     }
     if pending(desired, live, intended).is_some() {
@@ -141,7 +143,7 @@ fn requested_restore(
         // means the directory that the run left. Treating the command as a new request would therefore undo the
         // switch.
         Some(Restore::Previous) if is_returning => return (begun, blocked),
-        Some(Restore::Previous) => match previous::folder(desired, live, roster) {
+        Some(Restore::Previous) => match previous::previous_data_directory(desired, live, roster) {
             Ok(folder) => Source::Folder(folder),
             Err(reason) => return (None, vec![reason]),
         },
@@ -231,10 +233,10 @@ pub(super) fn check_database_quota(desired: &Desired, bytes: u64) -> Option<Bloc
 
 /// Warns if the restored data leaves no room for writes. This does not block the restore of a cluster that is down,
 /// because a single read-only member is better than none, and the volumes cannot be expanded first.
-pub fn stays_full(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
+pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
-        Restore::Survivors => largest_database(roster)?,
+        Restore::Survivors => largest_database_bytes(roster)?,
         Restore::Previous | Restore::Revision(_) | Restore::Moved => return None,
     };
     let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
@@ -261,7 +263,7 @@ pub(super) fn active_folder(desired: &Desired, live: &Live) -> Option<String> {
 
 /// Returns the cluster ID after the restore. It is only known for `--restore previous`, because every other restore
 /// bootstraps a new cluster.
-pub fn cluster_id(live: &Live, restored: &Restored) -> Option<Id> {
+pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> {
     match &restored.source {
         Source::Snapshot { .. } | Source::Survivors | Source::Cluster(_) => None,
         Source::Folder(folder) => live.journal.found()?.set_aside.get(folder)?.cluster_id,
@@ -281,12 +283,15 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
     if given.desired.names.data_in_pods || journal.cluster_id.is_none() {
         return None;
     }
-    if let Some(member) = roster.members().find(|member| member.claim_is_terminating()) {
+    if let Some(member) = roster.members().find(|member| member.is_pvc_terminating()) {
         let name = &member.name;
         let first = if restored.is_recovery() || saves_snapshot {
             "Once a snapshot is saved".to_owned()
         } else {
-            format!("This plan saves no snapshot, so first run {}. Then", blocked::saves(name))
+            format!(
+                "This plan saves no snapshot, so first run {}. Then",
+                blocked::member_snapshot_command(name)
+            )
         };
         return Some(format!(
             "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, delete pod \
@@ -310,13 +315,13 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             };
             format!(
                 "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a billion. {old}",
-                describe_remains(given)
+                describe_recoverable_data(given)
             )
         }
-        Source::Snapshot { .. } if remains_on_request(given).is_ok() => format!(
+        Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => format!(
             "members or their volumes may still have newer data{}. To keep that data instead of \
              restoring the snapshot, use {}. `--restore previous` cannot undo this restore",
-            describe_remains(given),
+            describe_recoverable_data(given),
             Command::recover()
         ),
         Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
@@ -349,8 +354,10 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
 
 /// Rejects a flag that cannot be combined with a restore, so that it is not silently ignored.
 fn check_conflicting_flags(intent: &Intent) -> Option<Blocked> {
-    let flag =
-        OPERATIONS.iter().find(|operation| operation.waits_for_restore && operation.is_in(intent))?.flag();
+    let flag = OPERATIONS
+        .iter()
+        .find(|operation| operation.waits_for_restore && operation.is_requested_by(intent))?
+        .flag();
     let help = format!("finish the restore first, then apply again with `{flag}`");
     Some(cannot_restore(format!("`{flag}` cannot be combined with a restore"), help))
 }
@@ -359,14 +366,14 @@ fn check_conflicting_flags(intent: &Intent) -> Option<Blocked> {
 /// had stopped.
 ///
 /// `recreate` is true if the StatefulSet has to be recreated, which is only allowed in a recovery.
-pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
+pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let mut blocked = Vec::from_iter(if desired.names.data_in_pods {
         let reason =
             "the members keep their data in their pods, so there are no volumes with earlier data to restore";
         Some(cannot_restore(reason, "name a snapshot with `--restore`"))
     } else {
-        adopt_cluster::half_adopted(desired, live)
+        adopt_cluster::missing_volume_blocker(desired, live)
     });
     blocked.extend(check_restore_version(given));
     let set = desired.names.stateful_set();
@@ -379,12 +386,12 @@ pub fn refused(given: Given<'_>, recreate: bool) -> Vec<Blocked> {
         let help = "first remove `cluster.hibernate` from the stack file";
         blocked.push(cannot_restore("the cluster is set to hibernate", help));
     }
-    if adopt_cluster::is_recorded_first(given) {
+    if adopt_cluster::starts_adoption(given) {
         blocked.push(cannot_restore(
             "a cluster cannot be adopted and restored in one plan",
             "adopt it first, then restore",
         ));
-    } else if recreate && !larger::may_recreate(given) {
+    } else if recreate && !larger::may_recreate_stateful_set(given) {
         let help = "change `[storage]` before or after the restore; if the old storage is gone, delete the \
                     StatefulSet and plan again";
         blocked.push(cannot_restore("a restore cannot also recreate the StatefulSet", help));
@@ -442,7 +449,7 @@ fn check_pods_scheduled(given: Given<'_>) -> Option<Blocked> {
 
 /// Returns true if the PVC has nothing in the active data directory, so a member can treat it as empty. This is the
 /// case if the cluster was restored into a new directory and none of its members has used the PVC.
-pub fn is_elsewhere(live: &Live, claim: &Claim) -> bool {
+pub fn lacks_active_data(live: &Live, claim: &Claim) -> bool {
     live.journal.found().is_some_and(|journal| {
         let is_recorded = journal.members.values().any(|member| member.claim_uid == claim.uid);
         let was_used = is_recorded || journal.left.contains(&claim.uid);

@@ -11,14 +11,14 @@
 //! quorum.
 
 use super::{
-    folders::{self, record},
+    folders::{self, reconciled_volume_record},
     missing_keys, move_in,
     restore::{self, previous},
 };
 use crate::{
     desired::Desired,
     plan::{Action, Command, Cost, Expects, Intent, Plan, Step, model::facts::data_folder},
-    value::shell::{backquoted, inert},
+    value::shell::{backquoted, sanitize_untrusted},
     world::{
         observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
         roster::Roster,
@@ -52,7 +52,7 @@ impl Gap {
 /// that directory has every write, or if the cluster has a quorum or no volumes.
 ///
 /// An unreadable volume record is reported too, because any directory could then be the newest.
-pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
+pub fn find_missing_writes(desired: &Desired, observed: &Observed) -> Option<Gap> {
     if desired.names.data_in_pods || Roster::of(&desired.names, observed).has_quorum() {
         return None;
     }
@@ -63,7 +63,7 @@ pub fn gap(desired: &Desired, observed: &Observed) -> Option<Gap> {
 /// happens if they restart after someone has restored an old bootstrap ConfigMap.
 fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
     let live = &observed.live;
-    if !folders::is_unapproved(desired, live) {
+    if !folders::has_unapproved_switch(desired, live) {
         return None;
     }
     let roster = Roster::of(&desired.names, observed);
@@ -74,7 +74,7 @@ fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
 
 fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap> {
     let folder = data_folder(desired, live);
-    let record = match record(desired, live) {
+    let record = match reconciled_volume_record(desired, live) {
         Ok(record) => record,
         Err(why) => {
             let what = format!(
@@ -88,18 +88,18 @@ fn missing_writes_in_active_folder(desired: &Desired, live: &Live) -> Option<Gap
     let left_out = describe_omitted_data(journal, &record, &folder)?;
     Some(Gap {
         what: format!("{}, and not {left_out}", describe_folder_contents(journal, &record, &folder)),
-        way_back: previous::intent(desired, live),
+        way_back: previous::switch_back_intent(desired, live),
     })
 }
 
 /// Returns the `status` warning for an unfinished restore or an outdated data directory, with instructions for
 /// returning to the earlier data.
-pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
+pub fn restore_status_warning(desired: &Desired, observed: &Observed) -> Option<String> {
     let live = &observed.live;
     if let Some(gap) = unapproved_rollback(desired, observed) {
         return Some(gap.of("the members serve"));
     }
-    let gap = gap(desired, observed).map(|gap| gap.of("the next start would serve"));
+    let gap = find_missing_writes(desired, observed).map(|gap| gap.of("the next start would serve"));
     let restore = live.journal.found().and_then(Journal::unfinished_restore);
     let roster = Roster::of(&desired.names, observed);
     if restore.is_none_or(|restore| restore.instead_of.is_none()) || roster.has_quorum() {
@@ -113,7 +113,7 @@ pub fn attention(desired: &Desired, observed: &Observed) -> Option<String> {
         ));
     }
     gap.or_else(|| {
-        let way_back = Command::apply(previous::intent(desired, live)?);
+        let way_back = Command::apply(previous::switch_back_intent(desired, live)?);
         Some(format!("a restore is unfinished. {way_back} returns to the data that the members had before"))
     })
 }
@@ -124,12 +124,13 @@ pub fn can_abandon(desired: &Desired, live: &Live) -> bool {
     let run = live.journal.found().and_then(Journal::unfinished);
     let is_pending = run.is_some_and(|run| restore::pending(desired, live, &run.intended).is_some());
     is_pending
-        && !record(desired, live).is_ok_and(|record| record.served.excludes(&data_folder(desired, live)))
+        && !reconciled_volume_record(desired, live)
+            .is_ok_and(|record| record.served.has_last_served_elsewhere(&data_folder(desired, live)))
 }
 
 /// Describes the writes that a plan discards, as in "gives up any writes that the snapshot lacks". This accompanies
 /// all advice to use `--allow-rollback`. Returns `None` if the plan does not need that flag.
-pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+pub fn describe_discarded_writes(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
     if !plan.needs().rollback {
         return None;
     }
@@ -143,19 +144,23 @@ pub fn given_up(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
             (Some(Source::Folder(_)), _) => {
                 format!("any writes that are only in the folder {}", backquoted(&data_folder(desired, live)))
             }
-            _ if missing_keys::origin(desired, live).is_some() => {
+            _ if missing_keys::snapshot_argument(desired, live).is_some() => {
                 "the keys that have not been put back yet".to_owned()
             }
-            (None, Some(keys)) => format!("the newer values of the keys{}", keys.prefix.under()),
-            (None, None) => format!("any writes that are only in {}", other_served_folders(desired, live)),
+            (None, Some(keys)) => {
+                format!("the newer values of the keys{}", keys.prefix.under_prefix_phrase())
+            }
+            (None, None) => {
+                format!("any writes that are only in {}", describe_other_served_folders(desired, live))
+            }
         };
     Some(format!("gives up {writes}"))
 }
 
-fn other_served_folders(desired: &Desired, live: &Live) -> String {
-    let served = record(desired, live).map(|record| record.served).unwrap_or_default();
+fn describe_other_served_folders(desired: &Desired, live: &Live) -> String {
+    let served = reconciled_volume_record(desired, live).map(|record| record.served).unwrap_or_default();
     let active = data_folder(desired, live);
-    let others: Vec<String> = served.other_than(&active).map(backquoted).collect();
+    let others: Vec<String> = served.directories_other_than(&active).map(backquoted).collect();
     if others.is_empty() {
         "another folder on the volumes".to_owned()
     } else {
@@ -167,7 +172,7 @@ fn other_served_folders(desired: &Desired, live: &Live) -> String {
 /// none.
 fn describe_omitted_data(journal: &Journal, record: &VolumeRecord, started: &str) -> Option<String> {
     let Served { last, since } = &record.served;
-    let descriptions = record.served.other_than(started).map(|folder| {
+    let descriptions = record.served.directories_other_than(started).map(|folder| {
         let verb = match (last.as_deref() == Some(folder), since.is_empty()) {
             (true, true) => "were last",
             (true, false) => "were earlier",
@@ -190,7 +195,7 @@ fn describe_folder_contents(journal: &Journal, record: &VolumeRecord, folder: &s
     let snapshot = founding.as_ref().and_then(|founding| founding.snapshot.as_ref());
     let what = match (cluster, snapshot.map(|sha256| record.snapshots.get(sha256))) {
         (Some(id), _) => format!("the data of cluster {id}"),
-        (None, Some(Some(name))) => format!("the snapshot {}", inert(name)),
+        (None, Some(Some(name))) => format!("the snapshot {}", sanitize_untrusted(name)),
         (None, Some(None)) => "a restored snapshot".to_owned(),
         (None, None) => "the data".to_owned(),
     };
@@ -209,10 +214,10 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     }
     let is_restoring = restore::pending(desired, live, &plan.intended).is_some();
     let resumes = intent.unfinished_run(live).is_some_and(|run| run.intended.restore.is_some());
-    let missing_writes = if is_restoring || resumes { None } else { gap(desired, observed) };
+    let missing_writes = if is_restoring || resumes { None } else { find_missing_writes(desired, observed) };
     let warning = missing_writes
         .map(|gap| gap.of("this plan starts"))
-        .or_else(|| move_in::unchecked_copy(desired, observed, &plan.intended))
+        .or_else(|| move_in::stale_copy_warning(desired, observed, &plan.intended))
         .or_else(|| missing_keys::warning(desired, live, &plan.intended));
     if let Some(warning) = warning
         && let Some(step) = plan.steps.iter_mut().find(|step| lets_clients_in(desired, step))
@@ -227,7 +232,7 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
         step.costs.push(Cost::Rollback);
         plan.warnings.insert(0, gap.of("this plan continues with"));
     }
-    if is_restoring && gap(desired, observed).is_some() {
+    if is_restoring && find_missing_writes(desired, observed).is_some() {
         plan.warnings.extend(omitted_data_warning(plan, desired, live));
     }
 }
@@ -251,7 +256,7 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
 /// members pointing at a data directory that may be outdated.
 fn omitted_data_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
     let journal = live.journal.found()?;
-    let record = record(desired, live).ok()?;
+    let record = reconciled_volume_record(desired, live).ok()?;
     let started = match &plan.intended.restore.as_ref()?.source {
         Source::Folder(folder) => folder.as_str(),
         _ => "",

@@ -35,7 +35,7 @@ fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
 
 /// Warns if a plan creates an empty cluster although an earlier cluster has backups, or the backups could not be
 /// listed. Clients would find a healthy cluster without their keys. Returns `None` if the plan restores data.
-pub fn warning(given: Given<'_>) -> Option<String> {
+pub fn existing_backups_warning(given: Given<'_>) -> Option<String> {
     let desired = given.desired;
     let live = &given.observed.live;
     if given.restore.is_some() || given.intended.put_back.is_some() || !is_stack_absent(desired, live) {

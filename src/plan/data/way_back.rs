@@ -8,7 +8,7 @@
 //! names the snapshot.
 
 use crate::{
-    desired::{Desired, Names, restore_pod_past},
+    desired::{Desired, Names, restore_pod_past_seen_revisions},
     plan::{
         Action, Blocked, Code, Command, Expects, Plan,
         model::{facts::recorded_cluster, given::Given},
@@ -17,7 +17,7 @@ use crate::{
     world::{
         observed::{Intended, Journal, KnownSnapshot, Live, journal::Source},
         roster::Known,
-        rules::way_back::{Judge, only_in},
+        rules::way_back::{Judge, describe_writes_in},
     },
 };
 
@@ -30,16 +30,16 @@ fn recorded_cluster_id(desired: &Desired, live: &Live) -> Option<Id> {
 /// at which any unfinished restore began saving the members' data.
 pub fn judge<'a>(desired: &Desired, live: &'a Live) -> Judge<'a> {
     let rescued = live.journal.found().and_then(Journal::restore_started_at);
-    Judge::knowing(&live.snapshots, recorded_cluster_id(desired, live), rescued)
+    Judge::with_journal_facts(&live.snapshots, recorded_cluster_id(desired, live), rescued)
 }
 
 /// Returns the newest backup of the members' cluster, or `None` if no cluster is recorded or it has no backup.
 ///
 /// If the cluster's history has diverged, the members could be on any branch. We then take the newest backup of each
 /// branch, and return the backup with the lowest revision.
-pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
+pub fn newest_backup_of_cluster(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
     judge(desired, live)
-        .of_cluster(recorded_cluster_id(desired, live)?)
+        .candidates_of_cluster(recorded_cluster_id(desired, live)?)
         .into_iter()
         .min_by_key(|backup| backup.revision)
         .cloned()
@@ -47,9 +47,9 @@ pub fn of_members(desired: &Desired, live: &Live) -> Option<KnownSnapshot> {
 
 /// Blocks a recovery if a backup of the same cluster is newer than `best`, the members' highest revision. The
 /// recovery would lose writes that can still be restored.
-pub fn has_more(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option<Blocked> {
-    let newest = of_members(desired, &observed.live).filter(|backup| backup.revision > best)?;
-    let what = if newest.is_log() { "the change log" } else { "a snapshot" };
+pub fn block_if_backup_is_newer(Given { desired, observed, .. }: Given<'_>, best: i64) -> Option<Blocked> {
+    let newest = newest_backup_of_cluster(desired, &observed.live).filter(|backup| backup.revision > best)?;
+    let what = if newest.is_change_log_end() { "the change log" } else { "a snapshot" };
     Some(Blocked::because(
         Code::SnapshotIsNewer,
         format!("the members' remaining data is at revision {best}, but {what} is newer: {newest}"),
@@ -69,18 +69,20 @@ pub fn help(desired: &Desired, live: &Live) -> Option<String> {
         .iter()
         .map(|backup| format!("use {} for {}", Command::restore(&backup.path), judge.describe(backup)));
     let advice = options.reduce(|joined, next| format!("{joined}. Or {next}"))?;
-    Some(judge.question().map_or(advice.clone(), |why| format!("choose, because {why}: {advice}")))
+    Some(
+        judge.why_user_must_choose().map_or(advice.clone(), |why| format!("choose, because {why}: {advice}")),
+    )
 }
 
 /// The backups that may have writes which the members lack.
 ///
 /// Without a quorum, a backup of the members' own history is not included just for having a higher revision. A volume
 /// could have newer data than any responding member, so revisions are compared once a run has read the volumes.
-pub fn beyond_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
+pub fn backups_ahead_of_members(Given { desired, observed, roster, .. }: Given<'_>) -> Vec<KnownSnapshot> {
     let best = roster.members().filter_map(Known::answer).map(|status| status.revision).max();
     let revision = if roster.has_quorum() { best.unwrap_or(i64::MAX) } else { i64::MAX };
     let cluster = recorded_cluster_id(desired, &observed.live).unwrap_or(Id(0));
-    judge(desired, &observed.live).beyond(cluster, revision).into_iter().cloned().collect()
+    judge(desired, &observed.live).candidates_ahead_of(cluster, revision).into_iter().cloned().collect()
 }
 
 /// Returns the path of the snapshot or point in time that replaces all of the cluster's data. The data can be restored
@@ -95,18 +97,18 @@ pub fn source(intended: &Intended) -> Option<&str> {
 
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
-pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
+pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     if !intended.chooses_data() {
         return Vec::new();
     }
     let judge = judge(desired, &observed.live);
-    let beyond = beyond_members(given);
+    let beyond = backups_ahead_of_members(given);
     let left_out = match (source(intended), &intended.restore) {
-        (Some(path), _) => judge.left_out_by(path),
+        (Some(path), _) => judge.candidates_not_contained_in(path),
         (_, Some(restored)) if !restored.is_recovery() => return Vec::new(),
         _ => beyond.iter().collect(),
     };
-    let left_out = only_in(&left_out).map(|writes| {
+    let left_out = describe_writes_in(&left_out).map(|writes| {
         format!("this may leave out {writes}. The backups with those writes are kept, but no longer recommended: `etcdctl-stack backups FILE` lists them")
     });
     let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
@@ -129,15 +131,21 @@ pub fn warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) ->
 /// seen. Counting the earlier restores in the journal is not enough, because the journal may have been recreated.
 pub fn restore_pod(desired: &Desired, live: &Live, source: Option<&str>) -> Object {
     let judge = judge(desired, live);
-    let from = source.map_or_else(|| of_members(desired, live), |path| Some(judge.locate(path)?.1));
+    let from =
+        source.map_or_else(|| newest_backup_of_cluster(desired, live), |path| Some(judge.locate(path)?.1));
     let highest = judge.lineage.copies.iter().map(|copy| copy.end.revision).max().unwrap_or(0);
     let ahead = usize::try_from(highest - from.map_or(0, |backup| backup.revision)).unwrap_or(0);
-    restore_pod_past(&desired.stack, &desired.names, live.journal.found().map_or(0, Journal::clusters), ahead)
+    restore_pod_past_seen_revisions(
+        &desired.stack,
+        &desired.names,
+        live.journal.found().map_or(0, Journal::clusters),
+        ahead,
+    )
 }
 
 /// Returns the number of steps after which the cluster serves the restored data. At that point, the run records which
 /// data the user chose. Returns `None` if the plan chooses no data, or if it destroys or releases the stack.
-pub fn chosen_after(plan: &Plan, names: &Names) -> Option<usize> {
+pub fn steps_until_restored_data_is_served(plan: &Plan, names: &Names) -> Option<usize> {
     let serves = |action: &Action| match action {
         Action::Apply { object, expects: Expects::Absent, .. } => object.key == names.client_service(),
         _ => matches!(action, Action::RecordCluster | Action::PutKeysBack { .. }),

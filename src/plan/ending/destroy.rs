@@ -18,7 +18,7 @@ use crate::{
             self,
             end_of_stack::{Deletions, Target},
         },
-        ownership::{adopt_cluster::half_adopted, inventory::known, prune::delete},
+        ownership::{adopt_cluster::missing_volume_blocker, inventory::recorded_inventory, prune::delete},
         recorded_cluster,
     },
     value::{
@@ -52,7 +52,7 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
     plan.intended = resolve_delete_requests(plan, desired, live, intent);
-    if facts::namespace_goes(desired, live) {
+    if facts::is_namespace_terminating(desired, live) {
         plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
         return;
     }
@@ -63,18 +63,18 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
     }
     let mut deletions =
         Deletions { claims: pvcs_to_delete(plan, desired, live), ..objects_to_delete(plan, desired, live) };
-    deletions.namespace = namespace::namespace(plan, desired, live, &deletions);
+    deletions.namespace = namespace::namespace_to_delete(plan, desired, live, &deletions);
     deletions.pods = pods_to_stop(desired, live, &deletions);
     if !deletions.pods.is_empty()
-        && let Some(reason) = half_adopted(desired, live)
+        && let Some(reason) = missing_volume_blocker(desired, live)
     {
         return plan.blocked.push(reason);
     }
     deletions.data_in_pods =
         desired.names.data_in_pods && plan.recorded.is_some() && !deletions.pods.is_empty();
-    deletions.stay = keeping::keep(plan, desired, live, &deletions);
+    deletions.stay = keeping::check_kept_pvcs(plan, desired, live, &deletions);
     deletions.snapshot = snapshot::snapshot(plan, desired, observed, roster, intent, &deletions);
-    plan.saved = snapshot::complete(desired, live).cloned();
+    plan.saved = snapshot::complete_destroy_snapshot(desired, live).cloned();
     block_cascading_deletes(plan, live);
     // Disconnecting the clients restarts the members, which would delete data that is stored in their pods.
     if deletions.snapshot && deletions.data_in_pods {
@@ -82,14 +82,14 @@ pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: 
             "clients can write until the members stop: what they write after the snapshot is lost".to_owned(),
         );
     } else if deletions.snapshot {
-        deletions.disconnect = clients::disconnect(desired, observed, &deletions);
+        deletions.disconnect = clients::plan_disconnect(desired, observed, &deletions);
     }
     // If there is no journal, the run creates a new journal. The run must delete that journal too, or later plans would
     // report the deleted data as missing.
-    let records = live.has_records() || !deletions.claims.is_empty() || plan.recorded.is_some();
+    let records = live.has_journal_or_lock() || !deletions.claims.is_empty() || plan.recorded.is_some();
     deletions.records =
         records && deletions.namespace.is_none() && kept_pvcs(live, &deletions).next().is_none();
-    warn_of_what_stays(plan, desired, observed, roster, &deletions);
+    warn_about_kept_objects(plan, desired, observed, roster, &deletions);
     let found = |target: &Target| live.object(&target.key);
     let gone = deletions.applied().chain(&deletions.namespace).filter_map(found);
     plan.changes = gone.map(|object| delete(object, "")).collect();
@@ -204,7 +204,7 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
         if is_ca_secret(desired, key) && !is_named {
             continue;
         }
-        match why_not_ours(object, &known(desired, live), desired.has(key), &desired.stack.name) {
+        match why_not_ours(object, &recorded_inventory(desired, live), desired.has(key), &desired.stack.name) {
             None => match recreated::unrecoverable_part(desired, live, object) {
                 Some(why) => deletions.unique.push((Target::of(object), why)),
                 None => deletions.objects.push(Target::of(object)),
@@ -266,7 +266,7 @@ fn kept_names(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<Stri
     claims.chain(ca_secrets.map(|key| Named::from(key).to_string())).collect()
 }
 
-fn warn_of_what_stays(
+fn warn_about_kept_objects(
     plan: &mut Plan,
     desired: &Desired,
     observed: &Observed,
@@ -279,7 +279,9 @@ fn warn_of_what_stays(
     if !kept.is_empty() {
         let apply = if kept_pvcs(live, deletions).next().is_none() {
             "`apply` would use them for a new, empty cluster"
-        } else if deletions.claims.is_empty() && (is_moving_in || served::gap(desired, observed).is_some()) {
+        } else if deletions.claims.is_empty()
+            && (is_moving_in || served::find_missing_writes(desired, observed).is_some())
+        {
             "The PVCs keep all their data"
         } else if deletions.claims.is_empty() {
             "`apply` with the same stack file brings the cluster back with them"

@@ -14,7 +14,7 @@ use crate::{
         Action, Blocked, Code, Command, Intent, Plan, check, compare,
         empty::empty,
         model::facts::{reported_version, running_version},
-        ownership::inventory::{self, known, still_existing},
+        ownership::inventory::{self, recorded_inventory, still_existing},
     },
     value::object::Kind,
     world::{
@@ -28,7 +28,12 @@ use crate::{
 
 /// Returns the plan that destroys or releases the stack, or a blocked plan if such a run is unfinished and
 /// `intent` asks for something else. Returns `None` if neither is requested or in progress.
-pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Option<Plan> {
+pub fn plan_destroy_or_release(
+    desired: &Desired,
+    observed: &Observed,
+    intent: &Intent,
+    now: Timestamp,
+) -> Option<Plan> {
     let begun = intent.unfinished_run(&observed.live).and_then(|run| Some((run, run.intended.end?)));
     if begun.is_none() && intent.end.is_none() {
         return None;
@@ -43,11 +48,11 @@ pub fn ending(desired: &Desired, observed: &Observed, intent: &Intent, now: Time
         (_, Some(Ending::Release)) => release::release(&mut plan, desired, observed),
         (_, None) => {}
     }
-    Some(plan.sealed(desired, observed))
+    Some(plan.with_basis_and_digest(desired, observed))
 }
 
 /// Returns a plan with no steps that is blocked for the given reasons.
-pub fn blocked(
+pub fn plan_blocked_by(
     desired: &Desired,
     observed: &Observed,
     intent: &Intent,
@@ -57,22 +62,22 @@ pub fn blocked(
     let mut plan = plan_without_steps(desired, observed, now);
     plan.intended.end = intent.end;
     plan.blocked.extend(reasons);
-    plan.sealed(desired, observed)
+    plan.with_basis_and_digest(desired, observed)
 }
 
 /// Returns a plan with no steps, after checking the permissions and the journal's inventory.
 fn plan_without_steps(desired: &Desired, observed: &Observed, now: Timestamp) -> Plan {
     let live = &observed.live;
-    let (check, missing) = check::permissions(&live.rights);
+    let (check, missing) = check::check_permissions(&live.rights);
     let unread = live.objects.iter().filter_map(|(key, found)| Unread::of(format!("`{key}`"), found));
     let version = reported_version(observed).or_else(|| running_version(desired, live));
     Plan {
         // Prefer the running version to the stack file's, because it wrote the data that is kept.
         version: version.unwrap_or(desired.stack.version).to_string(),
-        blocked: missing.into_iter().chain(inventory::foreign(desired, live)).collect(),
-        warnings: inventory::ignored(desired, live).into_iter().collect(),
+        blocked: missing.into_iter().chain(inventory::copied_journal_blocker(desired, live)).collect(),
+        warnings: inventory::ignored_entries_warning(desired, live).into_iter().collect(),
         checks: vec![check],
-        inventory: still_existing(&known(desired, live), live),
+        inventory: still_existing(&recorded_inventory(desired, live), live),
         unread: unread.chain(compare::unread(observed)).collect(),
         ..empty(desired, observed, &Roster::of(&desired.names, observed), now)
     }

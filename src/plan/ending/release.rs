@@ -12,7 +12,7 @@ use crate::{
         data::{folders, served},
         model::object_owner::why_not_ours,
         order::{self, end_of_stack::Target},
-        ownership::{inventory::known, prune::delete},
+        ownership::{inventory::recorded_inventory, prune::delete},
     },
     value::{object::Kind, version::minor_of},
     world::observed::{Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
@@ -25,26 +25,31 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let mut targets = Vec::new();
     let found = live.objects.values().filter_map(Lookup::found);
     for object in found.filter(|object| object.key.kind != Kind::Namespace) {
-        match why_not_ours(object, &known(desired, live), desired.has(&object.key), &desired.stack.name) {
+        match why_not_ours(
+            object,
+            &recorded_inventory(desired, live),
+            desired.has(&object.key),
+            &desired.stack.name,
+        ) {
             None => targets.push(Target::of(object)),
             // The object was already released, or no run ever created it.
-            Some(_) if !known(desired, live).has(&object.key) => {}
+            Some(_) if !recorded_inventory(desired, live).has(&object.key) => {}
             Some(why) => plan.warnings.push(format!("`{}` is left alone, because {why}", object.key)),
         }
     }
-    let has_records = live.has_records();
+    let has_records = live.has_journal_or_lock();
     if targets.is_empty() && !has_records {
         return;
     }
     let is_on_volume = live.claims.found().into_iter().flatten().any(|claim| claim.record.is_some());
-    let will_be_on_volume = is_on_volume || served::gap(desired, observed).is_some();
+    let will_be_on_volume = is_on_volume || served::find_missing_writes(desired, observed).is_some();
     if live.journal.found().and_then(Journal::previous).is_some() && !will_be_on_volume {
         let warning = "the journal will be deleted, so `--restore previous` will no longer be able to return to the data from \
          before the last restore";
         plan.warnings.push(warning.to_owned());
     }
     if unfinished_adoption::has_foreign_pods(live) {
-        unfinished_adoption::undo(plan, desired, observed);
+        unfinished_adoption::undo_adoption(plan, desired, observed);
     }
     plan.warnings.extend(interrupted_join_warning(desired, live));
     plan.warnings.extend(downgrade_warning(observed));
@@ -58,7 +63,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let deleted = guard.iter().filter_map(|target| live.object(&target.key)).map(|object| delete(object, ""));
     plan.changes =
         deleted.chain(released.iter().map(|target| Change::new(&target.key, Verb::Release))).collect();
-    plan.steps.extend(order::end_of_stack::stop_guard(&Vec::from_iter(&guard)));
+    plan.steps.extend(order::end_of_stack::stop_guard_step(&Vec::from_iter(&guard)));
     plan.steps.extend(order::end_of_stack::release(&released));
 }
 

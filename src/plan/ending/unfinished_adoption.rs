@@ -20,7 +20,7 @@ pub fn has_foreign_pods(live: &Live) -> bool {
 }
 
 /// Adds the step that restores the peer URLs, and the warnings about what is left for the user to do.
-pub fn undo(plan: &mut Plan, desired: &Desired, observed: &Observed) {
+pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     let names = &desired.names;
     let roster = Roster::of(names, observed);
     // Old and new pods need both peer URLs to reach each other.

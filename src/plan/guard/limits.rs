@@ -42,13 +42,13 @@ pub enum Limited {
 ///
 /// An earlier attempt is recognized by the need's identity. If the need has no identity, an unfinished run of the same
 /// repair counts as an earlier attempt.
-pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
+pub fn counter_entry_for(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
     let Need { repair, subject, identity, .. } = need;
     let is_same_repair = |earlier: &Counted| earlier.repair == *repair && earlier.identity == *identity;
     let is_new = match identity.as_str() {
         _ if need.is_exempt_from_limits => false,
         "" => context.journal.unfinished().is_none_or(|run| !run.intended.repairs.contains_key(repair)),
-        _ => !context.journal.guard.within(DAY, context.now).any(is_same_repair),
+        _ => !context.journal.guard.repairs_within(DAY, context.now).any(is_same_repair),
     };
     is_new.then(|| Counted {
         repair: *repair,
@@ -62,12 +62,12 @@ pub fn counted(context: GuardContext<'_>, need: &Need) -> Option<Counted> {
 ///
 /// To check whether an unfinished repair can resume, pass an empty `needs`. Only an open breaker or a recent failure
 /// prevents resuming.
-pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
+pub fn find_blocking_limit(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Option<Limited> {
     let GuardContext { journal, now, .. } = context;
     if journal.guard.breakers.contains_key(&repair) {
         return Some(Limited::BreakerOpen);
     }
-    let new: Vec<Counted> = needs.iter().filter_map(|need| counted(context, need)).collect();
+    let new: Vec<Counted> = needs.iter().filter_map(|need| counter_entry_for(context, need)).collect();
     let wait_after = |last: Timestamp, time: SignedDuration, why: &str| {
         let until = last.saturating_add(time).ok().filter(|until| *until > now)?;
         Some(Limited::Until(
@@ -92,7 +92,7 @@ pub fn limited(context: GuardContext<'_>, repair: Repair, needs: &[&Need]) -> Op
                     || [entry.repair, repair] == [Repair::Sizes; 2])
         };
         new.iter().find(is_alike)?;
-        let last = journal.guard.within(HOUR, now).filter(is_alike).map(|entry| entry.at).max()?;
+        let last = journal.guard.repairs_within(HOUR, now).filter(is_alike).map(|entry| entry.at).max()?;
         wait_after(last, HOUR, "the guard makes this kind of repair at most once an hour")
     };
     exceeded_limit(context, repair, &new).map(Limited::Exceeded).or_else(too_soon).or_else(after_failure)
@@ -107,12 +107,14 @@ fn exceeded_limit(
 ) -> Option<String> {
     let exceeds = |time: SignedDuration, limit: usize, is_limited: &dyn Fn(&Counted) -> bool| {
         let more = new.iter().filter(|entry| is_limited(entry)).count();
-        more > 0 && journal.guard.within(time, now).filter(|entry| is_limited(entry)).count() + more > limit
+        more > 0
+            && journal.guard.repairs_within(time, now).filter(|entry| is_limited(entry)).count() + more
+                > limit
     };
     let lost_again = new.iter().find(|lost| {
         journal
             .guard
-            .within(DAY, now)
+            .repairs_within(DAY, now)
             .any(|earlier| earlier.repair == repair && earlier.subject == lost.subject)
     });
     let limit = desired.stack.guard.as_ref()?.max_replacements;

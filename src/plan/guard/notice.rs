@@ -9,10 +9,10 @@ use super::{
 use crate::{
     desired::{
         Desired, Names,
-        guard::{how_to_grant, pod_labels},
+        guard::{describe_grant_commands, pod_labels},
     },
-    plan::trust::bindings::grant_for_guard,
-    value::{object::Kind, repair::Repair, shell::inert},
+    plan::trust::bindings::guard_rbac_commands,
+    value::{object::Kind, repair::Repair, shell::sanitize_untrusted},
     world::observed::guard::{Breaker, Obstacle},
 };
 
@@ -70,11 +70,11 @@ impl Notice {
     }
 
     /// Reports that the guard could not make `repair`, because it has no permission to list the resources in `lacks`.
-    pub(crate) fn without_view(repair: Repair, lacks: &[String], names: &Names) -> Self {
+    pub(crate) fn missing_list_permission(repair: Repair, lacks: &[String], names: &Names) -> Self {
         let message = format!(
             "the repair is blocked, because the guard has no permission to list {}. {}",
             lacks.join(", "),
-            how_to_grant(names)
+            describe_grant_commands(names)
         );
         Notice::about(Reason::RepairBlocked, repair, &message)
     }
@@ -86,7 +86,7 @@ impl Notice {
 
     /// Reports a proven need: the proof, whether and when the guard repairs the fault, and the command that repairs
     /// it by hand.
-    pub(super) fn needed(context: GuardContext<'_>, need: &Need) -> Self {
+    pub(super) fn for_need(context: GuardContext<'_>, need: &Need) -> Self {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
         let who = match (may_repair, need.wait.as_secs()) {
             (false, _) if context.lists_repair(need.repair) => {
@@ -108,7 +108,7 @@ impl Notice {
     }
 
     /// Reports that `repair` is not possible, because the guard's test of the backup bucket failed.
-    pub(crate) fn without_bucket(repair: Repair, why: &str, names: &Names) -> Self {
+    pub(crate) fn bucket_test_failed(repair: Repair, why: &str, names: &Names) -> Self {
         let text = format!(
             "the guard cannot store the snapshot that it must take before deleting data: {}. {}",
             why.trim_end_matches('.'),
@@ -126,13 +126,16 @@ impl Notice {
             Some(need) => format!("{repair}: {}, but {why}", need.proof),
             None => format!("{repair}: the repair is unfinished, but {why}"),
         };
-        Notice::of(Some(repair), Obstacle { text: message, is_of_access: false, unreached: Vec::new() })
+        Notice::for_obstacle(
+            Some(repair),
+            Obstacle { text: message, is_of_access: false, unreached: Vec::new() },
+        )
     }
 
     /// Reports a fault that the guard cannot repair.
-    pub(super) fn unproven(concern: &Concern) -> Self {
+    pub(super) fn for_concern(concern: &Concern) -> Self {
         let Concern { message, is_of_access, unreached, .. } = concern;
-        Notice::of(
+        Notice::for_obstacle(
             None,
             Obstacle { text: message.clone(), is_of_access: *is_of_access, unreached: unreached.clone() },
         )
@@ -141,7 +144,7 @@ impl Notice {
     /// Creates a notice for an obstacle, with a hint to run `status`, which fetches the guard's obstacles. If the
     /// obstacle is a missing permission, the hint is omitted, because the text already explains how to grant the
     /// permission.
-    fn of(repair: Option<Repair>, obstacle: Obstacle) -> Self {
+    fn for_obstacle(repair: Option<Repair>, obstacle: Obstacle) -> Self {
         let message = if obstacle.is_of_access {
             obstacle.text.clone()
         } else {
@@ -151,7 +154,7 @@ impl Notice {
     }
 
     /// Reports that the breaker of `repair` is open, and how to close it.
-    pub(super) fn breaker(repair: Repair, breaker: &Breaker) -> Self {
+    pub(super) fn for_open_breaker(repair: Repair, breaker: &Breaker) -> Self {
         let message = format!(
             "stopped, because {}. Run `etcdctl-stack guard resume FILE` to re-enable this repair",
             breaker.reason
@@ -179,11 +182,11 @@ pub(crate) fn describe_obstacle(desired: &Desired, obstacle: &Obstacle) -> Strin
     let grants = desired
         .bindings()
         .into_iter()
-        .filter_map(|(_, binding)| grant_for_guard(desired, &binding.object.key));
+        .filter_map(|(_, binding)| guard_rbac_commands(desired, &binding.object.key));
     let mut own_advice = grants.chain([bucket_help(&desired.names)]);
-    let with_advice =
-        own_advice.find_map(|advice| Some(inert(obstacle.text.strip_suffix(&advice)?) + &advice));
-    with_advice.unwrap_or_else(|| inert(&obstacle.text))
+    let with_advice = own_advice
+        .find_map(|advice| Some(sanitize_untrusted(obstacle.text.strip_suffix(&advice)?) + &advice));
+    with_advice.unwrap_or_else(|| sanitize_untrusted(&obstacle.text))
 }
 
 /// Notices refer to `status` instead of suggesting a fix, because `status` considers all faults together and

@@ -19,7 +19,7 @@ use crate::{
         trust::{
             bindings,
             certificates::{days_left, end},
-            due_leaves::{due_leaves, expiring, was_renewed},
+            due_leaves::{expiring_certificates, leaves_to_renew, was_renewed},
         },
     },
     value::{
@@ -35,7 +35,7 @@ use crate::{
 mod members;
 mod size;
 
-pub use size::{has_old_claim, scaled_during};
+pub use size::{has_former_member_pvc, scaled_during};
 
 /// If a full database uses less than this percentage of its quota, defragmenting it is enough.
 const MAX_USED_PERCENT: u64 = 80;
@@ -100,7 +100,7 @@ impl Need {
     }
 
     /// Reduces the need to recreating a member's pod. `why` is appended to the proof.
-    pub fn recreating(self, ordinal: usize, why: &str) -> Self {
+    pub fn with_pod_recreation_only(self, ordinal: usize, why: &str) -> Self {
         let proof = format!("{}; {why}", self.proof);
         let wait = SignedDuration::ZERO;
         Need { proof, wait, recreate: Some(ordinal), stale_proof: None, is_exempt_from_limits: true, ..self }
@@ -140,21 +140,22 @@ fn wait_capped_at(context: GuardContext<'_>, seconds: u32) -> SignedDuration {
 
 /// Returns all proven needs, including those whose repair the stack file does not allow.
 pub fn needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
-    let mut needs = certificates(context);
-    needs.extend(members::lost(context, waits));
-    needs.extend(full_database(context));
-    needs.extend(size::scaled(context));
+    let mut needs = certificate_renewal_needs(context);
+    needs.extend(members::lost_member_needs(context, waits));
+    needs.extend(full_database_need(context));
+    needs.extend(size::scaling_needs(context));
     needs
 }
 
 /// Returns true if any member has lost the data that it kept in its pod. The member need not have a new pod yet.
 pub fn has_lost_pods(GuardContext { desired, roster, .. }: GuardContext<'_>) -> bool {
-    desired.names.data_in_pods && lost_in_pods::lost(roster, desired.stack.members.into()).next().is_some()
+    desired.names.data_in_pods
+        && lost_in_pods::members_to_replace(roster, desired.stack.members.into()).next().is_some()
 }
 
 /// Returns a need for each leaf certificate that is due for renewal. The guard never renews a CA.
-fn certificates(context: GuardContext<'_>) -> Vec<Need> {
-    let due = due_leaves(context.desired, &context.observed.live, context.now).into_iter();
+fn certificate_renewal_needs(context: GuardContext<'_>) -> Vec<Need> {
+    let due = leaves_to_renew(context.desired, &context.observed.live, context.now).into_iter();
     due.map(|(key, leaf)| {
         let proof = format!("the certificate in `{}` {}", key.name, end(days_left(leaf, context.now)));
         let need = Need::new(context, Repair::Certificates, proof);
@@ -167,7 +168,7 @@ fn certificates(context: GuardContext<'_>) -> Vec<Need> {
 /// its size. Defragmenting stalls a member's clients, so it is only done once writes fail anyway.
 ///
 /// The repair is `space` if defragmenting frees enough, and otherwise `history`, which also deletes old values.
-fn full_database(context: GuardContext<'_>) -> Option<Need> {
+fn full_database_need(context: GuardContext<'_>) -> Option<Need> {
     if !context.roster.has_space_alarm() {
         return None;
     }
@@ -209,7 +210,7 @@ fn quorum_obstacle(context: GuardContext<'_>) -> Option<String> {
 /// Returns the faults that the guard reports but cannot repair: a missing quorum, unhealthy members without a proof
 /// of loss, alarms other than NOSPACE, Secrets of applications that are out of date or cannot be written, and
 /// expiring certificates that the guard cannot renew.
-pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
+pub fn find_concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let GuardContext { desired, observed, roster, now, .. } = context;
     let concern = |key: String, message: String| Concern {
         key,
@@ -233,7 +234,7 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
             let message = "there is no quorum, so the guard cannot replace any member";
             concerns.push(cluster_concern("quorum", message.to_owned()));
         }
-        _ => concerns.extend(members::unproven(context).map(|(known, message)| Concern {
+        _ => concerns.extend(members::unhealthy_without_proof(context).map(|(known, message)| Concern {
             unreached: Vec::from_iter(unreached(known)),
             ..concern(known.name.clone(), message)
         })),
@@ -242,9 +243,9 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
     let alarms = alarms.filter(|alarm| !alarm.is_of_space()).map(Alarm::describe);
     concerns
         .extend(alarms.map(|alarm| concern(alarm.clone(), format!("the {alarm} must be resolved manually"))));
-    for (key, trouble) in bindings::states(desired, live) {
+    for (key, trouble) in bindings::written_secret_states(desired, live) {
         let Some(trouble) = trouble else { continue };
-        concerns.push(match bindings::grant_for_guard(desired, &key) {
+        concerns.push(match bindings::guard_rbac_commands(desired, &key) {
             Some(grant) if trouble.contains("forbidden") => {
                 let message = format!(
                     "the guard has no permission to renew `{key}`. To grant the permission, run {grant}"
@@ -254,8 +255,10 @@ pub fn concerns(context: GuardContext<'_>) -> Vec<Concern> {
             _ => concern(key.to_string(), trouble),
         });
     }
-    let renewed = due_leaves(desired, live, now);
-    for (key, facts) in expiring(desired, live, now).filter(|(key, _)| !renewed.contains_key(key)) {
+    let renewed = leaves_to_renew(desired, live, now);
+    for (key, facts) in
+        expiring_certificates(desired, live, now).filter(|(key, _)| !renewed.contains_key(key))
+    {
         // Other controllers renew a certificate after two thirds of its lifetime, which may be only hours before it
         // expires. So we only report it in the last quarter.
         let is_late =

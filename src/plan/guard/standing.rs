@@ -68,7 +68,7 @@ pub fn inactive_reason(
         return Some((Inactive::Unreadable, Some(unread.to_string())));
     }
     if let Some(run) = journal.unfinished().filter(|run| !run.is_repair()) {
-        if matches!(&live.lease, Lookup::Found(holder) if holder.holds_at(now) && !is_guard(&holder.identity))
+        if matches!(&live.lease, Lookup::Found(holder) if holder.holds_lock_at(now) && !is_guard(&holder.identity))
         {
             return Some((Inactive::RunInProgress, None));
         }

@@ -31,7 +31,7 @@ pub fn objection(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Optio
     (plan.blocked.first().map(|blocked| blocked.reason.clone()))
         .or_else(|| plan.unread.first().map(ToString::to_string))
         .or_else(|| forbidden_step().map(|step| format!("this step needs manual approval: {}", step.title)))
-        .or_else(|| unchecked_placement(context, scope, plan))
+        .or_else(|| reject_unchecked_placement(context, scope, plan))
         .or_else(|| (plan.steps.is_empty() && !plan.complete).then(|| why_no_steps(context).to_owned()))
 }
 
@@ -46,7 +46,7 @@ fn why_no_steps(context: GuardContext<'_>) -> &'static str {
 
 /// Rejects a plan that replaces a member if the nodes or volumes could not be checked. Removing a member cannot be
 /// undone, so we must know that its replacement can be scheduled.
-fn unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
+fn reject_unchecked_placement(context: GuardContext<'_>, scope: &Scope, plan: &Plan) -> Option<String> {
     if !scope.any(Repair::replaces) || crate::plan::removed(&plan.steps).next().is_none() {
         return None;
     }
@@ -91,7 +91,9 @@ fn repair_allows(
         }),
         Action::Empty { ordinal, .. } | Action::DeleteClaim { ordinal, .. } => {
             is_replaced(*ordinal)
-                || repair == Repair::Sizes && is_unrecorded(*ordinal) && has_old_claim_at(context, *ordinal)
+                || repair == Repair::Sizes
+                    && is_unrecorded(*ordinal)
+                    && has_former_member_pvc_at(context, *ordinal)
         }
         Action::AddLearner { ordinal, .. } => is_replaced(*ordinal) || repair == Repair::Sizes,
         Action::StartAgain { .. } | Action::Promote { .. } | Action::RecordMember { .. } => joins,
@@ -114,6 +116,6 @@ fn repair_allows(
 }
 
 /// Returns true if the PVC at this ordinal has the data of a member that was removed from this cluster.
-fn has_old_claim_at(context: GuardContext<'_>, ordinal: usize) -> bool {
-    context.roster.at(ordinal).is_some_and(|known| super::proofs::has_old_claim(context, known))
+fn has_former_member_pvc_at(context: GuardContext<'_>, ordinal: usize) -> bool {
+    context.roster.at(ordinal).is_some_and(|known| super::proofs::has_former_member_pvc(context, known))
 }

@@ -49,7 +49,7 @@ struct Retry {
 
 impl Waits {
     /// Returns the time at which the wait for `key` expires. The first call for a key starts the wait.
-    pub(super) fn until(&mut self, key: &str, wait: SignedDuration, now: Timestamp) -> Timestamp {
+    pub(super) fn wait_deadline(&mut self, key: &str, wait: SignedDuration, now: Timestamp) -> Timestamp {
         let since = *self.since.entry(key.to_owned()).or_insert(now);
         since.saturating_add(wait).unwrap_or(Timestamp::MAX)
     }
@@ -61,13 +61,13 @@ impl Waits {
     }
 
     /// Records that the member's wait is over, and that the guard will recreate the pod `uid`.
-    pub(super) fn retry(&mut self, member: Id, uid: &str, now: Timestamp) {
+    pub(super) fn record_retry(&mut self, member: Id, uid: &str, now: Timestamp) {
         self.retries.insert(member, Retry { old_pod: uid.to_owned(), asked_at: now, failed_at: None });
     }
 
     /// Returns true if the pod `uid` was created after the wait and has only just failed. Any other exit may be
     /// minutes old, because of the kubelet's restart backoff.
-    pub(super) fn is_fresh(&mut self, member: Id, uid: &str, now: Timestamp) -> bool {
+    pub(super) fn is_proof_fresh(&mut self, member: Id, uid: &str, now: Timestamp) -> bool {
         let Some(retry) = self.retries.get_mut(&member).filter(|retry| retry.old_pod != uid) else {
             return false;
         };

@@ -33,7 +33,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let bootstrapped = !matches!(recorded, Ok(None));
     let mut access = access::changes(desired, observed, intent, bootstrapped);
     if access.restarts {
-        request.intended.restart = resolve::every_pod(live);
+        request.intended.restart = resolve::pod_uids_by_name(live);
     }
     let given = Given { bootstrapped, recorded: recorded.ok().flatten(), ..request.given() };
     let mut comparison = request.compare(given);
@@ -45,38 +45,39 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     let requested_snapshot = snapshot;
     // Only the first of these stages saves a snapshot: adoption, upgrade, key restore, destructive membership
     // change.
-    let snapshot = snapshot.after(adopt_cluster::is_recorded_first(given));
+    let snapshot = snapshot.after(adopt_cluster::starts_adoption(given));
     // Keys are restored just before access is granted: before any member changes, and before clients can reach a
     // new cluster.
-    let keys = keys::plan(given, snapshot.after(upgrade::is_saved_first(given)).is_owed());
+    let keys = keys::plan(given, snapshot.after(upgrade::needs_snapshot_first(given)).is_owed());
     let snapshot_for_moves =
-        snapshot.after(upgrade::is_saved_first(given) || keys.steps.iter().any(Step::saves_snapshot));
+        snapshot.after(upgrade::needs_snapshot_first(given) || keys.steps.iter().any(Step::saves_snapshot));
     comparison.blocked.extend(keys.blocked);
     comparison.warnings.extend(keys.warnings);
     let mut state = member_state::state(given, &comparison, snapshot_for_moves);
     if let MemberState::Known(state) = &mut state {
         state.shrink.is_crowded = replacement_needs_full_shrink(given, state);
-        comparison.blocked.extend(hibernate::refused(given, state, &access));
+        comparison.blocked.extend(hibernate::block_if_changes_pending(given, state, &access));
     }
     access.gives.splice(..0, keys.steps);
-    let (members, findings) = membership::membership(given, &state, &inputs, &comparison);
+    let (members, findings) = membership::plan_member_changes(given, &state, &inputs, &comparison);
     findings.add_to(&mut comparison);
     let around = StepsAround {
-        peer_urls: peer_urls::peer_urls(given, &members.moves, &mut comparison),
-        upgrade: upgrade::upgrade(given, snapshot, &members.moves, &mut comparison),
+        peer_urls: peer_urls::plan_peer_url_updates(given, &members.moves, &mut comparison),
+        upgrade: upgrade::plan_version_change(given, snapshot, &members.moves, &mut comparison),
         budget: budget::schedule(given, &members.moves, &mut comparison),
     };
     let after = members.moves.last().map(|last| &last.after).or(state.known()).cloned();
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add_later_versions(&mut plan, given, after, requested_snapshot);
-    plan.sealed(desired, observed)
+    plan.with_basis_and_digest(desired, observed)
 }
 
 /// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus
 /// member.
 fn replacement_needs_full_shrink(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
-    let has_room =
-        |ordinal: usize, replicas| placement::room(desired, &observed.live, ordinal, replicas, true).is_ok();
+    let has_room = |ordinal: usize, replicas| {
+        placement::find_node_for_member(desired, &observed.live, ordinal, replicas, true).is_ok()
+    };
     let with_one_more = state.replicas.min(state.wanted + 1);
     state.replace.keys().any(|ordinal| !has_room(*ordinal, with_one_more) && has_room(*ordinal, state.wanted))
 }

@@ -38,7 +38,7 @@ struct KeptPvc<'a> {
 
 /// Adds a check, warnings and costs to a plan that stops all members on autoscaled nodes. Costs are only added for
 /// volumes that are known to be local.
-pub fn add_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
+pub fn add_autoscaler_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(index) = plan.steps.iter().position(stops_all_members) else { return };
     let kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live);
     let with_locality = |is_local| kept.iter().filter(|claim| claim.is_local == is_local).collect::<Vec<_>>();
@@ -83,12 +83,12 @@ fn pvcs_on_emptied_nodes<'a>(
         let node = live.pod(&names.member(ordinal))?.node.as_deref()?;
         let key = names.claim(ordinal);
         let claim = live.claim(&key.name)?.name.clone();
-        let volume = live.volumes.found().and_then(|volumes| placement::bound(volumes, &key));
-        let is_local = volume.and_then(|volume| match volume.only_node() {
+        let volume = live.volumes.found().and_then(|volumes| placement::volume_bound_to(volumes, &key));
+        let is_local = volume.and_then(|volume| match volume.pinned_node() {
             Some(_) => Some(true),
-            None => volume.reaches_new_nodes().then_some(false),
+            None => volume.is_mountable_on_new_nodes().then_some(false),
         });
-        let is_gone = deleted.contains(&claim) || placement::without_its_node(live, &key).is_some();
+        let is_gone = deleted.contains(&claim) || placement::volume_on_deleted_node(live, &key).is_some();
         (!is_gone && is_autoscaled(desired, live, node)).then_some(KeptPvc { claim, node, is_local })
     };
     if names.data_in_pods { Vec::new() } else { step.after.iter().filter_map(kept_claim).collect() }

@@ -44,7 +44,7 @@ fn block_unsafe_abandon(desired: &Desired, observed: &Observed) -> Option<Blocke
     if served::can_abandon(desired, &observed.live) {
         return None;
     }
-    let gap = served::gap(desired, observed)?;
+    let gap = served::find_missing_writes(desired, observed)?;
     let way_back = Command::apply(gap.way_back?);
     let finish = Command::apply(Intent::default());
     Some(Blocked::because(
@@ -63,7 +63,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
     let anyway = Command::apply(Intent { end: Some(Ending::Release), abandon: true, ..Intent::default() });
     let (reason, way_on) = match Unfinished::of(desired, observed) {
         Some(moving) if moving.stage == Stage::Serves => return None,
-        Some(moving) => (moving.describe(), moving.way_on()),
+        Some(moving) => (moving.describe(), moving.finish_or_abandon_advice()),
         None if run.intended.move_source_id().is_some()
             || Roster::of(&desired.names, observed).has_quorum() =>
         {
@@ -72,7 +72,7 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
         None => {
             let is_pending = restore::pending(desired, &observed.live, &run.intended).is_some();
             let abandon = is_pending.then(|| Intent { abandon: true, ..Intent::default() });
-            let undo = served::gap(desired, observed).map_or(abandon, |gap| gap.way_back);
+            let undo = served::find_missing_writes(desired, observed).map_or(abandon, |gap| gap.way_back);
             let undo = undo.map(|intent| format!(", or undo it with {}", Command::apply(intent)));
             (
                 "a restore is unfinished, and the cluster does not appear to be serving clients".to_owned(),
@@ -113,7 +113,7 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
                 warnings.push("no member runs, and `release` will leave the cluster stopped".to_owned());
             }
             let keeps_data = plan.needs().data_loss.is_empty();
-            if let Some(gap) = served::gap(desired, observed)
+            if let Some(gap) = served::find_missing_writes(desired, observed)
                 && keeps_data
             {
                 warnings.push(gap.of("the next start would serve"));

@@ -6,7 +6,7 @@
 use crate::{
     plan::{
         Action, Blocked, Code, Plan, Precondition, RestartReason, Step,
-        actions::{Inputs, apply, as_between_moves},
+        actions::{Inputs, apply, with_live_membership_fields},
         compare::Comparison,
         data::snapshot::Snapshot,
         members::{
@@ -14,7 +14,7 @@ use crate::{
             upgrade::Upgrade,
         },
         model::given::Given,
-        objects::settle::settled_later,
+        objects::settle::settle_for_later_version,
     },
     value::{object::Object, version::Version},
 };
@@ -39,19 +39,22 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
              other changes to the members"
         );
         let help = "make the other change first, with `cluster.version` set to the running version";
-        return plan.blocked.push(Blocked::because(Code::Upgrade, reason, help).about("cluster.version"));
+        return plan
+            .blocked
+            .push(Blocked::because(Code::Upgrade, reason, help).with_stack_key("cluster.version"));
     };
     state.rollout.outdated = state.members.keys().copied().collect();
     let mut before = desired.clone();
     for version in &desired.onward {
-        let wanted = settled_later(desired, *version, &observed.live);
+        let wanted = settle_for_later_version(desired, *version, &observed.live);
         let inputs = Inputs::of(Given { desired: &wanted, ..given }, &Comparison::default(), snapshot);
         let old = before.objects();
-        let upgrade = Upgrade::later(given, *version, &mut plan.warnings);
+        let upgrade = Upgrade::for_later_version(given, *version, &mut plan.warnings);
         let changed: Vec<&Object> =
             wanted.objects().into_iter().filter(|object| !old.contains(object)).collect();
-        let applied =
-            changed.iter().map(|object| apply(&inputs, &as_between_moves(&inputs, object), Vec::new()));
+        let applied = changed
+            .iter()
+            .map(|object| apply(&inputs, &with_live_membership_fields(&inputs, object), Vec::new()));
         let keys = Vec::from_iter(changed.iter().map(|object| object.key.to_string())).join(", ");
         let actions =
             [Action::RecordVersion { version: version.to_string() }].into_iter().chain(applied).collect();
@@ -63,7 +66,7 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
             Step::new(format!("apply {keys} with etcd {version}"), actions)
                 .requires([Precondition::VotersHealthy]),
         );
-        match procedures::moves(state.clone(), &inputs) {
+        match procedures::plan_remaining_moves(state.clone(), &inputs) {
             Ok(moves) => steps.extend(moves.into_iter().map(|member_move| member_move.step)),
             Err(reason) => plan.blocked.push(reason),
         }
@@ -72,7 +75,7 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
                 *why = RestartReason::NextVersion;
             }
         }
-        upgrade.prepare(&mut steps, &wanted.stateful_set.key);
+        upgrade.add_preparation(&mut steps, &wanted.stateful_set.key);
         plan.steps.extend(steps.into_iter().chain(upgrade.last));
         before = wanted.clone();
     }

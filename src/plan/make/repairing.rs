@@ -28,7 +28,7 @@ use crate::{
         },
         model::{facts::replicas, given::Given},
         order, recorded_cluster,
-        trust::{bindings, certificates::days_left, due_leaves::due_leaves},
+        trust::{bindings, certificates::days_left, due_leaves::leaves_to_renew},
     },
     value::{object::ObjectKey, repair::Repair},
     world::{observed::journal::Replaced, roster::Known},
@@ -46,12 +46,12 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     let mut plan = empty(desired, observed, given.roster, given.now);
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate_pod_step(&inputs, ordinal));
-    } else if scope.is_about_members() {
+    } else if scope.involves_members() {
         plan_members(&mut plan, given, scope, &inputs, &mut comparison);
     } else {
         plan.steps = order::steps_for_repair(&inputs, &budget::Schedule::default(), &[]);
     }
-    if scope.is_about_members() {
+    if scope.involves_members() {
         require_expected_replicas(given, &mut plan.steps);
     }
     bindings::add_to_repair(&mut plan, desired, &observed.live);
@@ -64,7 +64,7 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     let Comparison { changes, blocked, unread, .. } = comparison;
     let inventory = journal.map(|journal| journal.inventory.clone()).unwrap_or_default();
     Plan { changes, blocked, unread, inventory, intended: given.intended.clone(), ..plan }
-        .sealed(desired, observed)
+        .with_basis_and_digest(desired, observed)
 }
 
 /// Limits `request.intended` to the operations that this run should perform and record. An operation from an unfinished
@@ -75,7 +75,7 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
     intended.repairs = begun.unwrap_or_default();
     intended.repairs.remove(&Repair::Certificates);
     intended.repairs.extend(scope.repairs.clone());
-    if !scope.is_about_members() {
+    if !scope.involves_members() {
         return;
     }
     // If etcd still lists a member, replacing that member requires fresh evidence. For a member that kept its data in
@@ -107,19 +107,19 @@ fn narrow_to_scope(request: &mut Request<'_>, scope: &Scope) {
 /// are not applied, but may block the plan.
 fn compare_in_scope(request: &Request<'_>, given: Given<'_>, scope: &Scope) -> Comparison {
     let Given { desired, observed, now, .. } = given;
-    let mut leaves = due_leaves(desired, &observed.live, now);
+    let mut leaves = leaves_to_renew(desired, &observed.live, now);
     if !scope.has(Repair::Certificates) {
         leaves.clear();
     }
     let member_objects = [desired.names.stateful_set(), desired.names.bootstrap()];
     let mut keys: Vec<ObjectKey> = leaves.keys().copied().cloned().collect();
-    if scope.is_about_members() {
+    if scope.involves_members() {
         keys.extend(member_objects.clone());
     }
     if scope.has(Repair::Sizes) {
         keys.extend(desired.size_dependent_objects());
     }
-    let mut comparison = compare::only(given, &keys);
+    let mut comparison = compare::compare_selected(given, &keys);
     comparison.blocked.extend(request.repair_blockers(&keys));
     let changes = std::mem::take(&mut comparison.changes).into_iter();
     let (kept, applied): (Vec<Change>, Vec<Change>) =
@@ -170,13 +170,14 @@ fn plan_members(
                 changes_size: scope.any(Repair::scales),
                 unplaced: members_awaiting_pods(given),
             };
-            MemberState::Known(Box::new(state.within(bounds)))
+            MemberState::Known(Box::new(state.restricted_to_repair(bounds)))
         }
         not_known => not_known,
     };
-    let (members, findings) = membership::membership(given, &state, inputs, comparison);
+    let (members, findings) = membership::plan_member_changes(given, &state, inputs, comparison);
     findings.add_to(comparison);
-    let (checks, failed) = check::checks(given, &members, &BTreeMap::new(), &mut comparison.warnings);
+    let (checks, failed) =
+        check::run_preflight_checks(given, &members, &BTreeMap::new(), &mut comparison.warnings);
     let Moves { moves, voters, can_lose, complete, .. } = members;
     let complete = complete && members_awaiting_pods(given).is_empty();
     // Without volumes, the member's replacement pod already exists, so failed checks need not block the repair.
@@ -220,7 +221,7 @@ fn ordinals_with_unused_pvcs(given: Given<'_>) -> BTreeSet<usize> {
         let is_out = known.pod.is_none() && known.record.is_none() && !known.has_started();
         size == Some(given.desired.stack.members) && is_unannotated && is_out
     };
-    given.ordinals(|known| is_unused(known) || was_unused(known))
+    given.ordinals_where(|known| is_unused(known) || was_unused(known))
 }
 
 /// In a stack without volumes, returns the members that should rejoin but whose new pods are not running yet.
@@ -234,7 +235,7 @@ fn members_awaiting_pods(given @ Given { desired, observed, intended, .. }: Give
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating);
         desired.names.data_in_pods && !runs && intended.replace.get(&known.name).is_some_and(is_out)
     };
-    given.ordinals(|known| known.ordinal < replica_count && waits(known))
+    given.ordinals_where(|known| known.ordinal < replica_count && waits(known))
 }
 
 /// Adds a `StillDown` precondition if `step` removes a member in order to replace it. The member may have recovered

@@ -53,10 +53,10 @@ impl<'a> Request<'a> {
     /// Resolves the names in `intent` to IDs and UIDs, and decides which foreign fields to remove.
     pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
-        let foreign = foreign::foreign(desired, &observed.live);
+        let foreign = foreign::find_foreign_fields(desired, &observed.live);
         let Resolved { intended, unresolved, warning } =
             resolve::resolve(desired, observed, &roster, intent, &foreign, now);
-        let (removals, foreign) = foreign::split(foreign, &intended.take);
+        let (removals, foreign) = foreign::partition_removals(foreign, &intended.take);
         Request { desired, observed, intent, roster, intended, unresolved, warning, removals, foreign, now }
     }
 
@@ -72,7 +72,7 @@ impl<'a> Request<'a> {
         let mut comparison = compare::compare(given);
         comparison.warnings.extend(self.warning.clone());
         comparison.blocked.extend(self.unresolved.iter().cloned());
-        comparison.blocked.extend(fit::locked_out(given));
+        comparison.blocked.extend(fit::trust_mismatch_blocker(given));
         comparison.unread.extend(Unread::of("the other tool's objects", &self.observed.live.former));
         comparison
     }
@@ -82,8 +82,13 @@ impl<'a> Request<'a> {
     pub fn repair_blockers(&self, keys: &[ObjectKey]) -> Vec<Blocked> {
         let in_objects: Vec<Foreign> =
             self.foreign.iter().filter(|field| keys.contains(&field.key)).cloned().collect();
-        let copied = inventory::foreign(self.desired, &self.observed.live);
-        self.unresolved.iter().cloned().chain(copied).chain(foreign::dangerous(&in_objects)).collect()
+        let copied = inventory::copied_journal_blocker(self.desired, &self.observed.live);
+        self.unresolved
+            .iter()
+            .cloned()
+            .chain(copied)
+            .chain(foreign::dangerous_field_blockers(&in_objects))
+            .collect()
     }
 
     /// Returns the foreign fields to show in the plan. Also records problems in `comparison`: dangerous foreign
@@ -92,19 +97,19 @@ impl<'a> Request<'a> {
         let Request { desired, observed: Observed { live, .. }, intended, .. } = self;
         let mut foreign = self.foreign.clone();
         // Objects that belong to others or are being adopted are reported as a whole, not field by field.
-        foreign.retain(|field| !adopt::is_of_others(desired, live, &intended.adopt, &field.key));
+        foreign.retain(|field| !adopt::is_foreign_or_unadopted(desired, live, &intended.adopt, &field.key));
         foreign.iter_mut().for_each(|field| field.lost = comparison.recreated.contains_key(&field.key));
         // A journal copied from another namespace does not block a restore. The restore starts a new cluster and
         // records only this namespace.
         let is_restoring = restore::pending(desired, live, intended).is_some();
         if !is_restoring {
-            comparison.blocked.extend(inventory::foreign(desired, live));
+            comparison.blocked.extend(inventory::copied_journal_blocker(desired, live));
         }
-        comparison.warnings.extend(inventory::ignored(desired, live));
+        comparison.warnings.extend(inventory::ignored_entries_warning(desired, live));
         let help = "install the Prometheus operator, then apply again to create the object";
         let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");
         comparison.warnings.extend(live.unknown_kinds.iter().map(unknown));
-        comparison.blocked.extend(foreign::dangerous(&foreign));
+        comparison.blocked.extend(foreign::dangerous_field_blockers(&foreign));
         foreign
     }
 }
@@ -133,15 +138,15 @@ impl Parts<'_> {
         let mut checks = Vec::new();
         if !is_idle {
             let failed;
-            (checks, failed) = check::checks(given, &members, &inputs.recreated, &mut warnings);
+            (checks, failed) = check::run_preflight_checks(given, &members, &inputs.recreated, &mut warnings);
             blocked.extend(failed);
         }
         warnings.extend(evidence::warnings(roster));
-        warnings.extend(protect::exposed_pods(&inputs));
-        warnings.extend(way_back::warnings(given));
-        warnings.extend(after_restore::clients_to_restart(desired, observed, intended));
+        warnings.extend(protect::unprotected_pods_warning(&inputs));
+        warnings.extend(way_back::newer_backup_warnings(given));
+        warnings.extend(after_restore::client_restart_warning(desired, observed, intended));
         warnings.extend(encryption::warning(given));
-        warnings.extend(new_defaults::dangers(desired));
+        warnings.extend(new_defaults::data_loss_warnings(desired));
         warnings.extend(new_defaults::waiting(desired));
         warnings.extend(check::guard::notices(desired, &observed.live, given.now));
         warnings.extend(check::guard::empty_volume_warning(desired, &observed.live));

@@ -24,7 +24,7 @@ use crate::{
         },
         members::{
             budget,
-            member_state::{MemberState, objects, unused},
+            member_state::{MemberState, classify_unused_pvc, objects},
             membership::{DraftMoves, MemberFindings, Moves},
             procedures::{Recreation, Restoring, State},
         },
@@ -42,21 +42,21 @@ use crate::{
 /// Plans the switch to the data in `restored`. Changes to users and roles are left to the next plan.
 pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> Plan {
     let Request { desired, observed, intended, intent, .. } = request;
-    let recorded = restore::cluster_id(&observed.live, restored);
+    let recorded = restore::cluster_id_after_restore(&observed.live, restored);
     let given = Given { recorded, restore: Some(restored), ..request.given() };
     let mut comparison = request.compare(given);
     comparison.blocked.extend(new_defaults::needed_for_restore(desired));
     let foreign = request.foreign_fields(&mut comparison);
     let inputs = Inputs::of(given, &comparison, snapshot);
     let delivery = Delivery::of(given, intent);
-    comparison.warnings.extend(delivery.unverified(given));
-    comparison.warnings.extend(keys::of_a_whole_restore(given, intent));
+    comparison.warnings.extend(delivery.unverified_download_warning(given));
+    comparison.warnings.extend(keys::describe_full_restore_changes(given, intent));
     comparison.warnings.extend(move_in::warnings(given));
     arriving_users::check(given, &mut comparison.warnings, &mut comparison.blocked);
     let recreate = comparison.recreated.contains_key(&desired.names.stateful_set());
     let state = match build_restore_state(given, restored, delivery, snapshot, recreate) {
         Err(reasons) => MemberState::Blocked(reasons),
-        Ok(state) => match restore::lacks_room(given, intent) {
+        Ok(state) => match restore::check_free_space(given, intent) {
             Some(reason) => MemberState::Blocked(vec![reason]),
             None => MemberState::Known(Box::new(state)),
         },
@@ -73,10 +73,10 @@ pub fn plan(request: &Request<'_>, restored: &Restored, snapshot: Snapshot) -> P
     let access = access::deferred_to_next_plan(desired, &observed.live);
     let mut plan = Parts { given, inputs, found: comparison, foreign, access, members, around }.into_plan();
     super::onward::add_later_versions(&mut plan, given, None, snapshot);
-    plan.saved = restore::already_saved(given).cloned();
+    plan.saved = restore::reusable_snapshot(given).cloned();
     // A restore does not rotate CAs, so a requested rotation is left to the next plan.
     plan.complete &= intended.rotate.is_empty();
-    plan.sealed(desired, observed)
+    plan.with_basis_and_digest(desired, observed)
 }
 
 /// Returns the restore's membership changes and their warnings. The current members' health is not checked, because
@@ -91,7 +91,7 @@ fn plan_membership(
     // When reporting that the data is gone, also explain why the remaining members are unreachable.
     let is_data_gone = state.reasons().iter().any(|reason| reason.is(Code::DataGone));
     let draft = DraftMoves::new(given, state, inputs, comparison, is_data_gone);
-    let has_new_authority = lost_authority::creates_client_authority(given.desired, &comparison.issues)
+    let has_new_authority = lost_authority::creates_client_ca(given.desired, &comparison.issues)
         || lost_authority::locks_clients_out(given.intended, &comparison.issues);
     let saves_snapshot = state.known().is_some_and(|state| {
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
@@ -100,14 +100,17 @@ fn plan_membership(
     let warnings = [
         // `--move-in` has its own check, which compares the CA with the source cluster's.
         (has_new_authority && given.desired.uses_tls() && given.intended.move_source_id().is_none())
-            .then(|| lost_authority::what_clients_need(given.desired)),
-        if state.known().is_some() { restore::room_needed(given, intent) } else { None },
-        draft.to_revert(),
+            .then(|| lost_authority::new_client_ca_warning(given.desired)),
+        if state.known().is_some() { restore::required_space_warning(given, intent) } else { None },
+        draft.revert_advice(),
         restore::warning(
             given,
             saves_snapshot,
-            !restore::too_small(given, inputs.recreated.contains_key(&given.desired.names.stateful_set()))
-                .is_empty(),
+            !restore::ordinals_with_undersized_pvcs(
+                given,
+                inputs.recreated.contains_key(&given.desired.names.stateful_set()),
+            )
+            .is_empty(),
         ),
     ];
     draft.finish(given.roster.voters(), warnings, Vec::new())
@@ -125,8 +128,8 @@ fn build_restore_state(
     recreate: bool,
 ) -> Result<State, Vec<Blocked>> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
-    let mut blocked = restore::refused(given, recreate);
-    blocked.extend(delivery.refused(given));
+    let mut blocked = restore::check_restore_preconditions(given, recreate);
+    blocked.extend(delivery.block_if_dry_run_rejected(given));
     if !blocked.is_empty() {
         return Err(blocked);
     }
@@ -140,7 +143,7 @@ fn build_restore_state(
             .cloned()
             .unwrap_or_default();
         // Check again that the data directory is usable, because an unfinished run could have chosen it long ago.
-        if let Some(why) = previous::obstacle(desired, live, &cluster) {
+        if let Some(why) = previous::why_cannot_switch_back(desired, live, &cluster) {
             let help = format!("{} keeps the current data", Command::abandon());
             return Err(vec![Blocked::because(Code::NothingToRestore, why, help)]);
         }
@@ -150,26 +153,27 @@ fn build_restore_state(
         lost = voters.lost;
     }
     let Remains { answering, volumes, stops_first } =
-        restore::to_rescue(given, &restored.source, snapshot.is_owed()).map_err(|reason| vec![reason])?;
+        restore::data_to_rescue(given, &restored.source, snapshot.is_owed())
+            .map_err(|reason| vec![reason])?;
     if let Some(reason) = block_if_snapshot_impossible(given)
         && snapshot.is_owed()
     {
         return Err(vec![reason]);
     }
-    let mut to_delete = restore::too_small(given, recreate);
+    let mut to_delete = restore::ordinals_with_undersized_pvcs(given, recreate);
     to_delete.extend(roster.at(0).filter(|known| known.volume_is_gone()).map(|known| known.ordinal));
     let restoring = Restoring {
         restored: restored.clone(),
         earlier,
         to_stage: delivery.staged.is_some(),
         delivery,
-        reads_after_stop: stops_first || restore::are_exclusive(roster, &volumes),
+        reads_after_stop: stops_first || restore::has_read_write_once_pod_pvc(roster, &volumes),
         to_rescue: answering,
         to_read: volumes,
-        has_survivors: restore::already_saved(given).is_some(),
+        has_survivors: restore::reusable_snapshot(given).is_some(),
         to_delete,
         to_move: move_in::parts(given),
-        replaces_served: folders::is_replaced(desired, live),
+        replaces_served: folders::would_replace_used_data(desired, live),
     };
     Ok(State {
         // Without a quorum, the members are saved one by one instead.
@@ -177,7 +181,7 @@ fn build_restore_state(
         restore: Some(restoring),
         lost,
         recreate: Recreation { is_due: recreate, ..Recreation::default() },
-        claims: roster.members().filter(|known| known.claim.is_some()).map(unused).collect(),
+        claims: roster.members().filter(|known| known.claim.is_some()).map(classify_unused_pvc).collect(),
         ..objects(given)
     })
 }

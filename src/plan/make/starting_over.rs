@@ -22,8 +22,8 @@ use crate::{
         Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
-        model::{blocked::saves, facts::recorded_cluster, given::Given},
-        objects::between_moves::settled,
+        model::{blocked::member_snapshot_command, facts::recorded_cluster, given::Given},
+        objects::between_moves::with_live_membership,
         ownership::field_owner,
     },
     value::{limit, member::Role, object::ObjectKey},
@@ -93,7 +93,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     let emptied = state_without_old_cluster(desired, observed);
     let restore = Some(match source.clone() {
         Source::Snapshot { sha256, path, contents } => Restore::Snapshot { path, sha256, bytes: 0, contents },
-        _ => Restore::unread("the saved snapshot".to_owned()),
+        _ => Restore::unread_snapshot("the saved snapshot".to_owned()),
     });
     let new_stack_intent = Intent { restore, ..intent.clone() };
     let mut plan =
@@ -105,14 +105,14 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Sou
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
     let refusal = block_unsafe_recovery(given).or_else(|| block_if_survivors_unsuitable(given, saved));
     let teardown = teardown_steps(given, saved);
-    plan.warnings.extend(way_back::warnings(given));
+    plan.warnings.extend(way_back::newer_backup_warnings(given));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, teardown);
     plan.warnings.push(KEYS_ONLY_WARNING.to_owned());
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
     plan.voters.before = roster.voters();
-    plan.sealed(desired, observed)
+    plan.with_basis_and_digest(desired, observed)
 }
 
 const KEYS_ONLY_WARNING: &str = "only keys are recovered, up to 256 MiB. Leases are lost, as are users \
@@ -155,10 +155,10 @@ fn block_unsafe_recovery(given @ Given { roster, .. }: Given<'_>) -> Option<Bloc
     }
     if !may_discard_cluster(given) {
         let help = "the cluster recovers by itself once the members can reach each other".to_owned();
-        return stalled::too_early(given)
+        return stalled::explain_premature_recovery(given)
             .or_else(|| cannot("enough members still have their data to form a quorum", help));
     }
-    lost_in_pods::unsaved(given)
+    lost_in_pods::check_unsaved_data(given)
 }
 
 /// Returns true if too few voters have data to ever form a quorum again, or if the members have been down long
@@ -169,7 +169,7 @@ fn may_discard_cluster(given: Given<'_>) -> bool {
     let is_gone = live.pods.found().is_some_and(Vec::is_empty)
         && matches!(recorded_cluster(given.desired, live), Ok(Some(_)));
     is_gone
-        || lost_in_pods::beyond_repair(given).is_some()
+        || lost_in_pods::check_quorum_recoverable(given).is_some()
         || stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now)
 }
 
@@ -188,9 +188,9 @@ fn block_if_survivors_unsuitable(
     let Some(newest_revision) = answers.map(|status| status.revision).chain(saved).max() else {
         let reason =
             "no member answers, and data that is stored in a pod can only be read through a running etcd";
-        return Some(Blocked::because(Code::CannotRecover, reason, lost_in_pods::starting_over(given)));
+        return Some(Blocked::because(Code::CannotRecover, reason, lost_in_pods::total_outage_advice(given)));
     };
-    if let Some(reason) = way_back::has_more(given, newest_revision) {
+    if let Some(reason) = way_back::block_if_backup_is_newer(given, newest_revision) {
         return Some(reason);
     }
     let known = roster.newest_voter()?;
@@ -199,8 +199,10 @@ fn block_if_survivors_unsuitable(
             "the database of {} may not fit into a new cluster without volumes: {exceeded}",
             known.name
         );
-        let help =
-            format!("save a snapshot with {}, and restore it into a stack with volumes", saves(&known.name));
+        let help = format!(
+            "save a snapshot with {}, and restore it into a stack with volumes",
+            member_snapshot_command(&known.name)
+        );
         Blocked::because(Code::CannotRecover, reason, help)
     })
 }
@@ -224,19 +226,19 @@ fn teardown_steps(
     let can_send = |known: &Known<'_>| {
         known.answer().is_some_and(|status| status.role == Role::Voter && Some(status.revision) > saved)
     };
-    let ordinals = Vec::from_iter(given.ordinals(can_send));
+    let ordinals = Vec::from_iter(given.ordinals_where(can_send));
     if !ordinals.is_empty() {
         let then = if way_back::source(intended).is_some() { "verify it" } else { "use the newest" };
         let title = format!("save a snapshot of {}, and {then}", members(&ordinals).join(", "));
         steps.push(Step::new(title, vec![Action::SaveSurvivors { ordinals }]));
     }
-    let pods = Vec::from_iter(given.ordinals(|known| known.pod.is_some()));
+    let pods = Vec::from_iter(given.ordinals_where(|known| known.pod.is_some()));
     if !pods.is_empty() {
         let stop = match live.object(&set).and_then(|object| object.uid()) {
             Some(uid) => Action::StopMembers {
-                object: with_replicas(&settled(desired, live, &desired.stateful_set), 0),
+                object: with_replicas(&with_live_membership(desired, live, &desired.stateful_set), 0),
                 expects: Expects::Uid(uid.to_owned()),
-                take: field_owner::taken(live, intended, &set),
+                take: field_owner::fields_to_take(live, intended, &set),
             },
             None => Action::EndPods { ordinals: pods.clone() },
         };

@@ -88,7 +88,7 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
         && highest_value != wanted
     {
         let field = [Path::of(&["spec", "minAvailable"])];
-        comparison.blocked.extend(field_owner::contested(given, budget, live, &field));
+        comparison.blocked.extend(field_owner::field_conflict_blockers(given, budget, live, &field));
     }
     let is_permanent_decrease = live_value.is_some_and(|live_value| live_value > last);
     Schedule { first, raise, lower, is_permanent_decrease }
@@ -96,7 +96,7 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
 
 impl Schedule {
     /// Returns the action that applies the budget before the first move, if one is needed.
-    pub fn first(&self, inputs: &Inputs<'_>) -> Option<Action> {
+    pub fn initial_action(&self, inputs: &Inputs<'_>) -> Option<Action> {
         apply_min_available(inputs, self.first?)
     }
 

@@ -50,7 +50,7 @@ pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now:
         has_quorum: roster.has_quorum(),
         leader: reading.membership.members.iter().find(leads).map(|member| member.name.clone()),
         alarms: reading.alarms.clone(),
-        db_size: largest(reading, |status| status.db_size),
+        db_size: max_across_members(reading, |status| status.db_size),
         quota: desired.stack.etcd.quota,
         running_quota: reading
             .statuses
@@ -62,7 +62,7 @@ pub fn summary(desired: &Desired, observed: &Observed, roster: &Roster<'_>, now:
     })
 }
 
-fn largest(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
+fn max_across_members(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
     reading.statuses.values().flatten().map(size).max().unwrap_or(0)
 }
 
@@ -72,9 +72,9 @@ fn largest(reading: &EtcdReading, size: impl Fn(&Status) -> i64) -> i64 {
 /// raises the NOSPACE alarm, which blocks writes on all members until it is cleared. A full database can therefore
 /// be slightly smaller than the quota.
 /// <https://etcd.io/docs/v3.6/op-guide/maintenance/#space-quota>
-pub fn space(given: Given<'_>) -> Space {
+pub fn database_space(given: Given<'_>) -> Space {
     let Some(reading) = given.roster.reading else { return Space::Free };
-    let db_size = u64::try_from(largest(reading, |status| status.db_size)).unwrap_or(0);
+    let db_size = u64::try_from(max_across_members(reading, |status| status.db_size)).unwrap_or(0);
     let etcd = &given.desired.stack.etcd;
     let raised = given.roster.has_space_alarm();
     let needs = if raised { db_size + etcd.max_request } else { db_size };
@@ -89,8 +89,9 @@ pub fn space(given: Given<'_>) -> Space {
 
 /// Returns the reason and the help text for a database that does not fit within the quota.
 fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, String) {
-    let largest =
-        |of: fn(&Status) -> i64| Quantity::in_mebibytes(u64::try_from(largest(reading, of)).unwrap_or(0));
+    let largest = |of: fn(&Status) -> i64| {
+        Quantity::in_mebibytes(u64::try_from(max_across_members(reading, of)).unwrap_or(0))
+    };
     let quota = desired.stack.etcd.quota;
     let takes = largest(|status| status.db_size);
     let used = largest(|status| status.db_size_in_use);
@@ -126,7 +127,7 @@ fn describe_full_database(desired: &Desired, reading: &EtcdReading) -> (String, 
 /// Every voter must respond, agree on the leader and report no errors, and no alarm may be active. Otherwise the
 /// plan may only remove dead members and restart members that are already down. etcd would reject most other
 /// changes anyway.
-pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
+pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let roster = given.roster;
     let Some(reading) = roster.reading else { return Vec::new() };
     if let Some(reason) = blocked_by_full_learner(roster, moves) {
@@ -143,8 +144,8 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let leads = moves.iter().find_map(|moved| blocked_by_unknown_leader(roster, moved));
     let few = health_checks().find_map(|(health, precondition)| {
         // If every voter still votes and an alarm is the obstacle, report only the alarm (below).
-        let is_reported_separately =
-            health.voters.iter().all(Voter::votes) && !health.forbidding(precondition).is_empty();
+        let is_reported_separately = health.voters.iter().all(Voter::counts_towards_quorum)
+            && !health.forbidding(precondition).is_empty();
         if is_reported_separately {
             None
         } else {
@@ -164,7 +165,7 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     // `--maintain` cannot make room for a lower quota in the same plan, because we cannot predict how much space it
     // frees.
     let lowers_quota_too_early =
-        given.intended.maintain && space(given) == Space::Full && lowers_quota(given);
+        given.intended.maintain && database_space(given) == Space::Full && lowers_quota(given);
     let full = (is_full || lowers_quota_too_early).then(|| {
         let (reason, help) = describe_full_database(given.desired, reading);
         let help = if lowers_quota_too_early {
@@ -172,14 +173,14 @@ pub fn unhealthy(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         } else {
             help
         };
-        Blocked::because(Code::QuotaReached, reason, help).about("etcd.quota")
+        Blocked::because(Code::QuotaReached, reason, help).with_stack_key("etcd.quota")
     });
     let raised = health_checks()
         .find_map(|(health, precondition)| blocked_by_alarms(roster, &health.forbidding(precondition)));
     // Version skew does not block restarts, because restarting can resolve the skew.
     let changes = |precondition: &Precondition| !matches!(precondition, Precondition::MayRestart { .. });
     let changes_members = guarded.iter().any(|(_, precondition)| changes(precondition));
-    let skew = match size_to_keep(moves) {
+    let skew = match size_before_resizing(moves) {
         Some(size) if changes_members => blocked_by_version_skew(reading, size),
         _ => None,
     };
@@ -288,11 +289,17 @@ fn blocked_by_unhealthy_voters(
 ) -> Blocked {
     let sick = health.voters.iter().filter(|voter| voter.complaint.is_some());
     let sick: Vec<&Known<'_>> = sick.filter_map(|voter| roster.at(voter.ordinal?)).collect();
-    let pod_problems: Vec<String> =
-        sick.iter().filter_map(|known| Some(format!("{}: {}", known.name, known.why_down()?))).collect();
-    let cuts: Vec<String> =
-        roster.reading.iter().flat_map(|reading| links::cuts(reading)).map(|cut| cut.to_string()).collect();
-    let help = if roster.is_out_of_reach() {
+    let pod_problems: Vec<String> = sick
+        .iter()
+        .filter_map(|known| Some(format!("{}: {}", known.name, known.describe_why_down()?)))
+        .collect();
+    let cuts: Vec<String> = roster
+        .reading
+        .iter()
+        .flat_map(|reading| links::confirmed_failures(reading))
+        .map(|cut| cut.to_string())
+        .collect();
+    let help = if roster.seems_healthy_but_unreachable() {
         TRY_AGAIN.to_owned()
     } else if pod_problems.is_empty() && !cuts.is_empty() {
         format!("first fix the network ({})", cuts.join("; "))
@@ -330,7 +337,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
         if known.mixup().is_some() {
             return None;
         }
-        if let Some(cause) = known.outside_cause() {
+        if let Some(cause) = known.describe_cause_beyond_pod_status() {
             return Some(format!("{name} {what}: {cause}"));
         }
         Some(match known.trouble() {
@@ -339,7 +346,7 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
                 format!("{name} {what}; {} rebuilds it from the other members", Command::replace(name))
             }
             // Do not suggest `--replace`: the data is probably intact, and a new member would fail the same way.
-            None if known.evidence().is_some() && known.pod.is_some_and(Pod::runs) => {
+            None if known.evidence().is_some() && known.pod.is_some_and(Pod::is_running) => {
                 format!("{name} {what}")
             }
             None => {
@@ -401,7 +408,7 @@ fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
 ///
 /// Returns `None` when growing a cluster that tolerates no failures. Such a cluster grows before its members
 /// restart, so mixed versions are expected, and an interrupted run must be able to resume.
-fn size_to_keep(moves: &[Moved]) -> Option<usize> {
+fn size_before_resizing(moves: &[Moved]) -> Option<usize> {
     let first = &moves.first()?.before;
     let last = &moves.last()?.after;
     let grows_first = can_lose(first.voters()) == 0 && last.size() > first.size();
@@ -453,6 +460,6 @@ pub fn lagging_voters(roster: &Roster<'_>) -> BTreeSet<usize> {
 }
 
 /// Returns the members that have a CORRUPT alarm.
-pub fn corrupt(roster: &Roster<'_>) -> BTreeSet<usize> {
+pub fn corrupt_members(roster: &Roster<'_>) -> BTreeSet<usize> {
     roster.members().filter(|known| known.is_corrupt()).map(|known| known.ordinal).collect()
 }

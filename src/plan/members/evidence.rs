@@ -16,9 +16,15 @@ pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
         if clues.is_empty() {
             return None;
         }
-        let cause = || known.verdict().or_else(|| known.why_down()).map(|cause| format!("cause: {cause}"));
-        let cause = known.likely().map(Cause::as_line).or_else(cause);
-        let lines: Vec<String> = cause.into_iter().chain(Clue::lines(&clues, &mut shown)).collect();
+        let cause = || {
+            known
+                .cause_to_display()
+                .or_else(|| known.describe_why_down())
+                .map(|cause| format!("cause: {cause}"))
+        };
+        let cause = known.likely_cause().map(Cause::describe_with_prefix).or_else(cause);
+        let lines: Vec<String> =
+            cause.into_iter().chain(Clue::format_new_clues(&clues, &mut shown)).collect();
         Some(format!("diagnostics for {}:\n{}", known.name, lines.join("\n")))
     };
     roster.members().filter_map(warning).collect()

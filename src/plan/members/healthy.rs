@@ -31,7 +31,7 @@ pub fn members<'a>(
     let refusing =
         now.map(|now| outlived(desired, observed, &Default::default(), now).refusing).unwrap_or_default();
     let if_healthy = |known: &Known<'a>| {
-        let member = roster.listed_or_named(known)?;
+        let member = roster.entry_by_url_or_name(known)?;
         let is_healthy = known.mixup().is_none()
             && health::ailment(reading, member, &known.name).is_none()
             && !refusing.contains(&known.ordinal);

@@ -13,7 +13,11 @@ use crate::{
 
 /// Blocks hibernation while another change is pending. That change would otherwise be dropped, or reach all members
 /// at once when they start again.
-pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Option<Blocked> {
+pub fn block_if_changes_pending(
+    given: Given<'_>,
+    state: &State,
+    access: &access::Changes,
+) -> Option<Blocked> {
     let has_learner = state.members.keys().any(|ordinal| state.is_learner(*ordinal));
     let is_joining = has_learner || state.window != Some(Window::Sealed) || !state.unrecorded.is_empty();
     let when = match () {
@@ -23,7 +27,7 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
         () if !state.replace.is_empty() || !state.unknown_members.is_empty() => {
             "while a member is being replaced or removed"
         }
-        () if upgrade::is_under_way(given) => "while etcd changes to another minor version",
+        () if upgrade::is_version_change_pending(given) => "while etcd changes to another minor version",
         () if peer_urls::is_mode_changing(given) => "while `tls.peer.mode` changes",
         () if state.recreate.is_due || !state.rollout.small.is_empty() => "while its volumes change",
         () if !access.takes.is_empty() => "while access is being revoked",
@@ -42,6 +46,6 @@ pub fn refused(given: Given<'_>, state: &State, access: &access::Changes) -> Opt
     let help = "first apply without `cluster.hibernate`, then set it again";
     Some(
         Blocked::because(Code::Hibernate, format!("the cluster cannot hibernate {when}"), help)
-            .about("cluster.hibernate"),
+            .with_stack_key("cluster.hibernate"),
     )
 }

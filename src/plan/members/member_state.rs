@@ -76,7 +76,7 @@ pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> M
         Ok(recorded) => recorded.or(given.recorded),
         Err(reason) => return MemberState::Blocked(vec![reason]),
     };
-    if let Some(reason) = nothing_to_start::reason(given) {
+    if let Some(reason) = nothing_to_start::check_startable_data(given) {
         return MemberState::Blocked(vec![reason]);
     }
     let mut outlived = loaded_authorities::outlived(desired, observed, &intended.rotate, now);
@@ -88,37 +88,37 @@ pub fn state(given: Given<'_>, comparison: &Comparison, snapshot: Snapshot) -> M
         // If the first member rejects all connections, it must restart before we can see it become the leader.
         let state = State { refusing: outlived.refusing, ..base };
         return MemberState::known_unless_blocked(
-            reasons::bootstrap_blockers(given, |claim| restore::is_elsewhere(live, claim)),
+            reasons::bootstrap_blockers(given, |claim| restore::lacks_active_data(live, claim)),
             state,
         );
     };
     let cut_off = comparison.cut_off && outlived.refusing.is_empty() && !roster.has_quorum();
-    if cut_off || given.other_peer_port().is_some() {
+    if cut_off || given.mismatched_peer_port().is_some() {
         return MemberState::Unknown;
     }
     let state = bootstrapped_state(given, &comparison.template, outlived, base);
     let mut blocked = Vec::new();
-    blocked.extend(reasons::other_cluster(roster, id));
-    blocked.extend(lost_in_pods::beyond_repair(given));
+    blocked.extend(reasons::block_if_cluster_id_differs(roster, id));
+    blocked.extend(lost_in_pods::check_quorum_recoverable(given));
     blocked.extend(restore::recovery_advice(given));
-    blocked.extend(reasons::unknown_member_count(given, id, &state));
-    blocked.extend(reasons::cannot_restart(given, &state));
+    blocked.extend(reasons::block_if_member_count_unknown(given, id, &state));
+    blocked.extend(reasons::block_if_restart_loses_data(given, &state));
     if !blocked.is_empty() {
         return MemberState::Blocked(blocked);
     }
-    blocked.extend(reasons::foreign_members(given));
-    blocked.extend(reasons::lost_claims(given, &state));
-    blocked.extend(reasons::lost_volumes(roster, &state));
-    blocked.extend(reasons::invalid_membership(given, &state));
-    blocked.extend(volumes::refused(given, &state));
+    blocked.extend(reasons::unknown_member_blockers(given));
+    blocked.extend(reasons::lost_pvc_blockers(given, &state));
+    blocked.extend(reasons::logged_data_loss_blockers(roster, &state));
+    blocked.extend(reasons::invalid_membership_blockers(given, &state));
+    blocked.extend(volumes::size_change_blockers(given, &state));
     // Report a lost quorum only if no move could help, or if the plan is blocked anyway.
     let sleeps = state.hibernates && !state.has_pods;
     if !sleeps && !state.quorum && (!blocked.is_empty() || procedures::next(&state).is_none()) {
         match &observed.members {
-            Members::Read(reading) => blocked.push(reasons::no_quorum(given, reading)),
+            Members::Read(reading) => blocked.push(reasons::no_quorum_reason(given, reading)),
             Members::NotRunning
                 if state.recreate.gone.is_some() || (state.replicas == 0 && !blocked.is_empty()) => {}
-            Members::NotRunning => blocked.push(reasons::not_running(desired, &state, id)),
+            Members::NotRunning => blocked.push(reasons::no_pods_reason(desired, &state, id)),
             // The failed read is reported elsewhere.
             Members::Failed(_) if blocked.is_empty() => return MemberState::Unknown,
             Members::Failed(_) => {}
@@ -137,7 +137,7 @@ fn members_with_lost_ca(given: Given<'_>) -> BTreeSet<usize> {
         known.pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating)
             && (known.pod.is_some_and(|pod| pod.ready) || !known.cannot_start_again())
     };
-    given.ordinals(may_run)
+    given.ordinals_where(may_run)
 }
 
 /// Builds the part of the state that depends only on the stack file and Kubernetes objects, not on etcd.
@@ -151,7 +151,7 @@ pub fn objects(given: Given<'_>) -> State {
         window: found(names.bootstrap()).and_then(|object| Window::read(names, object)),
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
-        claims: claims_with_dormant_data(given).collect(),
+        claims: pvcs_with_dormant_data(given).collect(),
         has_pods: given.roster.members().any(|known| known.pod.is_some()),
         hibernates: desired.stack.hibernate,
         shrink: Shrinking {
@@ -172,31 +172,32 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
     let replace = pending_replacements(given, &ids);
     let (sick, silent) = cluster_health::unhealthy_voters(roster, &members);
     let has_lost_claim =
-        |known: &Known<'_>| members.contains_key(&known.ordinal) && known.lost_claim().is_some();
+        |known: &Known<'_>| members.contains_key(&known.ordinal) && known.recorded_pvc_problem().is_some();
     // Without a quorum, the member list may be incomplete, so it does not prove that a member has left.
     let has_left = |known: &Known<'_>| {
         let ordinal = known.ordinal;
         let recorded = known.record.is_some();
         quorum && recorded && !members.contains_key(&ordinal) && !replace.contains_key(&ordinal)
     };
-    let is_theirs = adopt_cluster::theirs(desired, &observed.live, &intended.adopt).is_some();
+    let is_theirs = adopt_cluster::stateful_set_to_adopt(desired, &observed.live, &intended.adopt).is_some();
     let mut state = skip_restarts_that_lose_data(State {
         recorded: true,
         quorum,
         unknown_members: unknown_member_roles(given),
         unreachable: unreachable::unresponsive_since_restart(given),
         behind: cluster_health::lagging_voters(roster),
-        corrupt: cluster_health::corrupt(roster),
+        corrupt: cluster_health::corrupt_members(roster),
         leader: roster.leader().map(|known| known.ordinal),
         unrecorded: unrecorded_voters(given, &ids),
         claims: classify_pvcs(given, &members),
-        without_claim: given.ordinals(has_lost_claim),
+        without_claim: given.ordinals_where(has_lost_claim),
         refusing: outlived.refusing,
-        space: cluster_health::space(given),
+        space: cluster_health::database_space(given),
         has_alarm: roster.has_space_alarm(),
-        joins_postponed: !base.in_pods && (upgrade::is_downgrade(given) || peer_urls::is_under_way(given)),
+        joins_postponed: !base.in_pods
+            && (upgrade::is_downgrade(given) || peer_urls::is_switch_in_progress(given)),
         recreate: Recreation { gone: deleted_stateful_set(given, &members), is_theirs, ..base.recreate },
-        shrink: Shrinking { recorded_only: given.ordinals(has_left), ..base.shrink },
+        shrink: Shrinking { recorded_only: given.ordinals_where(has_left), ..base.shrink },
         maintain: intended.maintain.then(|| remaining_maintenance(given, &members)),
         members,
         replace,
@@ -204,23 +205,33 @@ fn bootstrapped_state(given: Given<'_>, template: &Template, outlived: Outlived,
         silent,
         ..base
     });
-    state.rollout = rollout(given, template, &outlived.soon, &state);
+    state.rollout = pending_rollout(given, template, &outlived.soon, &state);
     State { lost: reasons::dispensable_lost_voters(given, &state), ..state }
 }
 
 /// Works out the pending restarts and volume expansions. `reloading` are the members that must load new CAs.
-fn rollout(given: Given<'_>, template: &Template, reloading: &BTreeSet<usize>, state: &State) -> Rollout {
+fn pending_rollout(
+    given: Given<'_>,
+    template: &Template,
+    reloading: &BTreeSet<usize>,
+    state: &State,
+) -> Rollout {
     let outdated = outdated_members(given, template);
-    let small = volumes::small(given, state);
+    let small = volumes::members_to_expand(given, state);
     Rollout {
         // A member that has lost its PVC would not survive a restart.
         outdated: &(&outdated | reloading) - &state.without_claim,
         reloading: reloading - &outdated,
         rotations: state.rollout.rotations.clone(),
-        may_retire_client_ca: rotation::retires(given.desired, &given.observed.live, given.intended),
-        resizing: volumes::resizing(given, &small),
+        may_retire_client_ca: rotation::is_retiring_client_ca(
+            given.desired,
+            &given.observed.live,
+            given.intended,
+        ),
+        resizing: volumes::awaiting_resize_restart(given, &small),
         small,
-        crashing: given.ordinals(|known| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
+        crashing: given
+            .ordinals_where(|known| known.trouble().is_some_and(|trouble| trouble.exit_code.is_some())),
     }
 }
 
@@ -243,7 +254,7 @@ fn remaining_maintenance(given: Given<'_>, members: &BTreeMap<usize, Listed>) ->
     let is_due = |known: &Known<'_>| {
         members.get(&known.ordinal) == Some(&Listed::Voter) && !given.intended.has_defragmented(&known.name)
     };
-    Maintenance { is_compacted: given.intended.is_past_compaction(), members: given.ordinals(is_due) }
+    Maintenance { is_compacted: given.intended.is_past_compaction(), members: given.ordinals_where(is_due) }
 }
 
 /// If the StatefulSet was deleted, works out how to recreate it.
@@ -261,7 +272,7 @@ fn deleted_stateful_set(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> 
         _ => !roster.has_quorum() && (has_pod(known) || known.record.is_some()),
     };
     let highest = roster.members().filter(is_needed).map(|known| known.ordinal).max();
-    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: given.ordinals(has_pod) })
+    Some(Gone { replicas: highest.map_or(0, |highest| highest + 1), pods: given.ordinals_where(has_pod) })
 }
 
 /// Returns each member's ID and status by ordinal. Uses etcd's member list, or else the journal and the PVCs.
@@ -329,7 +340,7 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
 }
 
 /// Warns that the journal was deleted and that the members were inferred from their PVCs.
-pub fn known_by_claims_warning(given: Given<'_>) -> Option<String> {
+pub fn inferred_members_warning(given: Given<'_>) -> Option<String> {
     let Given { observed, roster, .. } = given;
     let ordinals = members_inferred_from_pvcs(given);
     let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.claim.is_some());
@@ -390,22 +401,22 @@ fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> B
         known.record.is_some_and(|recorded| recorded.id == id && (recorded.peer_url == url || !is_there))
     };
     // Skip members without a PVC. They are recorded when they rejoin.
-    given.ordinals(|known| match (ids.get(&known.ordinal), known.claim) {
+    given.ordinals_where(|known| match (ids.get(&known.ordinal), known.claim) {
         (Some((id, Listed::Voter)), Some(claim)) => has_wrong_annotations(claim) || !is_known(known, *id),
         _ => false,
     })
 }
 
 /// Returns the PVCs that only hold data from before a restore, in inactive data directories.
-fn claims_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
+fn pvcs_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let is_elsewhere =
-        |known: &&Known<'_>| known.claim.is_some_and(|claim| restore::is_elsewhere(live, claim));
-    roster.members().filter(is_elsewhere).map(unused)
+        |known: &&Known<'_>| known.claim.is_some_and(|claim| restore::lacks_active_data(live, claim));
+    roster.members().filter(is_elsewhere).map(classify_unused_pvc)
 }
 
 /// Classifies a PVC that the current cluster has not used. A new member can reuse it unless its volume was deleted.
-pub fn unused(known: &Known<'_>) -> (usize, Volume) {
+pub fn classify_unused_pvc(known: &Known<'_>) -> (usize, Volume) {
     (known.ordinal, if known.volume_is_gone() { Volume::Old } else { Volume::Elsewhere })
 }
 
@@ -440,7 +451,7 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
         intended.replace.values().any(|old| old.claim_uid.as_ref() == uid)
     };
     let elsewhere =
-        claims_with_dormant_data(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
+        pvcs_with_dormant_data(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
     let all = roster.members().filter_map(|known| Some((known.ordinal, classify(known)?)));
     all.chain(elsewhere).collect()
 }
@@ -463,7 +474,7 @@ fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     }
     let current = stateful_set.and_then(|set| current_revision(live, set));
     let older = |pod: &Pod| current.is_some_and(|current| pod.revision.as_deref() != Some(current));
-    given.ordinals(|known| known.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
+    given.ordinals_where(|known| known.pod.is_some_and(|pod| older(pod) || is_restart_requested(pod)))
 }
 
 /// Returns the controller revision of the StatefulSet's current pod template, or `None` if it has no status yet.

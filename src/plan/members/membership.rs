@@ -15,7 +15,7 @@ use crate::{
         compare::{self, Comparison},
         data::{lost_in_pods, restore, vanished},
         model::{facts, given::Given},
-        objects::between_moves::in_folder,
+        objects::between_moves::with_data_directory,
         ownership::{adopt_cluster, field_owner},
         trust::{lost_authority, rotation},
     },
@@ -56,7 +56,7 @@ impl MemberFindings {
 }
 
 /// Plans the member changes for any plan other than a restore.
-pub fn membership(
+pub fn plan_member_changes(
     given: Given<'_>,
     state: &MemberState,
     inputs: &Inputs<'_>,
@@ -69,11 +69,11 @@ pub fn membership(
     let is_locked_out = lost_authority::locks_clients_out(given.intended, &found.issues);
     let warnings = [
         cluster_health::first_member_down_warning(given),
-        vanished::warning(given),
-        is_locked_out.then(|| lost_authority::what_clients_need(given.desired)),
-        draft.to_revert(),
+        vanished::existing_backups_warning(given),
+        is_locked_out.then(|| lost_authority::new_client_ca_warning(given.desired)),
+        draft.revert_advice(),
     ];
-    let unhealthy = cluster_health::unhealthy(given, &draft.moves);
+    let unhealthy = cluster_health::health_blockers(given, &draft.moves);
     draft.finish(state.known().map_or_else(|| given.roster.voters(), State::voters), warnings, unhealthy)
 }
 
@@ -97,14 +97,14 @@ impl<'a> DraftMoves<'a> {
         found: &'a Comparison,
         must_answer: bool,
     ) -> Self {
-        let unread = compare::silent_members(given.observed, must_answer);
+        let unread = compare::member_query_failure(given.observed, must_answer);
         let is_read = unread.is_none() && found.unread.is_empty();
         let mut draft = DraftMoves { given, state, found, moves: Vec::new(), too_many_moves: None, unread };
         if let Some(state) = state.known()
             && is_read
-            && !facts::namespace_goes(given.desired, &given.observed.live)
+            && !facts::is_namespace_terminating(given.desired, &given.observed.live)
         {
-            match procedures::moves(state.clone(), inputs) {
+            match procedures::plan_remaining_moves(state.clone(), inputs) {
                 Ok(moves) => draft.moves = moves,
                 Err(reason) => draft.too_many_moves = Some(reason),
             }
@@ -126,7 +126,7 @@ impl<'a> DraftMoves<'a> {
         findings.warnings.extend(warnings.into_iter().flatten());
         if let Some(state) = state {
             findings.warnings.extend(self.remaining_problem_warnings(state));
-            findings.changes = volumes::growing(given, &state.rollout.small);
+            findings.changes = volumes::expansion_changes(given, &state.rollout.small);
         }
         let mut complete = state.map_or(!self.found.cut_off, |state| is_complete(state, &self.moves));
         if self.may_regain_quorum() {
@@ -150,10 +150,10 @@ impl<'a> DraftMoves<'a> {
 
     /// Warns about a member that has not responded since its pod changed. Returns `None` if the plan restarts that
     /// member, or if member changes are blocked.
-    pub fn to_revert(&self) -> Option<String> {
+    pub fn revert_advice(&self) -> Option<String> {
         match self.state {
-            MemberState::Known(state) => unreachable::to_revert(self.given, &state.rollout.outdated),
-            MemberState::Unknown => unreachable::to_revert(self.given, &[].into()),
+            MemberState::Known(state) => unreachable::revert_advice(self.given, &state.rollout.outdated),
+            MemberState::Unknown => unreachable::revert_advice(self.given, &[].into()),
             MemberState::Blocked(_) => None,
         }
     }
@@ -162,11 +162,15 @@ impl<'a> DraftMoves<'a> {
     fn cluster_warnings(&self) -> Vec<String> {
         let given = self.given;
         let mut warnings = Vec::from_iter(match self.state {
-            MemberState::Known(_) => member_state::known_by_claims_warning(given),
+            MemberState::Known(_) => member_state::inferred_members_warning(given),
             _ => self.found.cut_off.then(|| CERTIFICATES_NEEDED_WARNING.to_owned()),
         });
         warnings.extend(adopt_cluster::former_owners::warnings(given));
-        warnings.extend(adopt_cluster::dropped(given).into_iter().chain(adopt_cluster::dropped_ports(given)));
+        warnings.extend(
+            adopt_cluster::dropped_pod_settings_warning(given)
+                .into_iter()
+                .chain(adopt_cluster::dropped_ports_warning(given)),
+        );
         warnings.extend(adopt_cluster::unchecked_data_dir_warning(given));
         warnings.extend(adopt_cluster::process_user::warning(given));
         warnings.extend(lost_in_pods::warning(given));
@@ -182,12 +186,12 @@ impl<'a> DraftMoves<'a> {
         };
         warnings.extend(last.has_postponed_joins().then(|| JOINS_POSTPONED_WARNING.to_owned()));
         if last.rollout.rotations.contains_key(&Side::Client) {
-            warnings.extend(rotation::clients_to_move(desired, &observed.live));
-            warnings.extend(rotation::already_begun(desired, &observed.live, given.intended));
+            warnings.extend(rotation::describe_clients_to_restart(desired, &observed.live));
+            warnings.extend(rotation::rotation_in_progress_warning(desired, &observed.live, given.intended));
         }
         warnings.extend(volumes::mismatch_warnings(given, state));
         warnings.extend(member_state::lost_data_warnings(given, state));
-        warnings.extend(unreachable::learner(given, state));
+        warnings.extend(unreachable::unresponsive_learner_warning(given, state));
         warnings
     }
 
@@ -202,7 +206,7 @@ impl<'a> DraftMoves<'a> {
         let may_help = |change: &Change| {
             change.key != desired.names.budget()
                 && Some(&change.key) != gone.as_ref()
-                && !protect::only_protects(change)
+                && !protect::only_adds_prune_protection(change)
         };
         self.found.changes.iter().any(may_help)
             && restore::may_revive(desired, &observed.live, roster)
@@ -242,14 +246,15 @@ fn blocked_by_unadopted_stateful_set(given: Given<'_>, moves: &[Moved]) -> Optio
     let mut too_early =
         moves.iter().filter(|moved| moved.after.recreate.is_theirs && moved.after.recreate.is_due);
     let first = too_early.find(|moved| moved.step.actions.iter().any(applies_stateful_set))?;
-    Some(adopt_cluster::too_few_replicas(given.desired, first.after.replicas))
+    Some(adopt_cluster::scaled_down_blocker(given.desired, first.after.replicas))
 }
 
 /// Blocks the plan if the moves change fields that another field manager owns. Server-side apply would otherwise
 /// fail with a conflict in the middle of the run.
 fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
-    let contested =
-        |wanted: &Object, live: &Object, fields: &[Path]| field_owner::contested(given, wanted, live, fields);
+    let contested = |wanted: &Object, live: &Object, fields: &[Path]| {
+        field_owner::field_conflict_blockers(given, wanted, live, fields)
+    };
     let found = |wanted: &Object| given.observed.live.object(&wanted.key);
     let is_scaled = |set: &&Object| moves.iter().any(|moved| moved.after.replicas != facts::replicas(set));
     let opens = moves.iter().any(|moved| moved.before.window != moved.after.window);
@@ -260,7 +265,8 @@ fn field_conflicts(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
     let window = ["initial-cluster", "initial-cluster-state"].map(|key| Path::of(&["data", key]));
     let windows = if opens { found(bootstrap).map(|live| contested(bootstrap, live, &window)) } else { None };
     let switches = moves.iter().any(|moved| moved.before.restore.is_some());
-    let switched = in_folder(bootstrap.clone(), &given.desired.names, given.data_folder().as_deref());
+    let switched =
+        with_data_directory(bootstrap.clone(), &given.desired.names, given.data_folder().as_deref());
     let folders = if switches {
         found(bootstrap).map(|live| contested(&switched, live, &facts::folder_fields()))
     } else {

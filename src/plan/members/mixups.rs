@@ -20,7 +20,7 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
         let restores = intended
             .restore
             .as_ref()
-            .is_some_and(|restore| !restore.is_recovery() || known.stopped_for().is_some());
+            .is_some_and(|restore| !restore.is_recovery() || known.mixup_that_caused_stop().is_some());
         // With `Mixup::Unseen`, etcd finds no data and cannot start, so a restart is harmless. The plan may also be
         // needed to bring the other members back.
         let is_harmless = known.mixup() == Some(&Mixup::Unseen) && plan.blocked.is_empty();

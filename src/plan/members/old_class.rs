@@ -8,7 +8,10 @@ use crate::{
 
 /// Lists the PVCs whose StorageClass differs from the stack file's, with one command that replaces them all. `claims`
 /// pairs each PVC with its member's ordinal. Returns `None` if no PVC differs.
-pub fn note<'a>(desired: &Desired, claims: impl IntoIterator<Item = (usize, &'a Claim)>) -> Option<String> {
+pub fn describe_old_class_pvcs<'a>(
+    desired: &Desired,
+    claims: impl IntoIterator<Item = (usize, &'a Claim)>,
+) -> Option<String> {
     let wanted = desired.stack.storage.class.as_ref()?;
     let mut described = Vec::new();
     let mut intent = Intent::default();

@@ -29,7 +29,7 @@ pub struct PeerUrls {
 }
 
 /// Plans the peer URL updates before and after the moves. Adds any blocking reason to the comparison.
-pub fn peer_urls(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> PeerUrls {
+pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) -> PeerUrls {
     let Given { desired, roster, bootstrapped, .. } = given;
     let names = &desired.names;
     let tls = names.peer_tls;
@@ -99,7 +99,7 @@ pub fn is_mode_changing(given: Given<'_>) -> bool {
 
 /// Returns true if a peer TLS switch has begun and some members still have to restart. No member can join during that
 /// time: each peer has two URLs, and a new member would only be given one of them.
-pub fn is_under_way(given: Given<'_>) -> bool {
+pub fn is_switch_in_progress(given: Given<'_>) -> bool {
     let mut listed = given.roster.members().filter_map(|known| known.listed);
     let has_begun = is_adopting_self_signed(given) || listed.all(|member| member.peer_urls.len() > 1);
     given.roster.has_quorum() && is_mode_changing(given) && has_begun
@@ -109,10 +109,10 @@ pub fn is_under_way(given: Given<'_>) -> bool {
 /// the peer TLS switch cannot be reverted. A lost member can only be replaced after the switch.
 fn is_adopting_self_signed(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
-    let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
-    theirs.is_some_and(|set| adopt_cluster::is_self_signed(set, live))
-        && !adopt_cluster::is_new(desired, live)
-        && adopt_cluster::half_adopted(desired, live).is_none()
+    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &intended.adopt);
+    theirs.is_some_and(|set| adopt_cluster::uses_peer_auto_tls(set, live))
+        && !adopt_cluster::is_adoption_unstarted(desired, live)
+        && adopt_cluster::missing_volume_blocker(desired, live).is_none()
 }
 
 /// Builds a step that updates the peer URLs of the selected members, or `None` if there are none.
@@ -173,7 +173,7 @@ fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) 
             "the members keep their data in their pods, so a restart would delete the data",
             "restore the old mode, or create another stack and move the data",
         ),
-        () if !is_under_way(given) && changes_members(moves) => (
+        () if !is_switch_in_progress(given) && changes_members(moves) => (
             "this plan also adds or removes members",
             if names.peer_tls {
                 "first apply with `mode = \"off\"`, then change the mode in a second apply"
@@ -193,6 +193,6 @@ fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) 
     };
     Some(
         Blocked::because(Code::PeerTls, format!("`tls.peer.mode` cannot change now: {why}"), help)
-            .about("tls.peer"),
+            .with_stack_key("tls.peer"),
     )
 }

@@ -71,23 +71,23 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         return Some(grow::seal());
     }
     if !state.refusing.is_empty() {
-        return Some(restart::together(state));
+        return Some(restart::for_invalid_ca(state));
     }
     if !state.recorded {
         return Some(bootstrap::next(state));
     }
     let is_stopping = state.replicas == 0 && state.recreate.gone.is_none();
     if state.hibernates && (!state.has_pods || state.quorum || is_stopping) {
-        return stop::to_hibernate(state);
+        return stop::for_hibernation(state);
     }
     if let Some(gone) = &state.recreate.gone {
         return Some(recreate::create_missing(state, gone));
     }
     let urgent = recreate::raise_replicas(state)
         .or_else(|| resize::for_crashing_member(state))
-        .or_else(|| restart::revive(state));
+        .or_else(|| restart::for_unresponsive_members(state));
     if state.quorum {
-        urgent.or_else(|| with_quorum(state))
+        urgent.or_else(|| next_with_quorum(state))
     } else {
         urgent.or_else(|| grow::start_unstarted_voter(state)).or_else(|| seal_if_open(state))
     }
@@ -125,7 +125,7 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     rejoin_if_allowed,
     // Some file systems only grow when their pod restarts. Those restarts come first, because `resize::next` waits for
     // the file system to grow.
-    restart::resizing,
+    restart::for_file_system_resize,
     // Existing PVCs are expanded before the volume claim template changes.
     resize::next,
     // The members that are replaced or added below must get their PVCs from the new template.
@@ -147,7 +147,7 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
 ];
 
 /// Returns the next move for a cluster that has a quorum.
-fn with_quorum(state: &State) -> Option<Box<dyn Move>> {
+fn next_with_quorum(state: &State) -> Option<Box<dyn Move>> {
     PROCEDURES_WITH_QUORUM.iter().find_map(|procedure| procedure(state))
 }
 
@@ -194,7 +194,7 @@ pub fn leaves_no_restarts(moves: &[Moved]) -> bool {
 }
 
 /// Plans all remaining moves. Fails if they do not converge, which would be a bug.
-pub fn moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
+pub fn plan_remaining_moves(state: State, inputs: &Inputs<'_>) -> Result<Vec<Moved>, Blocked> {
     let all: Vec<_> = simulate_moves(state).take(MAX_MOVES).collect();
     if all.len() == MAX_MOVES {
         return Err(Blocked::because(

@@ -23,7 +23,7 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
 }
 
 /// Warns if recreating the StatefulSet would briefly orphan unprotected pods, which Argo CD could then prune.
-pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
+pub fn unprotected_pods_warning(inputs: &Inputs<'_>) -> Option<String> {
     let names = &inputs.desired.names;
     let set =
         inputs.live.object(&names.stateful_set()).filter(|set| inputs.recreated.contains_key(&set.key))?;
@@ -41,7 +41,7 @@ pub fn exposed_pods(inputs: &Inputs<'_>) -> Option<String> {
 }
 
 /// Returns true if a change only adds prune protection, and so does not affect the members.
-pub fn only_protects(change: &Change) -> bool {
+pub fn only_adds_prune_protection(change: &Change) -> bool {
     change.verb == Verb::Update
         && change.notes.is_empty()
         && !change.fields.is_empty()

@@ -35,12 +35,12 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
         }
     };
     let runs_changed = |pod: &Pod| pod.ready && !pod.terminating && has_changed(pod);
-    given.ordinals(|known| known.answer().is_none() && known.pod.is_some_and(runs_changed))
+    given.ordinals_where(|known| known.answer().is_none() && known.pod.is_some_and(runs_changed))
 }
 
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
 /// `restarted`, which the plan restarts anyway.
-pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
+pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
     let name = given.desired.names.member(*unresponsive_since_restart(given).difference(restarted).next()?);
     Some(format!(
         "{name} has not answered since its pod changed. If a change to the stack file caused that, revert \
@@ -50,7 +50,7 @@ pub fn to_revert(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String
 
 /// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix the learner,
 /// because learners are not restarted until they are promoted.
-pub fn learner(given: Given<'_>, state: &State) -> Option<String> {
+pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<String> {
     let is_stuck_learner = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
         let stays = known.ordinal < state.wanted && !state.replace.contains_key(&known.ordinal);

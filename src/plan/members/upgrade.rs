@@ -23,7 +23,7 @@ use crate::{
             given::Given,
         },
         objects::versions::FROM,
-        ownership::adopt_cluster::{half_adopted, theirs},
+        ownership::adopt_cluster::{missing_volume_blocker, stateful_set_to_adopt},
     },
     value::{
         member::{Role, Status},
@@ -57,12 +57,12 @@ enum Preparation {
 }
 
 /// Whether the plan saves a snapshot because the minor version changes.
-pub fn is_saved_first(given: Given<'_>) -> bool {
+pub fn needs_snapshot_first(given: Given<'_>) -> bool {
     RunningVersions::of(given).is_some_and(|running| running.begins_change(given.desired.stack.version))
 }
 
 /// Whether members have yet to change to the wanted minor version.
-pub fn is_under_way(given: Given<'_>) -> bool {
+pub fn is_version_change_pending(given: Given<'_>) -> bool {
     RunningVersions::of(given)
         .is_some_and(|running| !running.is_at(given.desired.stack.version) || running.downgrade.is_some())
 }
@@ -80,7 +80,7 @@ pub fn is_downgrade(given: Given<'_>) -> bool {
 }
 
 /// Plans the version change steps before and after the moves. Adds warnings and blocking reasons to the comparison.
-pub fn upgrade(
+pub fn plan_version_change(
     given: Given<'_>,
     snapshot: Snapshot,
     moves: &[Moved],
@@ -88,8 +88,8 @@ pub fn upgrade(
 ) -> Upgrade {
     let Some(running) = RunningVersions::of(given) else { return Upgrade::default() };
     let wanted = given.desired.stack.version;
-    if let Some(reason) =
-        unreachable_version(given, &running).or_else(|| blocked_by_removing_last_old_member(given, moves))
+    if let Some(reason) = block_if_version_unreachable(given, &running)
+        .or_else(|| blocked_by_removing_last_old_member(given, moves))
     {
         comparison.blocked.push(reason);
         return Upgrade::default();
@@ -117,7 +117,7 @@ pub fn upgrade(
         comparison.blocked.push(reason);
         return Upgrade::default();
     }
-    let preparation = preparation(given, &running);
+    let preparation = required_preparation(given, &running);
     if preparation == Some(Preparation::CheckRemovalMarks) {
         comparison.warnings.push(v2_data_warning(given));
     }
@@ -126,16 +126,16 @@ pub fn upgrade(
     let second = running.abandons_downgrade(wanted).then(cancel_downgrade);
     let mut first: Vec<Step> = snapshot.into_iter().collect();
     if second.is_none() {
-        first.extend(format_steps(&running, wanted, preparation));
+        first.extend(data_format_steps(&running, wanted, preparation));
     }
     let direction = if running.is_at_or_below(wanted) { Direction::Up } else { Direction::Down };
-    let last = (leaves_no_restarts(moves) && !running.is_settled(wanted))
+    let last = (leaves_no_restarts(moves) && !running.has_finished_change_to(wanted))
         .then(|| wait_for_data_format(wanted, direction));
     Upgrade { first, preparation, second, last }
 }
 
 /// Returns the preparation that the data needs, if this plan begins an upgrade.
-fn preparation(given: Given<'_>, running: &RunningVersions) -> Option<Preparation> {
+fn required_preparation(given: Given<'_>, running: &RunningVersions) -> Option<Preparation> {
     let wanted = given.desired.stack.version;
     if running.begins_change(wanted) && running.is_at_or_below(wanted) {
         preparation_for(given, wanted)
@@ -154,7 +154,11 @@ fn preparation_for(given: Given<'_>, wanted: Version) -> Option<Preparation> {
 }
 
 /// Returns the steps that convert the data to a format that the desired version can read.
-fn format_steps(running: &RunningVersions, wanted: Version, preparation: Option<Preparation>) -> Vec<Step> {
+fn data_format_steps(
+    running: &RunningVersions,
+    wanted: Version,
+    preparation: Option<Preparation>,
+) -> Vec<Step> {
     let is_other_downgrade = running.downgrade.as_deref().is_some_and(|to| to != major_minor(wanted));
     match running.is_at_or_below(wanted) {
         true if running.is_deadlocked(wanted) => vec![cancel_downgrade()],
@@ -167,16 +171,16 @@ fn format_steps(running: &RunningVersions, wanted: Version, preparation: Option<
                 && running.can_roll_back_by_restart(wanted)
                 && !running.is_anybody_silent =>
         {
-            vec![wait_for_data_format(running.oldest, Direction::Up), lower_data_format(wanted)]
+            vec![wait_for_data_format(running.oldest, Direction::Up), downgrade_data_format_step(wanted)]
         }
-        false if !running.has_format_of(wanted) => vec![lower_data_format(wanted)],
+        false if !running.has_format_of(wanted) => vec![downgrade_data_format_step(wanted)],
         _ => Vec::new(),
     }
 }
 
 impl Upgrade {
     /// Plans an upgrade to `wanted` that follows another upgrade in the same plan.
-    pub fn later(given: Given<'_>, wanted: Version, warnings: &mut Vec<String>) -> Self {
+    pub fn for_later_version(given: Given<'_>, wanted: Version, warnings: &mut Vec<String>) -> Self {
         let preparation = preparation_for(given, wanted);
         warnings
             .extend((preparation == Some(Preparation::CheckRemovalMarks)).then(|| v2_data_warning(given)));
@@ -186,7 +190,7 @@ impl Upgrade {
     /// Adds the preparation to the first step that applies the StatefulSet while members are running. The preparation
     /// has no step of its own, because a resumed run can only tell from the changed template that the preparation was
     /// done.
-    pub fn prepare(&self, steps: &mut [Step], set: &ObjectKey) {
+    pub fn add_preparation(&self, steps: &mut [Step], set: &ObjectKey) {
         let applies = |action: &Action| matches!(action, Action::Apply { object, .. } if object.key == *set);
         let stops = |action: &Action| matches!(action, Action::StopMembers { .. });
         let mut running = steps.iter_mut().take_while(|step| !step.actions.iter().any(stops));
@@ -259,7 +263,7 @@ impl RunningVersions {
     }
 
     /// Returns true if etcd has finished changing to `wanted`. Always true before 3.5, which cannot report this.
-    fn is_settled(&self, wanted: Version) -> bool {
+    fn has_finished_change_to(&self, wanted: Version) -> bool {
         !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
     }
 
@@ -313,7 +317,7 @@ const WRITE_A_KEY_WARNING: &str = "if no key has been written since the last mem
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
 fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> String {
-    let path = match theirs(desired, &observed.live, &intended.adopt) {
+    let path = match stateful_set_to_adopt(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
         None => {
             Some(desired.names.data_path(&desired.names.member(0), &data_folder(desired, &observed.live)))
@@ -330,7 +334,7 @@ fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Stri
 }
 
 /// Blocks the plan if there is no path from the running versions to the desired version.
-fn unreachable_version(given: Given<'_>, running: &RunningVersions) -> Option<Blocked> {
+fn block_if_version_unreachable(given: Given<'_>, running: &RunningVersions) -> Option<Blocked> {
     let wanted = given.desired.stack.version;
     if running.minors.len() > 1 && !running.minors.contains(&wanted.minor) {
         return Some(blocked_by_mixed_versions(running, wanted));
@@ -354,7 +358,7 @@ fn rollback_warning(runs: Version, wanted: Version) -> String {
 }
 
 fn blocked_version_change(reason: String, help: impl Into<String>) -> Blocked {
-    Blocked::because(Code::Upgrade, reason, help).about("cluster.version")
+    Blocked::because(Code::Upgrade, reason, help).with_stack_key("cluster.version")
 }
 
 /// Blocks a downgrade below 3.5. etcd 3.5 would accept the request, but no member could start afterwards.
@@ -396,7 +400,7 @@ fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Opt
     let has_lost = moves.first().is_some_and(|first| !first.before.without_claim.is_empty());
     let is_removal_optional = !has_lost
         && !given.desired.names.data_in_pods
-        && half_adopted(given.desired, &given.observed.live).is_none();
+        && missing_volume_blocker(given.desired, &given.observed.live).is_none();
     let or = if is_removal_optional {
         "; or roll back first, without replacing or removing that member"
     } else {
@@ -443,7 +447,7 @@ fn version_change_blocker(
         let why = format!("`{}` does not exist", given.desired.names.stateful_set());
         return refuse(&why, &first(running.oldest));
     }
-    let is_half_adopted = half_adopted(given.desired, &given.observed.live).is_some();
+    let is_half_adopted = missing_volume_blocker(given.desired, &given.observed.live).is_some();
     if (given.desired.names.data_in_pods || is_half_adopted) && is_downgrade(given) {
         return refuse(
             "members without PVCs have to rejoin the cluster after each restart, and no member can join \
@@ -488,7 +492,7 @@ fn cancel_downgrade() -> Step {
 
 /// Builds the step that converts the data to the older version's format. The older version cannot start before that
 /// conversion.
-fn lower_data_format(wanted: Version) -> Step {
+fn downgrade_data_format_step(wanted: Version) -> Step {
     let minor = major_minor(wanted);
     let title = format!("convert the data to the {minor} format, which both versions can read");
     Step::new(title, vec![Action::Downgrade { to: Some(minor.clone()) }])

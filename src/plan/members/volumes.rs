@@ -22,7 +22,7 @@ use crate::{
     value::quantity::Quantity,
     world::{
         observed::{Claim, Observed},
-        rules::placement::may_grow,
+        rules::placement::may_allow_expansion,
     },
 };
 
@@ -40,18 +40,18 @@ fn is_smaller_than(claim: &Claim, size: Quantity) -> bool {
 }
 
 /// Returns the members whose volumes are too small and can be expanded.
-pub fn small(given: Given<'_>, state: &State) -> BTreeSet<usize> {
+pub fn members_to_expand(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let size = given.desired.stack.storage.size;
     let all = retained_pvcs(given, state).into_iter();
-    all.filter(|(_, claim)| is_smaller_than(claim, size) && may_grow(&given.observed.live, claim))
+    all.filter(|(_, claim)| is_smaller_than(claim, size) && may_allow_expansion(&given.observed.live, claim))
         .map(|(ordinal, _)| ordinal)
         .collect()
 }
 
-/// Returns the members in `small` whose file system resize is waiting for a pod restart. Some drivers only resize the
+/// Returns the members in `members_to_expand` whose file system resize is waiting for a pod restart. Some drivers only resize the
 /// file system when the pod starts. Other drivers resize it online, which makes the restart unnecessary.
 /// <https://kubernetes.io/docs/concepts/storage/persistent-volumes/#resizing-an-in-use-persistentvolumeclaim>
-pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
+pub fn awaiting_resize_restart(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
     let waits = |ordinal: &usize| {
         let claim = given.roster.at(*ordinal).and_then(|known| known.claim);
         claim.is_some_and(Claim::waits_for_restart)
@@ -63,13 +63,13 @@ pub fn resizing(given: Given<'_>, small: &BTreeSet<usize>) -> BTreeSet<usize> {
 fn is_size_changing(given: Given<'_>) -> bool {
     let wanted = &given.desired.stateful_set;
     let live = given.observed.live.object(&wanted.key);
-    let unchangeable = live.map(|live| immutable::unchangeable(wanted, live)).unwrap_or_default();
+    let unchangeable = live.map(|live| immutable::immutable_differences(wanted, live)).unwrap_or_default();
     unchangeable.iter().any(|field| field.path.ends_with("requests.storage"))
 }
 
 /// Blocks a change of `storage.size` that would shrink a volume or expand one that cannot grow. An existing
 /// mismatch does not block the plan if the size is unchanged.
-pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
+pub fn size_change_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     if !is_size_changing(given) {
         return Vec::new();
@@ -79,14 +79,14 @@ pub fn refused(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let pvcs_where = |keep: &dyn Fn(&Claim) -> bool| -> Vec<&(usize, &Claim)> {
         all.iter().filter(|(_, claim)| keep(claim)).collect()
     };
-    let stuck = pvcs_where(&|claim| is_smaller_than(claim, size) && !may_grow(live, claim));
+    let stuck = pvcs_where(&|claim| is_smaller_than(claim, size) && !may_allow_expansion(live, claim));
     let large = pvcs_where(&|claim| claim.requested.is_some_and(|has| has > size));
-    let grow = (!stuck.is_empty()).then(|| cannot_grow(given, size, &stuck));
-    let shrink = (!large.is_empty()).then(|| cannot_shrink(given, size, &large));
+    let grow = (!stuck.is_empty()).then(|| cannot_expand_reason(given, size, &stuck));
+    let shrink = (!large.is_empty()).then(|| cannot_shrink_reason(given, size, &large));
     grow.into_iter().chain(shrink).collect()
 }
 
-fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
+fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> Blocked {
     let why = |(_, claim): &&(usize, &Claim)| match &claim.class {
         Some(class) if !class.is_empty() => format!("StorageClass `{class}` does not allow volumes to grow"),
         _ => "PVCs without a StorageClass cannot grow".to_owned(),
@@ -100,17 +100,17 @@ fn cannot_grow(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Claim)]) -> 
     let help = "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or \
         restore the old size";
     Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
-        .about("storage.size")
+        .with_stack_key("storage.size")
 }
 
-fn cannot_shrink(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
+fn cannot_shrink_reason(given: Given<'_>, size: Quantity, large: &[&(usize, &Claim)]) -> Blocked {
     let reason = format!(
         "`storage.size` is {size}, but {}: a volume can never shrink",
         describe_sizes(large, |claim| claim.requested)
     );
     let largest = large.iter().filter_map(|(_, claim)| claim.requested).max().unwrap_or(size);
     let help = with_replace_advice(given, &format!("set `storage.size` to \"{largest}\""), large);
-    Blocked::because(Code::VolumeCannotShrink, reason, help).about("storage.size")
+    Blocked::because(Code::VolumeCannotShrink, reason, help).with_stack_key("storage.size")
 }
 
 /// Lists PVCs with their sizes, such as "PVC `data-orders-0` has 8Gi".
@@ -147,9 +147,12 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
             Command::replace(&desired.names.member(ordinal))
         )
     };
-    let mut all = Vec::from_iter(old_class::note(desired, retained_pvcs(given, state)));
+    let mut all = Vec::from_iter(old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state)));
     for (ordinal, claim) in retained_pvcs(given, state) {
-        if is_smaller_than(claim, storage.size) && !may_grow(live, claim) && !is_size_changing(given) {
+        if is_smaller_than(claim, storage.size)
+            && !may_allow_expansion(live, claim)
+            && !is_size_changing(given)
+        {
             all.push(format!(
                 "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
                 claim.name,
@@ -162,7 +165,7 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
 }
 
 /// Describes each PVC expansion as a `Change`, for display in the plan.
-pub fn growing(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
+pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Change> {
     let Given { desired, roster, .. } = given;
     let wanted = desired.stack.storage.size;
     let change = |ordinal: &usize| {

@@ -6,16 +6,16 @@ use crate::{
 };
 
 /// Blocks a plan because the API server rejected a pod or a PVC.
-pub fn refused(key: &ObjectKey, message: &str) -> Blocked {
+pub fn blocked_by_rejection(key: &ObjectKey, message: &str) -> Blocked {
     let reason = format!("the API server would reject `{key}`: {message}");
     let code = if key.kind == Kind::Pod { Code::PodRefused } else { Code::ClaimRefused };
-    of_platform(code, &reason, message)
+    blocked_by_platform(code, &reason, message)
         .unwrap_or_else(|| Blocked::because(code, reason, help_for_rejection(message)))
 }
 
 /// Blocks a plan with specific advice if `message` is a known rejection by OpenShift or GKE Autopilot. Such
 /// platforms may also reject the StatefulSet itself.
-pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
+pub fn blocked_by_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
     let mentions = |text: &str| message.contains(text);
     let (key, help) = if mentions("security context constraint")
         && (mentions("runAsUser: Invalid") || mentions("fsGroup: Invalid"))
@@ -34,7 +34,7 @@ pub fn of_platform(code: Code, reason: &str, message: &str) -> Option<Blocked> {
     } else {
         return None;
     };
-    Some(Blocked::because(code, reason.to_owned(), help).about(key))
+    Some(Blocked::because(code, reason.to_owned(), help).with_stack_key(key))
 }
 
 /// Returns true if the error message reports an exceeded ResourceQuota.
@@ -43,7 +43,7 @@ pub fn is_quota_exceeded(message: &str) -> bool {
 }
 
 /// Returns true if the error message reports an exceeded ResourceQuota or a violated LimitRange.
-pub fn is_about_room(message: &str) -> bool {
+pub fn is_resource_limit_error(message: &str) -> bool {
     is_quota_exceeded(message)
         || violates_pod_limit_range(message)
         || message.contains("per PersistentVolumeClaim")

@@ -108,7 +108,7 @@ impl Blocked {
     }
 
     /// Sets the stack file key that causes the problem.
-    pub(crate) fn about(self, key: &str) -> Self {
+    pub(crate) fn with_stack_key(self, key: &str) -> Self {
         Blocked { key: Some(key.into()), ..self }
     }
 
@@ -127,7 +127,7 @@ impl Blocked {
 }
 
 /// Returns the command that saves a snapshot of one member. The command works without a quorum.
-pub fn saves(member: &str) -> String {
+pub fn member_snapshot_command(member: &str) -> String {
     format!("`etcdctl-stack connect FILE --member {member} -- etcdctl snapshot save {member}.db`")
 }
 
@@ -154,7 +154,7 @@ impl Check {
     pub(crate) const DRY_RUNS: [&str; 2] = ["pod", "claim"];
 
     /// Returns a check's display name. JSON output and digests use the original name.
-    pub(crate) fn in_words(name: &str) -> &str {
+    pub(crate) fn display_name(name: &str) -> &str {
         match name {
             "rights" => "permissions",
             "storage_class" => "StorageClass",

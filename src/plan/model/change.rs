@@ -66,7 +66,7 @@ pub fn differences(before: &Value, after: &Value) -> Vec<Difference> {
 }
 
 /// Returns true if two JSON pointers are equal, or one is an ancestor of the other.
-pub fn is_around(pointer: &str, other: &str) -> bool {
+pub fn pointers_overlap(pointer: &str, other: &str) -> bool {
     let is_below =
         |pointer: &str, other: &str| pointer.strip_prefix(other).is_some_and(|rest| rest.starts_with('/'));
     pointer == other || is_below(pointer, other) || is_below(other, pointer)
@@ -108,7 +108,7 @@ pub fn broken_at(owned: &Value, stored: &Value) -> Option<String> {
 }
 
 /// Returns true if `stored` contains every field of `sent` with the same value.
-pub fn is_kept(sent: &Value, stored: &Value) -> bool {
+pub fn contains_sent_fields(sent: &Value, stored: &Value) -> bool {
     first_mismatch("", sent, stored).is_none()
 }
 

@@ -57,17 +57,20 @@ impl Command {
 
     /// Returns the command that restores the whole cluster from `snapshot`.
     pub fn restore(snapshot: &str) -> Self {
-        Command::apply(Intent { restore: Some(Restore::unread(snapshot.to_owned())), ..Intent::default() })
+        Command::apply(Intent {
+            restore: Some(Restore::unread_snapshot(snapshot.to_owned())),
+            ..Intent::default()
+        })
     }
 
     /// Returns a restore command with the placeholder `SNAPSHOT` for the user to fill in.
-    pub fn restore_any() -> Self {
+    pub fn restore_with_placeholder() -> Self {
         Command::restore("SNAPSHOT")
     }
 
     /// Adds `--allow-data-loss` for this PVC. Only use this in Events, where allowances are not filled in
     /// automatically.
-    pub fn losing(self, claim: Option<String>) -> Self {
+    pub fn with_data_loss_allowance(self, claim: Option<String>) -> Self {
         Command { data_loss_pvc: claim, ..self }
     }
 }

@@ -82,7 +82,7 @@ pub fn certificate_in<'a>(live: &'a Live, key: &ObjectKey) -> Option<&'a Facts> 
 }
 
 /// Returns true if the namespace is being deleted.
-pub fn namespace_goes(desired: &Desired, live: &Live) -> bool {
+pub fn is_namespace_terminating(desired: &Desired, live: &Live) -> bool {
     let found = live.object(&desired.namespace.key);
     found.is_some_and(|found| found.body.pointer("/status/phase") == Some(&json!("Terminating")))
 }
@@ -100,7 +100,7 @@ pub fn replicas(stateful_set: &Object) -> usize {
 }
 
 /// Lists the other field managers that own `spec.replicas`. Each of them has scaled the StatefulSet.
-pub fn scalers(stateful_set: &Object) -> Vec<Owned> {
+pub fn foreign_replica_owners(stateful_set: &Object) -> Vec<Owned> {
     owned_by_others(stateful_set, &Path::of(&["spec", "replicas"]))
 }
 
@@ -111,7 +111,7 @@ pub fn folder_fields() -> [Path; 2] {
 
 /// Returns an entry for each of the `folder_fields` that another field manager owns. This happens when someone
 /// edits the bootstrap ConfigMap or restores a copy of it.
-pub fn folder_editors(bootstrap: &Object) -> Vec<Owned> {
+pub fn foreign_folder_field_owners(bootstrap: &Object) -> Vec<Owned> {
     folder_fields().iter().flat_map(|field| owned_by_others(bootstrap, field)).collect()
 }
 

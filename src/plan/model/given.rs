@@ -62,17 +62,17 @@ impl<'a> Given<'a> {
     }
 
     /// Returns the ordinals of the members for which `test` is true.
-    pub fn ordinals(self, test: impl Fn(&Known<'a>) -> bool) -> BTreeSet<usize> {
+    pub fn ordinals_where(self, test: impl Fn(&Known<'a>) -> bool) -> BTreeSet<usize> {
         self.roster.members().filter(|known| test(known)).map(|known| known.ordinal).collect()
     }
 
     /// Returns true if this stack has had a running cluster, even if a restore is about to replace its data.
-    pub fn has_run(self) -> bool {
+    pub fn has_had_running_cluster(self) -> bool {
         self.bootstrapped || self.restore.is_some_and(|restored| restored.instead_of.is_some())
     }
 
     /// Returns the members' peer URLs from the journal. Empty when restoring a snapshot, which assigns new URLs.
-    pub fn recorded_urls(self) -> impl Iterator<Item = &'a str> {
+    pub fn recorded_peer_urls(self) -> impl Iterator<Item = &'a str> {
         let is_snapshot =
             self.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let journal = if is_snapshot { None } else { self.observed.live.journal.found() };
@@ -84,8 +84,8 @@ impl<'a> Given<'a> {
 
     /// Returns the members' current peer port if it differs from the stack file's. Changing the port would make the
     /// members unreachable. If the StatefulSet is missing, the port is still known from the journal.
-    pub fn other_peer_port(self) -> Option<u64> {
-        let recorded = self.recorded_urls().find_map(port_of).map(u64::from);
+    pub fn mismatched_peer_port(self) -> Option<u64> {
+        let recorded = self.recorded_peer_urls().find_map(port_of).map(u64::from);
         let port = recorded.or_else(|| facts::live_port(self.desired, &self.observed.live, "peer"));
         port.filter(|port| *port != u64::from(self.desired.stack.ports.peer))
     }

@@ -100,7 +100,7 @@ impl Scope {
     }
 
     /// Returns true if there is any repair other than certificate renewal, which only involves Secrets.
-    pub(crate) fn is_about_members(&self) -> bool {
+    pub(crate) fn involves_members(&self) -> bool {
         self.any(|repair| repair != Repair::Certificates)
     }
 }
@@ -136,7 +136,7 @@ pub enum Restore {
 impl Intent {
     /// Makes later plans compare keys at the same revision as `planned`, even if clients keep writing. Also turns
     /// off `show_keys`.
-    pub(crate) fn pin(&mut self, planned: &Intended) {
+    pub(crate) fn pin_key_revision(&mut self, planned: &Intended) {
         let keys =
             self.restore.as_ref().and(planned.put_back.as_ref()).filter(|keys| keys.cluster_id.is_some());
         self.planned_at = self.planned_at.or(keys.map(|keys| keys.planned_at));
@@ -154,12 +154,12 @@ impl Intent {
 
 impl Restore {
     /// Refers to a snapshot that has not been read, so only its path is known.
-    pub(crate) fn unread(path: String) -> Self {
+    pub(crate) fn unread_snapshot(path: String) -> Self {
         Restore::Snapshot { path, sha256: String::new(), bytes: 0, contents: Contents::default() }
     }
 
     /// Returns the source for restoring individual keys, or `None` if this data only supports a full restore.
-    pub(crate) fn origin(&self) -> Option<Origin> {
+    pub(crate) fn key_restore_origin(&self) -> Option<Origin> {
         match self.clone() {
             Restore::Snapshot { path, sha256, .. } => Some(Origin::Snapshot { sha256, path }),
             Restore::Revision(revision) => Some(Origin::Revision(revision)),

@@ -73,13 +73,13 @@ impl Consent {
     }
 
     /// Returns the PVCs that `--allow-data-loss` must list.
-    pub(crate) fn claims(&self) -> Vec<String> {
+    pub(crate) fn data_loss_pvcs(&self) -> Vec<String> {
         self.data_loss.iter().chain(&self.at_risk).cloned().collect()
     }
 
     /// Returns the `--allow-*` flags that grant exactly these allowances.
     pub fn flags(&self) -> Vec<String> {
-        let claims = self.claims();
+        let claims = self.data_loss_pvcs();
         let claims = (!claims.is_empty()).then(|| format!("--allow-data-loss {}", claims.join(",")));
         let objects: Vec<String> = self.delete.iter().map(ToString::to_string).collect();
         let objects = (!objects.is_empty()).then(|| format!("--allow-delete {}", objects.join(",")));
@@ -151,7 +151,7 @@ impl Plan {
 
     /// Returns the PVCs whose nodes an autoscaler could remove once the plan has stopped the members. Includes PVCs
     /// that need no allowance.
-    pub(crate) fn on_emptied_nodes(&self) -> Vec<String> {
+    pub(crate) fn pvcs_on_emptied_nodes(&self) -> Vec<String> {
         let claim = |cost: &Cost| match cost {
             Cost::EmptiedNode { claim, .. } => Some(claim.clone()),
             _ => None,
@@ -162,11 +162,11 @@ impl Plan {
     /// Returns true if the plan empties autoscaled nodes, but needs no allowance for that because a snapshot is saved
     /// to a bucket.
     pub(crate) fn relies_on_bucket(&self) -> bool {
-        !self.on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
+        !self.pvcs_on_emptied_nodes().is_empty() && self.needs().at_risk.is_empty()
     }
 
     /// Updates the costs for a snapshot that is saved to a local directory instead of the stack's bucket.
-    pub(crate) fn saves_to_folder(&mut self) {
+    pub(crate) fn update_costs_for_local_snapshot(&mut self) {
         for cost in self.steps.iter_mut().flat_map(|step| &mut step.costs) {
             if let Cost::EmptiedNode { in_bucket, .. } = cost {
                 *in_bucket = false;

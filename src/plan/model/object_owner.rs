@@ -11,7 +11,7 @@ use crate::{
         field::takeover,
         git_ops::Mark,
         object::{Kind, Object},
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::observed::Inventory,
 };
@@ -45,24 +45,24 @@ pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str
 pub fn stays_because(object: &Object, stack: &str) -> Option<String> {
     let labelled = !matches!(object.key.kind, Kind::PersistentVolumeClaim | Kind::Namespace);
     let label_mismatch = if labelled { others(object, stack) } else { None };
-    label_mismatch.or_else(|| Some(format!("it belongs to {}", owner(object)?)))
+    label_mismatch.or_else(|| Some(format!("it belongs to {}", first_owner_reference(object)?)))
 }
 
 /// Returns the object's first owner reference, such as `Deployment/web`.
-pub fn owner(object: &Object) -> Option<String> {
+pub fn first_owner_reference(object: &Object) -> Option<String> {
     let owner = object.body.pointer("/metadata/ownerReferences/0")?;
     let text = |field: &str| owner[field].as_str().unwrap_or_default();
     Some(format!("{}/{}", text("kind"), text("name")))
 }
 
 /// Names the Flux or Argo CD resource that applies `object` from Git, if any.
-pub fn from_git(object: &Object) -> Option<String> {
+pub fn gitops_resource_name(object: &Object) -> Option<String> {
     Mark::of(object).filter(|mark| mark.name.is_some()).map(|mark| mark.to_string())
 }
 
 /// Returns the object's other field managers, ignoring controllers that only write its status.
 pub fn set_by_others(object: &Object) -> Vec<String> {
     let names: BTreeSet<String> =
-        takeover::others(&object.body).into_iter().map(|other| inert(&other.manager)).collect();
+        takeover::others(&object.body).into_iter().map(|other| sanitize_untrusted(&other.manager)).collect();
     names.into_iter().collect()
 }

@@ -7,7 +7,7 @@ use crate::{
     value::{
         object::{Kind, Named},
         put_back::PutBack,
-        shell::{inert, quoted},
+        shell::{quoted, sanitize_untrusted},
     },
     world::observed::{Intended, journal::Source},
 };
@@ -95,7 +95,13 @@ pub const OPERATIONS: &[Operation] = &[
         describe: |run| {
             run.take
                 .iter()
-                .map(|owned| format!("take {} from {}", inert(&owned.field), inert(&owned.manager)))
+                .map(|owned| {
+                    format!(
+                        "take {} from {}",
+                        sanitize_untrusted(&owned.field),
+                        sanitize_untrusted(&owned.manager)
+                    )
+                })
                 .collect()
         },
     },
@@ -129,13 +135,18 @@ pub const OPERATIONS: &[Operation] = &[
         name: "restore",
         is_for_one_stack: true,
         waits_for_restore: false,
-        typed: |intent| match intent.restore.as_ref().and_then(Restore::origin).map(|origin| origin.typed()) {
+        typed: |intent| match intent
+            .restore
+            .as_ref()
+            .and_then(Restore::key_restore_origin)
+            .map(|origin| origin.argument_and_identity())
+        {
             Some((value, identity)) => vec![Typed { value: Some(value), identity }],
             None => flags_with_values(text_if(intent.restore == Some(Restore::Previous), "previous")),
         },
         recorded: |run| match restore_source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
-            None => to_strings(run.put_back.iter().map(|keys| keys.origin.typed().1)),
+            None => to_strings(run.put_back.iter().map(|keys| keys.origin.argument_and_identity().1)),
             other => text_if(matches!(other, Some(Source::Folder(_))), "previous"),
         },
         describe: |run| match restore_source(run) {
@@ -154,7 +165,11 @@ pub const OPERATIONS: &[Operation] = &[
         },
         describe: |run| {
             let words = |keys: &PutBack| {
-                format!("put back the keys{} from {}", keys.prefix.under(), keys.origin.typed().0)
+                format!(
+                    "put back the keys{} from {}",
+                    keys.prefix.under_prefix_phrase(),
+                    keys.origin.argument_and_identity().0
+                )
             };
             run.put_back.iter().map(words).collect()
         },
@@ -164,8 +179,8 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: true,
         typed: |intent| boolean_flag(intent.overwrite),
-        recorded: |run| text_if(overwrites(run), ""),
-        describe: |run| text_if(overwrites(run), "overwrite newer keys"),
+        recorded: |run| text_if(overwrites_keys(run), ""),
+        describe: |run| text_if(overwrites_keys(run), "overwrite newer keys"),
     },
     Operation {
         name: "planned_at",
@@ -202,7 +217,7 @@ impl Operation {
     }
 
     /// Returns true if `intent` requests this operation.
-    pub fn is_in(&self, intent: &Intent) -> bool {
+    pub fn is_requested_by(&self, intent: &Intent) -> bool {
         !(self.typed)(intent).is_empty()
     }
 }
@@ -255,7 +270,7 @@ fn restore_source(run: &Intended) -> Option<&Source> {
     run.restore.as_ref().map(|restored| &restored.source)
 }
 
-fn overwrites(run: &Intended) -> bool {
+fn overwrites_keys(run: &Intended) -> bool {
     run.put_back.as_ref().is_some_and(|keys| keys.overwrite)
 }
 

@@ -139,12 +139,12 @@ impl Sides<'_> {
         let Some(after) = &difference.after else { return true };
         let sent = change::value_at(self.sent, &difference.path);
         sent.is_none_or(|sent| {
-            change::is_kept(&sent, &after.value) || Quantity::are_equal(&sent, &after.value)
+            change::contains_sent_fields(&sent, &after.value) || Quantity::are_equal(&sent, &after.value)
         })
     }
 }
 
 /// Returns true if `owned` contains the field, one of its ancestors or one of its descendants.
 fn overlaps_owned_field(owned: &[String], part: &Part) -> bool {
-    owned.iter().any(|pointer| change::is_around(pointer, &part.pointer))
+    owned.iter().any(|pointer| change::pointers_overlap(pointer, &part.pointer))
 }

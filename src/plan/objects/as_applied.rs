@@ -77,7 +77,8 @@ fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
     let mut leaves = Vec::new();
     collect_leaf_pointers(&wanted.body, String::new(), &mut leaves);
     leaves.iter().all(|leaf| {
-        IDENTITY_FIELDS.contains(&leaf.as_str()) || prefixes(leaf).any(|part| owned.contains(part))
+        IDENTITY_FIELDS.contains(&leaf.as_str())
+            || pointer_and_ancestors(leaf).any(|part| owned.contains(part))
     })
 }
 
@@ -101,7 +102,7 @@ fn collect_leaf_pointers(value: &Value, at: String, leaves: &mut Vec<String>) {
 }
 
 /// Yields a JSON pointer and all of its ancestors.
-fn prefixes(pointer: &str) -> impl Iterator<Item = &str> {
+fn pointer_and_ancestors(pointer: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(pointer), |part| part.rsplit_once('/').map(|(parent, _)| parent))
 }
 

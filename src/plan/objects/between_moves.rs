@@ -18,11 +18,12 @@ use crate::{
 /// For the StatefulSet, these are the replica count, the cluster ID and the immutable fields. For the bootstrap
 /// ConfigMap, they are the `Window` (which members may start without data), the data directory and the cluster
 /// token.
-pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
+pub fn with_live_membership(desired: &Desired, live: &Live, object: &Object) -> Object {
     let Desired { names, stack, .. } = desired;
     let found = live.object(&object.key);
     if object.key == names.stateful_set() {
-        let object = &found.map_or_else(|| object.clone(), |found| immutable::with_kept(object, found));
+        let object = &found
+            .map_or_else(|| object.clone(), |found| immutable::with_live_immutable_fields(object, found));
         let replicas = found.and_then(Object::replicas);
         let sized = replicas.map_or_else(|| object.clone(), |replicas| with_replicas(object, replicas));
         let recorded = recorded_cluster(desired, live).ok().flatten();
@@ -31,9 +32,12 @@ pub fn settled(desired: &Desired, live: &Live, object: &Object) -> Object {
     }
     if object.key == names.bootstrap() {
         let open = found.and_then(|found| Window::read(names, found)).unwrap_or(Window::Sealed);
-        let window =
-            in_folder(desired::window(stack, names, &open), names, Some(&data_folder(desired, live)));
-        return with_token(window, found);
+        let window = with_data_directory(
+            desired::window(stack, names, &open),
+            names,
+            Some(&data_folder(desired, live)),
+        );
+        return with_live_cluster_token(window, found);
     }
     object.clone()
 }
@@ -58,9 +62,9 @@ pub fn with_cluster_id(mut object: Object, cluster_id: Option<Id>) -> Object {
 }
 
 /// Sets the data directory in the bootstrap ConfigMap. If `folder` is `None`, removes the data and log directories.
-pub fn in_folder(mut object: Object, names: &Names, folder: Option<&str>) -> Object {
+pub fn with_data_directory(mut object: Object, names: &Names, folder: Option<&str>) -> Object {
     match (folder, &mut object.body["data"]) {
-        (Some(folder), data) => desired::set_folder(data, names, folder),
+        (Some(folder), data) => desired::set_data_dir(data, names, folder),
         (None, Value::Object(data)) => {
             data.retain(|key, _| key != "data-folder" && key != desired::LOG_FOLDER)
         }
@@ -70,7 +74,7 @@ pub fn in_folder(mut object: Object, names: &Names, folder: Option<&str>) -> Obj
 }
 
 /// Copies the initial cluster token from the live bootstrap ConfigMap, if there is one.
-pub fn with_token(mut object: Object, live: Option<&Object>) -> Object {
+pub fn with_live_cluster_token(mut object: Object, live: Option<&Object>) -> Object {
     if let Some(token) = live.and_then(desired::token) {
         object.body["data"]["initial-cluster-token"] = json!(token);
     }

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use super::{
-    between_moves::settled,
+    between_moves::with_live_membership,
     immutable::{self, never_changes},
 };
 use crate::{
@@ -41,7 +41,9 @@ pub fn add_to_plan(
     let defaults = Defaults::of(live.kubernetes.as_deref());
     for wanted in desired.objects() {
         let key = &wanted.key;
-        let Some(found) = live.object(key).filter(|found| !immutable::is_replaced(wanted, found)) else {
+        let Some(found) =
+            live.object(key).filter(|found| !immutable::is_recreated_on_adoption(wanted, found))
+        else {
             continue;
         };
         if unchanged.contains(key)
@@ -52,7 +54,7 @@ pub fn add_to_plan(
             unchanged.retain(|other_key| other_key != key);
             continue;
         }
-        let dry_run_object = settled(desired, live, wanted);
+        let dry_run_object = with_live_membership(desired, live, wanted);
         let Some(sent) = StepChanges::of(steps, &dry_run_object) else { continue };
         let planned = changes.iter().position(|change| change.key == *key);
         let base = planned.map_or_else(|| empty_update(found), |index| changes.remove(index));
@@ -71,7 +73,7 @@ fn certificate_note(desired: &Desired, steps: &[Step], key: &ObjectKey) -> Optio
         Action::Issue { reason: IssueReason::Rotation(name), .. } if secret.authority.is_none() => {
             Some(format!("trust only `{name}`"))
         }
-        Action::Issue { reason, .. } => Some(certificates::note(secret, reason)),
+        Action::Issue { reason, .. } => Some(certificates::describe_issuance(secret, reason)),
         _ => None,
     })
 }

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::{between_moves::settled, immutable, same_value::is_still_wanted};
+use super::{between_moves::with_live_membership, immutable, same_value::is_still_wanted};
 use crate::{
     desired::Desired,
     plan::model::{change, facts::replicas},
@@ -30,18 +30,18 @@ pub fn questions(desired: &Desired, live: &Live) -> Vec<Object> {
         .filter(readable)
         // A dry run against the live object says nothing about the object that will replace it.
         .filter(|object| !is_recreated(live, object))
-        .map(|object| settled(desired, live, object))
+        .map(|object| with_live_membership(desired, live, object))
         .collect();
     all.extend(next_pod(desired, live));
-    all.extend(next_claim(desired, live));
+    all.extend(next_pvc(desired, live));
     all
 }
 
 fn is_recreated(live: &Live, object: &Object) -> bool {
     let found = live.object(&object.key);
-    let unchangeable = found.map(|found| immutable::unchangeable(object, found)).unwrap_or_default();
+    let unchangeable = found.map(|found| immutable::immutable_differences(object, found)).unwrap_or_default();
     unchangeable.iter().any(|field| field.way == immutable::WayOut::Recreate)
-        || found.is_some_and(|found| immutable::is_replaced(object, found))
+        || found.is_some_and(|found| immutable::is_recreated_on_adoption(object, found))
 }
 
 /// Returns the next pod that the StatefulSet would create, if the plan adds pods or changes the pod template.
@@ -63,11 +63,11 @@ pub fn next_pod(desired: &Desired, live: &Live) -> Option<Object> {
 
 /// Returns the result of dry-running `next_pod`, if the API server accepted the pod.
 pub fn admitted_pod<'a>(desired: &Desired, observed: &'a Observed) -> Option<&'a Object> {
-    admitted(observed, &next_pod(desired, &observed.live)?.key)
+    admitted_object(observed, &next_pod(desired, &observed.live)?.key)
 }
 
 /// Returns an object with any changes made by admission, if the API server accepted its dry run.
-pub fn admitted<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Object> {
+pub fn admitted_object<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Object> {
     match observed.proposals.get(key)? {
         Proposal::Accepted { object, .. } => Some(object),
         _ => None,
@@ -75,7 +75,7 @@ pub fn admitted<'a>(observed: &'a Observed, key: &ObjectKey) -> Option<&'a Objec
 }
 
 /// Returns the next PVC that the StatefulSet would create, if more PVCs are needed.
-pub fn next_claim(desired: &Desired, live: &Live) -> Option<Object> {
+pub fn next_pvc(desired: &Desired, live: &Live) -> Option<Object> {
     match live.objects.get(&desired.names.stateful_set())? {
         Lookup::Absent => {
             let missing = |ordinal: &usize| live.claim(&desired.names.claim(*ordinal).name).is_none();
@@ -116,6 +116,6 @@ fn has_changes_at(fields: &[&str], wanted: &Object, live: &Object) -> bool {
     let owners = field::owners(&live.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us()).flat_map(Owner::leaves);
     // The first condition finds added and changed fields. The second also finds removed fields.
-    !change::is_kept(wanted_part, live_part)
+    !change::contains_sent_fields(wanted_part, live_part)
         || ours.any(|path| path.is_within(&root) && !is_still_wanted(path, wanted, live))
 }

@@ -64,7 +64,7 @@ const IMMUTABLE_STATEFUL_SET_FIELDS: [(&str, WayOut); 4] = [
 ];
 
 /// Returns every immutable field that differs between `wanted` and `live`.
-pub fn unchangeable(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
+pub fn immutable_differences(wanted: &Object, live: &Object) -> Vec<Unchangeable> {
     match wanted.key.kind {
         Kind::StatefulSet => IMMUTABLE_STATEFUL_SET_FIELDS
             .iter()
@@ -90,9 +90,9 @@ pub fn never_changes(kind: Kind, path: &str) -> bool {
 
 /// Returns true if `live` is another tool's StatefulSet and differs in an immutable field. Adopting it means
 /// recreating it while its pods keep running, so the change cannot be dry-run.
-pub fn is_replaced(wanted: &Object, live: &Object) -> bool {
+pub fn is_recreated_on_adoption(wanted: &Object, live: &Object) -> bool {
     let is_theirs = wanted.key.kind == Kind::StatefulSet && live.label(STACK_LABEL).is_none();
-    is_theirs && !unchangeable(wanted, live).is_empty()
+    is_theirs && !immutable_differences(wanted, live).is_empty()
 }
 
 fn stateful_set_field_changes(
@@ -111,8 +111,8 @@ fn stateful_set_field_changes(
     // file. The comparison below would miss them, because it assumes that extra live fields come from admission.
     let [live_metadata, wanted_metadata] = [&mut before, &mut after].map(|claims| {
         let claim = claims.get_mut(0)?;
-        let metadata = ClaimMetadata::of(claim);
-        ClaimMetadata::default().put_on(claim);
+        let metadata = ClaimMetadata::from_pvc(claim);
+        ClaimMetadata::default().apply_to_pvc(claim);
         Some((claim["metadata"]["name"].as_str()?.to_owned(), metadata))
     });
     let relabelled = live_metadata
@@ -218,7 +218,7 @@ fn secret_type_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
 
 /// Reports a Secret with `immutable: true`. Changing its data or that flag requires recreating the Secret.
 /// <https://kubernetes.io/docs/concepts/configuration/secret/#secret-immutable>
-pub fn frozen(live: &Object) -> Option<Unchangeable> {
+pub fn immutable_secret_change(live: &Object) -> Option<Unchangeable> {
     let frozen = live.body.get("immutable").filter(|frozen| **frozen == json!(true))?;
     let before = Some(frozen.clone());
     Some(Unchangeable { path: "immutable".to_owned(), before, after: None, way: WayOut::Recreate })
@@ -226,7 +226,7 @@ pub fn frozen(live: &Object) -> Option<Unchangeable> {
 
 /// Copies the live values of a StatefulSet's immutable fields into `object`, so that the API server accepts it.
 /// Even an equivalent value, such as `8Gi` for `8192Mi`, is replaced. Other kinds are returned unchanged.
-pub fn with_kept(object: &Object, live: &Object) -> Object {
+pub fn with_live_immutable_fields(object: &Object, live: &Object) -> Object {
     let mut adjusted = object.clone();
     if object.key.kind != Kind::StatefulSet {
         return adjusted;
@@ -251,7 +251,7 @@ pub fn with_kept(object: &Object, live: &Object) -> Object {
 
 /// Puts the desired values of the immutable fields back into the dry-run result `stored`, which has their live values.
 /// The PVC templates keep whatever admission added.
-pub fn without_kept(stored: &Value, wanted: &Object) -> Value {
+pub fn with_desired_immutable_fields(stored: &Value, wanted: &Object) -> Value {
     let mut after = stored.clone();
     for (field, _) in IMMUTABLE_STATEFUL_SET_FIELDS {
         let Some(value) = wanted.body.pointer(&format!("/spec/{field}")) else { continue };
@@ -273,7 +273,7 @@ fn overlay_pvc_template(stored: &mut Value, wanted: &Value) {
     {
         spec.remove("storageClassName");
     }
-    ClaimMetadata::default().put_on(stored);
+    ClaimMetadata::default().apply_to_pvc(stored);
     overlay(stored, wanted);
 }
 
@@ -289,7 +289,7 @@ fn overlay(stored: &mut Value, wanted: &Value) {
 }
 
 /// Blocks the plan if an immutable field cannot be changed even by recreating the object. Reports the first such field.
-pub fn refused(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked> {
+pub fn block_refused_change(key: &ObjectKey, unchangeable: &[Unchangeable]) -> Option<Blocked> {
     let (field, why) = unchangeable.iter().find_map(|field| match field.way {
         WayOut::Refuse(why) => Some((field, why)),
         WayOut::AroundPods | WayOut::Recreate => None,
@@ -353,17 +353,23 @@ mod tests {
     fn pvc_template_comparison_ignores_notation_and_server_fields() {
         let live = stateful_set("8192Mi", json!({ "status": { "phase": "Pending" } }));
         let same = stateful_set("8Gi", json!({}));
-        assert_eq!(unchangeable(&same, &live), Vec::new());
+        assert_eq!(immutable_differences(&same, &live), Vec::new());
         // The API server would treat `8Gi` instead of `8192Mi` as a change.
-        let sent = &with_kept(&same, &live).body["spec"]["volumeClaimTemplates"];
+        let sent = &with_live_immutable_fields(&same, &live).body["spec"]["volumeClaimTemplates"];
         assert_eq!(*sent, live.body["spec"]["volumeClaimTemplates"]);
-        assert_eq!(with_kept(&same, &stateful_set("8Gi", json!({ "status": { "phase": "Pending" } }))), same);
+        assert_eq!(
+            with_live_immutable_fields(
+                &same,
+                &stateful_set("8Gi", json!({ "status": { "phase": "Pending" } }))
+            ),
+            same
+        );
         let grown = stateful_set("16Gi", json!({}));
-        let found = unchangeable(&grown, &live);
+        let found = immutable_differences(&grown, &live);
         assert_eq!(summary(&found), "storage size 8Gi -> 16Gi");
         assert_eq!(found[0].way, WayOut::AroundPods);
         assert_eq!(
-            with_kept(&grown, &live).body["spec"]["volumeClaimTemplates"],
+            with_live_immutable_fields(&grown, &live).body["spec"]["volumeClaimTemplates"],
             live.body["spec"]["volumeClaimTemplates"]
         );
     }
@@ -373,14 +379,14 @@ mod tests {
         let wanted = stateful_set("8Gi", json!({}));
         let mut live = wanted.clone();
         live.body["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"] = json!("fast");
-        assert_eq!(summary(&unchangeable(&wanted, &live)), "storage class fast -> none");
+        assert_eq!(summary(&immutable_differences(&wanted, &live)), "storage class fast -> none");
     }
 
     #[test]
     fn changing_the_service_name_or_pvc_name_is_blocked() {
         let wanted = stateful_set("8Gi", json!({}));
         let live = stateful_set("8Gi", json!({ "spec": { "serviceName": "other" } }));
-        let blocked = refused(&wanted.key, &unchangeable(&wanted, &live)).unwrap();
+        let blocked = block_refused_change(&wanted.key, &immutable_differences(&wanted, &live)).unwrap();
         assert!(
             blocked.reason.starts_with("`spec.serviceName` of `StatefulSet/ns/orders` can never change"),
             "{blocked:?}"
@@ -388,7 +394,7 @@ mod tests {
         assert_eq!(blocked.facts[1].text, "other");
         let mut renamed = wanted.clone();
         renamed.body["spec"]["volumeClaimTemplates"][0]["metadata"]["name"] = json!("wal");
-        assert!(refused(&wanted.key, &unchangeable(&wanted, &renamed)).is_some());
+        assert!(block_refused_change(&wanted.key, &immutable_differences(&wanted, &renamed)).is_some());
     }
 
     #[test]
@@ -397,18 +403,18 @@ mod tests {
         let headless = service(json!({ "clusterIP": "None" }));
         let plain = service(json!({ "clusterIP": "10.0.0.1" }));
         let wanted = service(json!({ "type": "ClusterIP" }));
-        assert_eq!(unchangeable(&wanted, &plain), Vec::new());
-        assert_eq!(summary(&unchangeable(&wanted, &headless)), "clusterIP None -> none");
-        assert_eq!(summary(&unchangeable(&headless, &plain)), "clusterIP 10.0.0.1 -> None");
+        assert_eq!(immutable_differences(&wanted, &plain), Vec::new());
+        assert_eq!(summary(&immutable_differences(&wanted, &headless)), "clusterIP None -> none");
+        assert_eq!(summary(&immutable_differences(&headless, &plain)), "clusterIP 10.0.0.1 -> None");
     }
 
     #[test]
     fn changing_a_secret_type_is_detected() {
         let secret = |kind: &str| object(Kind::Secret, json!({ "type": kind }));
         assert_eq!(
-            summary(&unchangeable(&secret("Opaque"), &secret("kubernetes.io/tls"))),
+            summary(&immutable_differences(&secret("Opaque"), &secret("kubernetes.io/tls"))),
             "type kubernetes.io/tls -> Opaque"
         );
-        assert_eq!(unchangeable(&secret("Opaque"), &secret("Opaque")), Vec::new());
+        assert_eq!(immutable_differences(&secret("Opaque"), &secret("Opaque")), Vec::new());
     }
 }

@@ -16,7 +16,7 @@ use crate::{
 const FITTED_TO: &str = "etcdctl-stack/limit-ranges";
 
 /// Adjusts the pod template of a CronJob, or of a Deployment that is new or was adjusted before.
-pub fn fit(object: &mut Object, live: &Live) {
+pub fn fit_to_limit_ranges(object: &mut Object, live: &Live) {
     let existing = live.object(&object.key);
     let recorded = existing.and_then(|existing| existing.annotation(FITTED_TO));
     let pointer = match object.key.kind {
@@ -30,7 +30,7 @@ pub fn fit(object: &mut Object, live: &Live) {
         Some(ranges) => ranges.clone(),
         None => recorded.and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default(),
     };
-    if object.body.pointer_mut(pointer).is_some_and(|spec| limit_range::fit(spec, &ranges)) {
+    if object.body.pointer_mut(pointer).is_some_and(|spec| limit_range::fit_to_limit_ranges(spec, &ranges)) {
         object.body["metadata"]["annotations"][FITTED_TO] = json!(json!(ranges).to_string());
     }
 }

@@ -8,25 +8,25 @@ use serde_json::Value;
 use crate::value::quantity::Quantity;
 
 /// Replaces each quantity in `wanted` with the corresponding quantity in `live`, if the two are equal.
-pub fn respell(wanted: &mut Value, live: &Value) {
+pub fn use_live_notation(wanted: &mut Value, live: &Value) {
     match (wanted, live) {
         (Value::Object(wanted), Value::Object(live)) => {
             for (name, wanted) in wanted {
                 match live.get(name) {
-                    Some(live) if name == "resources" => respell_resources(wanted, live),
-                    Some(live) if name == "sizeLimit" => respell_quantity(wanted, live),
-                    Some(live) => respell(wanted, live),
+                    Some(live) if name == "resources" => use_live_resource_notation(wanted, live),
+                    Some(live) if name == "sizeLimit" => use_live_quantity_notation(wanted, live),
+                    Some(live) => use_live_notation(wanted, live),
                     None => {}
                 }
             }
         }
         (Value::Array(wanted), Value::Array(live)) => {
             for wanted in wanted {
-                let name = name(wanted).cloned();
+                let name = item_name(wanted).cloned();
                 if let Some(live) =
-                    live.iter().find(|live| name.is_some() && self::name(live) == name.as_ref())
+                    live.iter().find(|live| name.is_some() && self::item_name(live) == name.as_ref())
                 {
-                    respell(wanted, live);
+                    use_live_notation(wanted, live);
                 }
             }
         }
@@ -35,23 +35,23 @@ pub fn respell(wanted: &mut Value, live: &Value) {
 }
 
 /// Returns the name of a container, volume or PVC template.
-fn name(item: &Value) -> Option<&Value> {
+fn item_name(item: &Value) -> Option<&Value> {
     item.get("name").or_else(|| item.pointer("/metadata/name"))
 }
 
-fn respell_resources(wanted: &mut Value, live: &Value) {
+fn use_live_resource_notation(wanted: &mut Value, live: &Value) {
     for kind in ["requests", "limits"] {
         let tables = (wanted.get_mut(kind).and_then(Value::as_object_mut), live.get(kind));
         let (Some(wanted), Some(live)) = tables else { continue };
         for (name, wanted) in wanted {
             if let Some(live) = live.get(name) {
-                respell_quantity(wanted, live);
+                use_live_quantity_notation(wanted, live);
             }
         }
     }
 }
 
-fn respell_quantity(wanted: &mut Value, live: &Value) {
+fn use_live_quantity_notation(wanted: &mut Value, live: &Value) {
     if Quantity::are_equal(wanted, live) {
         *wanted = live.clone();
     }

@@ -23,7 +23,7 @@ use crate::{
     value::{
         field::{self, Owned},
         object::{Kind, Object},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::Live,
 };
@@ -47,15 +47,15 @@ pub fn change(
     defaults: Defaults,
 ) -> (Change, Recreated) {
     let around_pods = wanted.key.kind == Kind::StatefulSet;
-    let is_replaced = immutable::is_replaced(wanted, live);
+    let is_replaced = immutable::is_recreated_on_adoption(wanted, live);
     let (after, fields) = if !around_pods {
-        (wanted.body.clone(), unchangeable.iter().map(field).collect())
+        (wanted.body.clone(), unchangeable.iter().map(to_field_change).collect())
     } else if is_replaced {
         // Show no field diff for another tool's StatefulSet, because nearly every field would differ.
         (wanted.body.clone(), Vec::new())
     } else {
         // Predict the new StatefulSet, and compare it with the live StatefulSet.
-        let mut after = immutable::without_kept(stored, wanted);
+        let mut after = immutable::with_desired_immutable_fields(stored, wanted);
         drop_foreign_fields(&mut after, live);
         let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
         let fields = source::differences(&Sides { kind, before, after: &after, sent, defaults });
@@ -66,14 +66,14 @@ pub fn change(
         after,
         wanted: wanted.body.clone(),
         fields,
-        notes: (!is_replaced).then(|| meaning(wanted)).into_iter().collect(),
+        notes: (!is_replaced).then(|| describe_impact(wanted)).into_iter().collect(),
         ..Change::new(&wanted.key, Verb::Recreate)
     };
     let in_place = around_pods && !is_replaced && !change::differences(&live.body, stored).is_empty();
     (one, Recreated { what: immutable::summary(unchangeable), in_place })
 }
 
-fn field(one: &Unchangeable) -> FieldChange {
+fn to_field_change(one: &Unchangeable) -> FieldChange {
     let Unchangeable { path, before, after, way: _ } = one.clone();
     FieldChange { path, before, after, source: Source::Stack }
 }
@@ -98,27 +98,27 @@ pub fn certificate(secret: &SecretRequest, unchangeable: &[Unchangeable]) -> Ver
 
 /// Blocks the plan if recreating the object would lose something that others have set: extra entries in a Secret, or
 /// fields that the stack file leaves to other managers.
-pub fn refused(
+pub fn recreation_blockers(
     desired: &Desired,
     live: &Live,
     found: &Object,
     unchangeable: &[Unchangeable],
 ) -> Vec<Blocked> {
     let (key, what) = (&found.key, immutable::summary(unchangeable));
-    let held = certificates::other_keys(key, live).map(|others| {
+    let held = certificates::describe_unrelated_keys(key, live).map(|others| {
         Blocked::because(
             Code::Immutable,
             format!("`{key}` would have to be recreated, but it also holds {others}"),
             "move everything that is not part of the certificate into another Secret, then plan again",
         )
     });
-    let left = settle::left(desired, found).into_iter().map(|Owned { field, manager, .. }| {
+    let left = settle::fields_left_to_others(desired, found).into_iter().map(|Owned { field, manager, .. }| {
         Blocked::because(
             Code::ToleratedField,
             format!(
                 "`{key}` would be recreated ({what}) and lose {}, a tolerated field that is managed by {}",
                 backquoted(&field),
-                inert(&manager)
+                sanitize_untrusted(&manager)
             ),
             "for this apply only, put the field's current value into the stack file and remove the field from \
              `[[ownership.tolerate]]`",
@@ -128,7 +128,7 @@ pub fn refused(
 }
 
 /// Describes how recreating the object affects members and clients.
-fn meaning(wanted: &Object) -> String {
+fn describe_impact(wanted: &Object) -> String {
     let headless = wanted.body.pointer("/spec/clusterIP").is_some_and(|address| address == "None");
     match wanted.key.kind {
         Kind::Service if headless => {

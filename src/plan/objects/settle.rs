@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::{limit_ranges, quantities, size::with_live_size, versions};
 use crate::{
-    desired::{self, Desired, PROTECTION, STACK_LABEL, with_defaults_of, without_go_memory_limit},
+    desired::{self, Desired, PROTECTION, STACK_LABEL, remove_go_memory_limit, with_defaults_of},
     plan::model::facts::{certificate_in, running_version},
     value::{
         field::{self, Owned, Path},
@@ -36,7 +36,7 @@ pub fn settle(desired: &Desired, live: &Live) -> Desired {
 
 /// Predicts what [`settle`] will return when an upgrade reaches the later `version`. Assumes that the members run the
 /// pod template in `settled` by then.
-pub fn settled_later(settled: &Desired, version: Version, live: &Live) -> Desired {
+pub fn settle_for_later_version(settled: &Desired, version: Version, live: &Live) -> Desired {
     let template = &settled.stateful_set.body["spec"]["template"];
     with_live_fields(with_defaults_of(with_version(settled, version), template), live)
 }
@@ -65,26 +65,26 @@ fn running_template<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Value> 
 fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     settled.monitoring.retain(|object| !live.unknown_kinds.contains(&object.key.kind));
     for rule in &mut settled.monitoring {
-        let date = desired::expiry::secrets(rule)
+        let date = desired::expiry::covered_secrets(rule)
             .iter()
             .filter_map(|key| Some(certificate_in(live, key)?.not_after))
             .min();
-        desired::expiry::set(rule, date);
+        desired::expiry::set_expiry_date(rule, date);
     }
     let tolerate = settled.stack.ownership.tolerate.clone();
     for object in settled.objects_mut() {
-        limit_ranges::fit(object, live);
+        limit_ranges::fit_to_limit_ranges(object, live);
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
             remove_tolerated_fields(&tolerate, object, found);
             respect_foreign_protection(object, found);
-            quantities::respell(&mut object.body, &found.body);
+            quantities::use_live_notation(&mut object.body, &found.body);
         }
     }
     // If another manager sets the memory limit, a `GOMEMLIMIT` derived from our limit would be wrong.
     let etcd = settled.stateful_set.body.pointer_mut("/spec/template/spec/containers/0");
     if let Some(etcd) = etcd.filter(|etcd| etcd.pointer("/resources/limits/memory").is_none()) {
-        without_go_memory_limit(&settled.stack, etcd);
+        remove_go_memory_limit(&settled.stack, etcd);
     }
     settled
 }
@@ -119,7 +119,7 @@ fn remove_tolerated_fields(tolerate: &BTreeSet<Owned>, object: &mut Object, live
 
 /// Returns the fields that the stack would normally set, but leaves to other managers. Recreating the object would lose
 /// these fields.
-pub fn left(desired: &Desired, live: &Object) -> Vec<Owned> {
+pub fn fields_left_to_others(desired: &Desired, live: &Object) -> Vec<Owned> {
     let unadjusted = desired::desired(&desired.stack);
     let Some(wanted) = unadjusted.objects().into_iter().find(|object| object.key == live.key) else {
         return Vec::new();

@@ -3,7 +3,7 @@
 
 use crate::{
     desired::{self, Desired},
-    plan::model::facts::{replicas, scalers},
+    plan::model::facts::{foreign_replica_owners, replicas},
     value::member::quorum,
     world::observed::Live,
 };
@@ -19,7 +19,8 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let members = journal.map_or(0, |journal| journal.members.len());
     let chosen = journal.and_then(|journal| journal.guard.size);
     // Scaling down stops pods before their members can be removed, so the remaining pods must form a quorum.
-    let requested = set.filter(|set| chosen.is_some() && !scalers(set).is_empty()).map(replicas);
+    let requested =
+        set.filter(|set| chosen.is_some() && !foreign_replica_owners(set).is_empty()).map(replicas);
     let is_ready = |ordinal: &usize| {
         let name = desired.names.member(*ordinal);
         live.pods.found().into_iter().flatten().any(|pod| pod.name == name && pod.ready)
@@ -30,7 +31,9 @@ pub fn with_live_size(desired: &Desired, live: &Live) -> Desired {
     let current_size = match chosen {
         // Someone has scaled again, perhaps during a scale-down. Keep the members that have not been removed yet,
         // because they could still be running.
-        Some(size) if set.is_some_and(|set| !scalers(set).is_empty()) => members.max(size.into()),
+        Some(size) if set.is_some_and(|set| !foreign_replica_owners(set).is_empty()) => {
+            members.max(size.into())
+        }
         Some(size) => size.into(),
         None if members == 0 => set.map_or(0, replicas),
         None => members,

@@ -11,9 +11,10 @@ use crate::{
 
 pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     let Inputs { desired, live, intended, cluster_id, .. } = inputs;
-    let is_new = adopt_cluster::is_new(desired, live);
-    let theirs = adopt_cluster::theirs(desired, live, &intended.adopt);
-    let mut steps = if theirs.is_some() { addresses::steps(live, inputs.roster) } else { Vec::new() };
+    let is_new = adopt_cluster::is_adoption_unstarted(desired, live);
+    let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &intended.adopt);
+    let mut steps =
+        if theirs.is_some() { addresses::update_peer_url_steps(live, inputs.roster) } else { Vec::new() };
     if theirs.is_some()
         && is_new
         && let Some(cluster_id) = *cluster_id
@@ -34,7 +35,8 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
 
 /// Builds the step that disarms the other tool's stop hooks, which would remove a member when its pod stops.
 fn disarm_stop_hooks_step(inputs: &Inputs<'_>) -> Option<Step> {
-    let armed = inputs.roster.members().filter(|member| member.pod.and_then(stop_hooks::armed).is_some());
+    let armed =
+        inputs.roster.members().filter(|member| member.pod.and_then(stop_hooks::how_to_disarm).is_some());
     let armed: Vec<(usize, String)> = armed.map(|member| (member.ordinal, member.name.clone())).collect();
     let names: Vec<&str> = armed.iter().map(|(_, name)| name.as_str()).collect();
     let title = format!(

@@ -8,16 +8,18 @@ use crate::{
 };
 
 /// Returns the alerting rule that contains a certificate expiry date, if the stack has one.
-pub fn dated_rule<'a>(inputs: &Inputs<'a>) -> Option<&'a Object> {
-    inputs.desired.monitoring.iter().find(|object| !expiry::secrets(object).is_empty())
+pub fn certificate_expiry_rule<'a>(inputs: &Inputs<'a>) -> Option<&'a Object> {
+    inputs.desired.monitoring.iter().find(|object| !expiry::covered_secrets(object).is_empty())
 }
 
 /// Builds the step that applies the alerting rule, if the rule has changed or `steps` issue a certificate.
 pub fn after(inputs: &Inputs<'_>, steps: &[Step]) -> Option<Step> {
     let issues =
         || steps.iter().flat_map(|step| &step.actions).any(|action| matches!(action, Action::Issue { .. }));
-    let mut rule = dated_rule(inputs).filter(|rule| inputs.changed.contains(&rule.key) || issues())?.clone();
-    expiry::set(&mut rule, None);
+    let mut rule = certificate_expiry_rule(inputs)
+        .filter(|rule| inputs.changed.contains(&rule.key) || issues())?
+        .clone();
+    expiry::set_expiry_date(&mut rule, None);
     let title = format!("apply {} with the earliest certificate expiry date", rule.key);
     Some(Step::new(title, vec![apply(inputs, &rule, vec![Fill::Expiry])]))
 }

@@ -90,7 +90,7 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
     let names = &desired.names;
     let find_target = |key: &ObjectKey| deletions.objects.iter().find(|target| target.key == *key);
     let mut steps = Vec::new();
-    steps.extend(find_target(&names.guard(Kind::Deployment)).and_then(|guard| stop_guard(&[guard])));
+    steps.extend(find_target(&names.guard(Kind::Deployment)).and_then(|guard| stop_guard_step(&[guard])));
     let no_clients = ": new clients can no longer find the cluster";
     steps.extend(find_target(&names.client_service()).and_then(|service| delete(&[service], no_clients)));
     steps.extend(deletions.disconnect.as_ref().map(|how| disconnect_step(desired, deletions, how)));
@@ -126,7 +126,7 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
 
 /// Builds the step that deletes the guard's objects. It must come first, or the guard would try to repair what
 /// later steps delete.
-pub fn stop_guard(targets: &[&Target]) -> Option<Step> {
+pub fn stop_guard_step(targets: &[&Target]) -> Option<Step> {
     delete(targets, ": the guard stops")
 }
 

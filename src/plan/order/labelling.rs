@@ -9,10 +9,10 @@ use crate::{
 
 pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
     let template = inputs.desired.claim_of(0)?.body;
-    let wanted = ClaimMetadata::of(&template);
+    let wanted = ClaimMetadata::from_pvc(&template);
     let label = |member: &Known<'_>| {
         let claim = member.claim.filter(|claim| claim.metadata != wanted && !claim.terminating)?;
-        let mut patch = wanted.patch(&claim.metadata);
+        let mut patch = wanted.merge_patch_from(&claim.metadata);
         // Take the values from the template. Otherwise, removing the user's own Argo CD options from the stack file
         // would also remove the annotation that protects the PVC.
         for (name, value) in patch["annotations"].as_object_mut().into_iter().flatten() {

@@ -9,7 +9,7 @@ use crate::{
     value::object::{Object, ObjectKey},
 };
 
-pub fn service(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
+pub fn recreate_service_step(inputs: &Inputs<'_>, service: &Object) -> Option<Step> {
     let what = &inputs.recreated.get(&service.key)?.what;
     let actions = delete_action(inputs, &service.key).into_iter().chain([apply(inputs, service, Vec::new())]);
     let step = Step::new(format!("recreate {}: {what}", service.key), actions.collect());

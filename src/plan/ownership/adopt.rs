@@ -11,7 +11,7 @@ use crate::{
     plan::{
         Blocked, Code, Fact, Intent,
         model::{given::Given, object_owner},
-        objects::{between_moves::settled, immutable},
+        objects::{between_moves::with_live_membership, immutable},
         recorded_cluster,
         trust::certificates,
     },
@@ -21,7 +21,7 @@ use crate::{
             takeover::{self, NOBODY, Predecessor},
         },
         object::{Kind, Object, ObjectKey, selects},
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::observed::{Live, Lookup, journal::Adopted},
 };
@@ -32,10 +32,16 @@ pub fn adoptions(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object>
     let pending = |object: &&Object| {
         let found = live.object(&object.key);
         found.is_some_and(|found| {
-            is_pending(&intended, desired, live, object, found) && !immutable::is_replaced(object, found)
+            is_pending(&intended, desired, live, object, found)
+                && !immutable::is_recreated_on_adoption(object, found)
         })
     };
-    desired.objects().into_iter().filter(pending).map(|object| settled(desired, live, object)).collect()
+    desired
+        .objects()
+        .into_iter()
+        .filter(pending)
+        .map(|object| with_live_membership(desired, live, object))
+        .collect()
 }
 
 /// Returns the objects that `intent` asks to adopt, plus the objects that an unfinished run was adopting.
@@ -123,7 +129,7 @@ fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<Stri
     }
     match live.objects.get(key) {
         Some(Lookup::Found(found)) if is_foreign(desired, found) || !is_applied(found) => {
-            match refusal(desired, live, object, found) {
+            match adoption_refusal(desired, live, object, found) {
                 None => found.uid().map(str::to_owned).ok_or(NotAdoptable::ReportedLater),
                 Some(_) if is_foreign(desired, found) => Err(NotAdoptable::ReportedLater),
                 Some(why) => nothing_to_adopt(&format!("cannot be adopted: {why}")),
@@ -142,11 +148,11 @@ fn is_foreign(desired: &Desired, found: &Object) -> bool {
 /// Returns true if this tool has applied the object. Labels do not prove that: an object restored from a backup has our
 /// labels, but the backup tool owns all its fields.
 fn is_applied(found: &Object) -> bool {
-    field::managers(&found.body).iter().any(Owner::is_us)
+    field::owners_without_fields(&found.body).iter().any(Owner::is_us)
 }
 
 /// Returns true if `adopt` contains the object, with its current UID.
-pub fn is_named(adopt: &BTreeSet<Adopted>, found: &Object) -> bool {
+pub fn is_adoption_requested(adopt: &BTreeSet<Adopted>, found: &Object) -> bool {
     adopt.iter().any(|adopted| adopted.object == found.key && found.uid() == Some(&adopted.uid))
 }
 
@@ -158,20 +164,25 @@ pub fn is_pending(
     wanted: &Object,
     found: &Object,
 ) -> bool {
-    is_named(adopt, found)
+    is_adoption_requested(adopt, found)
         && (is_foreign(desired, found) || !is_applied(found))
-        && refusal(desired, live, wanted, found).is_none()
+        && adoption_refusal(desired, live, wanted, found).is_none()
 }
 
 /// Returns true if the object lacks this stack's labels, or has them but is still waiting to be adopted.
-pub fn is_of_others(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>, key: &ObjectKey) -> bool {
+pub fn is_foreign_or_unadopted(
+    desired: &Desired,
+    live: &Live,
+    adopt: &BTreeSet<Adopted>,
+    key: &ObjectKey,
+) -> bool {
     let Some(found) = live.object(key) else { return false };
-    is_foreign(desired, found) || (is_named(adopt, found) && !is_applied(found))
+    is_foreign(desired, found) || (is_adoption_requested(adopt, found) && !is_applied(found))
 }
 
 /// Returns the field managers that give up their fields when the object is adopted.
 pub fn predecessors(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Vec<Predecessor> {
-    takeover::predecessors(&found.body, &settled(desired, live, wanted).body)
+    takeover::predecessors(&found.body, &with_live_membership(desired, live, wanted).body)
 }
 
 /// Formats the names of an object's previous field managers for a message, without duplicates.
@@ -181,7 +192,7 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
         // An earlier run either released the object, or was interrupted after taking its fields.
         [] => "an earlier run of this tool".to_owned(),
         [NOBODY] => "an unknown tool or user".to_owned(),
-        names => inert(&names.join(", ")),
+        names => sanitize_untrusted(&names.join(", ")),
     }
 }
 
@@ -189,7 +200,7 @@ pub fn makers(predecessors: &[Predecessor]) -> String {
 pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, whose: &str) -> Blocked {
     let Given { desired, observed, .. } = given;
     let key = &wanted.key;
-    let (can_adopt, adoption_fact) = match refusal(desired, &observed.live, wanted, found) {
+    let (can_adopt, adoption_fact) = match adoption_refusal(desired, &observed.live, wanted, found) {
         None => (true, Fact::new("adopt it", format!("--adopt {}/{}", key.kind, key.name))),
         Some(why) => (false, Fact::new("stays", format!("it cannot be adopted: {why}"))),
     };
@@ -207,7 +218,7 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
     let adopt_it = if can_adopt { "adopt it, or " } else { "" };
     let help = format!("{adopt_it}choose another stack name or namespace");
     Blocked::because(Code::ForeignObject, reason, help)
-        .with_facts(origin(found).into_iter().chain([adoption_fact]))
+        .with_facts(origin_facts(found).into_iter().chain([adoption_fact]))
 }
 
 /// Returns true for a NetworkPolicy that already selected the members when the adoption recreated their StatefulSet.
@@ -222,35 +233,35 @@ fn is_policy_of_adopted_cluster(desired: &Desired, live: &Live, found: &Object) 
 }
 
 /// Describes who created an object, and which tool may apply it again.
-pub fn origin(found: &Object) -> Vec<Fact> {
-    creator_fact(found).into_iter().chain(applier_fact(found)).collect()
+pub fn origin_facts(found: &Object) -> Vec<Fact> {
+    creator_fact(found).into_iter().chain(describe_deployment_tool(found)).collect()
 }
 
 fn creator_fact(found: &Object) -> Option<Fact> {
     let owners = field::owners(&found.body).into_iter().filter(|owner| owner.subresource.is_none());
     let describe = |owner: Owner| {
         let time = owner.time.map(|time| format!(", {time}")).unwrap_or_default();
-        format!("{} ({}{time})", inert(&owner.manager), owner.operation)
+        format!("{} ({}{time})", sanitize_untrusted(&owner.manager), owner.operation)
     };
     let managers: Vec<String> = owners.map(describe).collect();
     (!managers.is_empty()).then(|| Fact::new("made by", managers.join("; ")))
 }
 
 /// Names the Helm release, or the Flux or Argo CD resource, that may apply the object again.
-fn applier_fact(found: &Object) -> Option<Fact> {
+fn describe_deployment_tool(found: &Object) -> Option<Fact> {
     let helm = || {
         let name = found.annotation("meta.helm.sh/release-name")?;
         let namespace = found.annotation("meta.helm.sh/release-namespace");
         let place = namespace.map(|namespace| format!("{namespace}/")).unwrap_or_default();
         Some(format!("Helm release `{place}{name}`"))
     };
-    let what = object_owner::from_git(found).or_else(helm)?;
+    let what = object_owner::gitops_resource_name(found).or_else(helm)?;
     Some(Fact::new("part of", format!("{what}, which may apply it again")))
 }
 
 /// Explains why an object cannot be adopted, even on request. Returns `None` if it can be.
-fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
-    if let Some(owner) = object_owner::owner(found) {
+fn adoption_refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> Option<String> {
+    if let Some(owner) = object_owner::first_owner_reference(found) {
         return Some(format!("it belongs to {owner}, which controls its lifecycle"));
     }
     if let Some(stack) = found.label(STACK_LABEL).filter(|stack| *stack != desired.stack.name) {
@@ -269,7 +280,7 @@ fn refusal(desired: &Desired, live: &Live, wanted: &Object, found: &Object) -> O
 }
 
 fn secret_refusal(live: &Live, wanted: &Object, found: &Object) -> Option<String> {
-    if let Some(others) = certificates::other_keys(&found.key, live) {
+    if let Some(others) = certificates::describe_unrelated_keys(&found.key, live) {
         return Some(format!(
             "it also holds {others}, which would be deleted when the next certificate is \
                              issued"
@@ -323,7 +334,7 @@ fn stateful_set_refusal(desired: &Desired, live: &Live, wanted: &Object, found: 
     if let Some(why) = cluster_id_mismatch(live, found) {
         return Some(why);
     }
-    let path = immutable::unchangeable(wanted, found).into_iter().next()?.path;
+    let path = immutable::immutable_differences(wanted, found).into_iter().next()?.path;
     Some(format!("its `{path}` differs, and that StatefulSet field is immutable"))
 }
 

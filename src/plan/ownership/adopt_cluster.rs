@@ -13,12 +13,12 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::adopt::is_named;
+use super::adopt::is_adoption_requested;
 use crate::{
     desired::Desired,
     plan::{
         Blocked, Code,
-        model::{blocked::saves, given::Given, object_owner::others},
+        model::{blocked::member_snapshot_command, given::Given, object_owner::others},
     },
     value::{
         certificate::Side,
@@ -44,7 +44,7 @@ pub(in crate::plan) mod process_user;
 mod refusals;
 mod running_options;
 
-pub use refusals::refused;
+pub use refusals::adoption_blockers;
 
 /// The advice for a cluster that cannot be adopted.
 const INTO_A_NEW_STACK: &str = "move the cluster into a new stack with `--move-in`, which keeps every \
@@ -53,14 +53,18 @@ const INTO_A_NEW_STACK: &str = "move the cluster into a new stack with `--move-i
     a new stack with `--restore SNAPSHOT`";
 
 /// Returns the StatefulSet if it still belongs to another tool and is being adopted with `[inherited]`.
-pub fn theirs<'a>(desired: &Desired, live: &'a Live, adopt: &BTreeSet<Adopted>) -> Option<&'a Object> {
+pub fn stateful_set_to_adopt<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    adopt: &BTreeSet<Adopted>,
+) -> Option<&'a Object> {
     let found = live.object(&desired.names.stateful_set())?;
-    let is_theirs = is_named(adopt, found) && others(found, &desired.stack.name).is_some();
+    let is_theirs = is_adoption_requested(adopt, found) && others(found, &desired.stack.name).is_some();
     (is_theirs && !desired.names.inherited.is_nothing()).then_some(found)
 }
 
 /// Returns true if the members generate their own peer certificates (`--peer-auto-tls`).
-pub fn is_self_signed(set: &Object, live: &Live) -> bool {
+pub fn uses_peer_auto_tls(set: &Object, live: &Live) -> bool {
     let mut pods = live.pods.found().into_iter().flatten();
     live.as_started(set).etcd().is_some_and(has_self_signed_peers)
         && !pods.any(|pod| pod.plain.contains(&Side::Peer))
@@ -68,11 +72,11 @@ pub fn is_self_signed(set: &Object, live: &Live) -> bool {
 
 /// Blocks an unfinished adoption if the members would not find their data after a restart. An older version of this
 /// tool might have started the adoption without reading the members' etcd options.
-pub fn loses_data(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
+pub fn data_loss_blocker(desired: &Desired, live: &Live, set: &Object) -> Option<Blocked> {
     let set = &*live.as_started(set);
-    let misplaced = || running_options::misplaced_data(desired, live, set).into_iter().next();
+    let misplaced = || running_options::misplaced_data_refusals(desired, live, set).into_iter().next();
     let first = data_location::refusal(desired, live, set).or_else(misplaced)?;
-    Some(refusals::cannot_adopt(set, first))
+    Some(refusals::refusal_to_blocker(set, first))
 }
 
 /// Returns true if the StatefulSet was deleted during an adoption, before any member used the stack's
@@ -96,7 +100,7 @@ pub fn adoption_of_deleted_set<'a>(desired: &Desired, live: &'a Live) -> Option<
 
 /// Returns the cluster ID that the members report, while their StatefulSet is waiting to be adopted.
 pub fn cluster(desired: &Desired, observed: &Observed, adopt: &BTreeSet<Adopted>) -> Option<Id> {
-    theirs(desired, &observed.live, adopt)?;
+    stateful_set_to_adopt(desired, &observed.live, adopt)?;
     match &observed.members {
         Members::Read(reading) => Some(reading.membership.cluster_id),
         Members::NotRunning | Members::Failed(_) => None,
@@ -105,16 +109,16 @@ pub fn cluster(desired: &Desired, observed: &Observed, adopt: &BTreeSet<Adopted>
 
 /// Returns true if the adoption has not started: neither the journal nor the StatefulSet has a cluster ID.
 /// PVC annotations are ignored, because they can be left over from an abandoned adoption.
-pub fn is_new(desired: &Desired, live: &Live) -> bool {
+pub fn is_adoption_unstarted(desired: &Desired, live: &Live) -> bool {
     let set = live.object(&desired.names.stateful_set());
     live.journal.found().is_none_or(|journal| journal.cluster_id.is_none())
         && set.is_none_or(|set| set.annotation(crate::desired::CLUSTER_ID).is_none())
 }
 
 /// Returns true if the plan starts an adoption, and so first saves a snapshot and records the cluster.
-pub fn is_recorded_first(given: Given<'_>) -> bool {
+pub fn starts_adoption(given: Given<'_>) -> bool {
     let Given { desired, observed: Observed { live, .. }, intended, .. } = given;
-    theirs(desired, live, &intended.adopt).is_some() && is_new(desired, live)
+    stateful_set_to_adopt(desired, live, &intended.adopt).is_some() && is_adoption_unstarted(desired, live)
 }
 
 /// Returns true if an adopted member has no PVC, which is the case with some older charts. A restart would lose the
@@ -128,7 +132,7 @@ pub fn has_no_volume(desired: &Desired, observed: &Observed, known: &Known<'_>) 
 
 /// Returns a reason not to stop the members if an adopted member has no volume yet. Deleting that member's pod would
 /// delete its data.
-pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
+pub fn missing_volume_blocker(desired: &Desired, live: &Live) -> Option<Blocked> {
     let is_adopted = !desired.names.inherited.is_nothing() && !desired.names.data_in_pods;
     let pod = live.pods.found()?.iter().find(|pod| is_adopted && pod.mounts_no_claim)?;
     Some(Blocked::because(
@@ -144,7 +148,7 @@ pub fn half_adopted(desired: &Desired, live: &Live) -> Option<Blocked> {
 
 /// Explains how to recover a cluster that lost quorum before its members had volumes. Recreating their pods
 /// would not bring the data back.
-pub fn lost_with_pods(
+pub fn lost_quorum_without_pvcs_blocker(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
@@ -156,7 +160,9 @@ pub fn lost_with_pods(
     let run = observed.live.journal.found().and_then(|journal| journal.unfinished());
     let saved = run.and_then(|run| run.snapshot.as_ref());
     let snapshot = match (roster.members().find(|known| known.answer().is_some()), saved) {
-        (Some(known), _) => format!("save a snapshot of {} with {}", known.name, saves(&known.name)),
+        (Some(known), _) => {
+            format!("save a snapshot of {} with {}", known.name, member_snapshot_command(&known.name))
+        }
         (None, Some(saved)) => format!("find the snapshot that the adoption saved as `{}`", saved.path),
         (None, None) => "find the newest snapshot".to_owned(),
     };
@@ -178,7 +184,7 @@ pub fn lost_with_pods(
 
 /// Reports that the other tool's StatefulSet was scaled down. We cannot scale it up, because it is not
 /// adopted yet.
-pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
+pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
     let key = desired.names.stateful_set();
     Blocked::because(
         Code::AdoptCluster,
@@ -192,8 +198,8 @@ pub fn too_few_replicas(desired: &Desired, replicas: usize) -> Blocked {
 
 /// Warns about the containers and access restrictions that an adoption removes from the pods. The plan's diff does not
 /// show these losses, because the StatefulSet is recreated.
-pub fn dropped(given: Given<'_>) -> Option<String> {
-    let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
+pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<String> {
+    let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = given.observed.live.as_started(found);
     let [old, new] = [&*found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
     let has_option = |spec: &Value, name: &str| {
@@ -207,16 +213,17 @@ pub fn dropped(given: Given<'_>) -> Option<String> {
 }
 
 /// Warns about the ports that the client Service loses.
-pub fn dropped_ports(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
-    theirs(desired, &observed.live, &intended.adopt)?;
+pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
+    stateful_set_to_adopt(desired, &observed.live, &intended.adopt)?;
     let service = observed.live.object(&desired.client_service.key)?;
-    let ports = service_ports::other_ports(&service.body, Some(desired.names.ports.client)).join(", ");
+    let ports =
+        service_ports::describe_extra_ports(&service.body, Some(desired.names.ports.client)).join(", ");
     (!ports.is_empty()).then(|| format!("`{}` loses {ports}: {}", service.key, service_ports::WITHOUT_A_PORT))
 }
 
 /// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
 pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<String> {
-    let found = theirs(given.desired, &given.observed.live, &given.intended.adopt)?;
+    let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
     (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {
         format!(

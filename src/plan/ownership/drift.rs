@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::{
     foreign::{self, Foreign},
-    inventory::known,
+    inventory::recorded_inventory,
 };
 use crate::{
     desired::{CERTIFICATE_KEYS, Desired, NewDefault, is_protection, missing_protection},
@@ -83,7 +83,7 @@ impl Drift {
     }
 
     /// Counts the objects that someone else has definitely changed or deleted.
-    pub(crate) fn objects(&self) -> usize {
+    pub(crate) fn count_changed_objects(&self) -> usize {
         let changed = self.fields.iter().filter(|field| field.by.is_some()).map(|field| &field.object);
         changed.chain(&self.gone).collect::<std::collections::BTreeSet<_>>().len()
     }
@@ -127,7 +127,9 @@ impl Drift {
                 return self.unread.push(Unread::read(format!("`{key}`"), reason).to_string());
             }
             // An object only counts as deleted if a run recorded creating it.
-            Some(Lookup::Absent) | None if known(applied, &observed.live).uid(key).is_none() => return,
+            Some(Lookup::Absent) | None if recorded_inventory(applied, &observed.live).uid(key).is_none() => {
+                return;
+            }
             Some(Lookup::Absent) | None => return self.gone.push(key.clone()),
         };
         // A namespace is only checked for existence.
@@ -150,7 +152,7 @@ impl Drift {
             !was_never_applied(applied, observed, difference)
                 && !is_alert_from_other_version(live, difference)
         });
-        self.fields.extend(differences.map(|difference| drifted(live, difference)));
+        self.fields.extend(differences.map(|difference| to_drifted_field(live, difference)));
     }
 
     /// Compares the replica count with the journal. The dry run cannot show a change, because it sends the
@@ -168,13 +170,15 @@ impl Drift {
             let part =
                 |value: usize| Some(Part { pointer: "/spec/replicas".to_owned(), value: json!(value) });
             let path = "spec.replicas".to_owned();
-            self.fields.push(drifted(live, Difference { path, before: part(now), after: part(wanted) }));
+            self.fields
+                .push(to_drifted_field(live, Difference { path, before: part(now), after: part(wanted) }));
         }
     }
 
     fn check_added_fields(&mut self, applied: &Desired, observed: &Observed, since: Timestamp) {
-        let added =
-            foreign::foreign(applied, &observed.live).into_iter().filter(|field| field.is_drift(since));
+        let added = foreign::find_foreign_fields(applied, &observed.live)
+            .into_iter()
+            .filter(|field| field.is_drift(since));
         self.fields.extend(added.map(|foreign_field| {
             let Foreign { key, field, manager, time, value, .. } = foreign_field;
             let by = Some(SetBy { manager, subresource: None, time });
@@ -196,7 +200,8 @@ impl Drift {
                 if is_listed || writers.clone().any(|owner| owner.manager == field::OURS) {
                     continue;
                 }
-                let Some(writer) = writers.find(|owner| foreign::may_be_since(owner.time.as_deref(), since))
+                let Some(writer) =
+                    writers.find(|owner| foreign::may_be_written_since(owner.time.as_deref(), since))
                 else {
                     continue;
                 };
@@ -213,7 +218,7 @@ impl Drift {
     }
 
     fn check_bindings(&mut self, applied: &Desired, observed: &Observed) {
-        for (key, _) in bindings::states(applied, &observed.live) {
+        for (key, _) in bindings::written_secret_states(applied, &observed.live) {
             match &observed.live.bound[&key] {
                 Err(reason) => self.unread.push(Unread::read(format!("`{key}`"), reason).to_string()),
                 Ok(bound) if bound.is_current => {}
@@ -277,26 +282,26 @@ fn is_alert_from_other_version(live: &Object, difference: &Difference) -> bool {
         let mut pointers = owner.leaves().filter_map(|path| path.pointer(&live.body));
         pointers.any(|pointer| {
             (pointer.ends_with("/groups") || pointer.ends_with("/rules"))
-                && change::is_around(&pointer, &part.pointer)
+                && change::pointers_overlap(&pointer, &part.pointer)
         })
     };
     live.key.kind == Kind::PrometheusRule
         && field::owners(&live.body).iter().any(|owner| owner.is_us() && owns_list(owner))
 }
 
-fn drifted(live: &Object, difference: Difference) -> Drifted {
+fn to_drifted_field(live: &Object, difference: Difference) -> Drifted {
     let Difference { path, before, after } = difference;
-    let by = before.as_ref().and_then(|part| set_by(live, part));
+    let by = before.as_ref().and_then(|part| find_other_manager(live, part));
     let value = |part: Option<Part>| part.map(|part| part.value);
     Drifted { object: live.key.clone(), path, applied: value(after), now: value(before), by }
 }
 
 /// Finds another manager that owns `part`, or one of its ancestors or descendants.
-fn set_by(live: &Object, part: &Part) -> Option<SetBy> {
+fn find_other_manager(live: &Object, part: &Part) -> Option<SetBy> {
     let owners = field::owners(&live.body);
     let owns_part = |owner: &&Owner| {
         let mut pointers = owner.leaves().filter_map(|path| path.pointer(&live.body));
-        pointers.any(|pointer| change::is_around(&pointer, &part.pointer))
+        pointers.any(|pointer| change::pointers_overlap(&pointer, &part.pointer))
     };
     let owner = owners.iter().filter(|owner| !owner.is_us()).find(owns_part)?;
     let Owner { manager, subresource, time, .. } = owner.clone();

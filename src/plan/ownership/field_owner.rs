@@ -11,7 +11,7 @@ use crate::{
     value::{
         field::{self, Owned, Owner, Path},
         object::{Kind, NOT_SHOWN, Object, ObjectKey, words},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::{Conflict, Intended, Live},
 };
@@ -23,7 +23,7 @@ fn other_owners(object: &Object, field: &Path) -> Vec<Owner> {
 }
 
 /// Returns the fields of an object that the user asked to take, and that the named manager still owns.
-pub fn taken(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict> {
+pub fn fields_to_take(live: &Live, intended: &Intended, key: &ObjectKey) -> Vec<Conflict> {
     let found = live.object(key);
     let owners = found.map(|live| field::owners(&live.body)).unwrap_or_default();
     let is_still_owned = |take: &&Owned| {
@@ -63,15 +63,20 @@ pub const REPLICAS: &str = "spec.replicas";
 
 /// Reports conflicts over the Secret keys that a new certificate would overwrite. A dry run cannot detect
 /// them, because it sends the live values.
-pub fn foreign_certificates(given: Given<'_>, object: &Object, live: &Object) -> Vec<Blocked> {
-    contested(given, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
+pub fn certificate_key_conflicts(given: Given<'_>, object: &Object, live: &Object) -> Vec<Blocked> {
+    field_conflict_blockers(given, object, live, &CERTIFICATE_KEYS.map(|key| Path::of(&["data", key])))
 }
 
 /// Reports a conflict for each of `fields` that another manager owns, unless the user asked to take the field.
 ///
 /// If the object is being adopted, its previous managers give up their fields. A conflict is then only possible with a
 /// manager that wrote through a subresource, such as `scale`.
-pub fn contested(given: Given<'_>, wanted: &Object, live: &Object, fields: &[Path]) -> Vec<Blocked> {
+pub fn field_conflict_blockers(
+    given: Given<'_>,
+    wanted: &Object,
+    live: &Object,
+    fields: &[Path],
+) -> Vec<Blocked> {
     let Intended { take, adopt, .. } = given.intended;
     let is_adopted = adopt::is_pending(adopt, given.desired, &given.observed.live, wanted, live);
     let conflicts = fields.iter().flat_map(|field| {
@@ -95,7 +100,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
     let found = found.into_iter().find_map(|owner| Some((owner, owner.fields.iter().find(shown)?)));
     let part = |object: Option<&Object>| found?.1.get(&object?.body).cloned();
     let value = |object: Option<&Object>| Some(describe_value(&part(object)?, field));
-    let set_by = found.map_or_else(|| inert(manager), |(owner, _)| owner.describe());
+    let set_by = found.map_or_else(|| sanitize_untrusted(manager), |(owner, _)| owner.describe());
     let take =
         Owned { kind: key.kind, name: key.name.clone(), field: field.clone(), manager: manager.clone() };
     let facts = [
@@ -104,11 +109,11 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         ("you want", value(wanted).filter(|wanted| Some(wanted) != value(live).as_ref())),
         ("now", value(live)),
         ("set by", Some(set_by)),
-        ("meaning", meaning(key.kind, field).map(str::to_owned)),
+        ("meaning", describe_effect_on_members(key.kind, field).map(str::to_owned)),
         ("take it", Some(take.take_flag())),
     ];
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
-    let shown = |object| if is_hidden(field) { None } else { part(object) };
+    let shown = |object| if may_hold_secret(field) { None } else { part(object) };
     let contested = Contested {
         object: key.clone(),
         field: field.clone(),
@@ -118,12 +123,12 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         manager: manager.clone(),
         subresource: found.and_then(|(owner, _)| owner.subresource.clone()),
         time: found.and_then(|(owner, _)| owner.time.clone()),
-        meaning: meaning(key.kind, field).map(str::to_owned),
+        meaning: describe_effect_on_members(key.kind, field).map(str::to_owned),
     };
     let reason = format!(
         "{} of `{key}` was set by {}, and the plan would change it",
         backquoted(field),
-        inert(manager)
+        sanitize_untrusted(manager)
     );
     let blocked = Blocked::because(Code::Conflict, reason, conflict_help(&take)).with_facts(facts);
     Blocked { contested: Some(Box::new(contested)), ..blocked }
@@ -145,20 +150,20 @@ fn conflict_help(take: &Owned) -> String {
 }
 
 /// Returns true for environment variables, whose values may be secret.
-fn is_hidden(field: &str) -> bool {
+fn may_hold_secret(field: &str) -> bool {
     field.contains(".env[")
 }
 
 fn describe_value(value: &Value, field: &str) -> String {
-    if is_hidden(field) {
+    if may_hold_secret(field) {
         NOT_SHOWN.to_owned()
     } else {
-        words(value).lines().map(inert).collect::<Vec<_>>().join("\n")
+        words(value).lines().map(sanitize_untrusted).collect::<Vec<_>>().join("\n")
     }
 }
 
 /// Explains how a field that someone else set affects the members.
-fn meaning(kind: Kind, field: &str) -> Option<&'static str> {
+fn describe_effect_on_members(kind: Kind, field: &str) -> Option<&'static str> {
     match kind {
         Kind::StatefulSet if field == REPLICAS => {
             Some("the StatefulSet was scaled by hand, but etcd's member list was not updated")

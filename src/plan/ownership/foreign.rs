@@ -25,7 +25,7 @@ use crate::{
         canonical::sha256,
         field::{self, OURS, Owned, Owner, Path},
         object::{self, Kind, NOT_SHOWN, Object, ObjectKey},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::Live,
 };
@@ -33,7 +33,7 @@ use crate::{
 mod danger;
 mod removal;
 
-pub use removal::{check_removal, split};
+pub use removal::{check_removal, partition_removals};
 
 /// A field that another manager set and the stack does not.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -73,7 +73,7 @@ pub struct Foreign {
 impl Foreign {
     /// Returns true if the field is not tolerated and could be newer than the last apply, which finished at `since`.
     pub(crate) fn is_drift(&self, since: Timestamp) -> bool {
-        !self.tolerated && may_be_since(self.time.as_deref(), since)
+        !self.tolerated && may_be_written_since(self.time.as_deref(), since)
     }
 
     /// Identifies the field and its manager in the form that `--take` uses.
@@ -89,7 +89,7 @@ impl Foreign {
 }
 
 /// Every foreign field, sorted by object and path.
-pub fn foreign(desired: &Desired, live: &Live) -> Vec<Foreign> {
+pub fn find_foreign_fields(desired: &Desired, live: &Live) -> Vec<Foreign> {
     let sent = questions(desired, live);
     let objects = sent.iter().filter_map(|object| Some((object, live.object(&object.key)?)));
     let mut all: Vec<Foreign> =
@@ -191,20 +191,20 @@ fn describe_field(desired: &Desired, path: &Path, owner: &Owner, live: &Object) 
         value: value.filter(|value| !is_secret && **value != NOT_SHOWN).cloned(),
         tolerated: false,
         lost: false,
-        danger: danger::danger(desired, &live.key, &words).map(str::to_owned),
+        danger: danger::describe_danger(desired, &live.key, &words).map(str::to_owned),
     };
     found.tolerated = desired.stack.ownership.tolerate.contains(&found.owned());
     found
 }
 
 /// Returns a reason to block the plan for each dangerous field that is not tolerated.
-pub fn dangerous(all: &[Foreign]) -> Vec<Blocked> {
+pub fn dangerous_field_blockers(all: &[Foreign]) -> Vec<Blocked> {
     all.iter().filter(|foreign_field| foreign_field.blocks()).filter_map(blocking_reason).collect()
 }
 
 /// Returns true if a field manager's last write was at or after `since`, or if its time is unknown. The API server
 /// records these times in whole seconds.
-pub(super) fn may_be_since(time: Option<&str>, since: Timestamp) -> bool {
+pub(super) fn may_be_written_since(time: Option<&str>, since: Timestamp) -> bool {
     time.and_then(|time| time.parse::<Timestamp>().ok())
         .is_none_or(|time| time.as_second() >= since.as_second())
 }
@@ -214,7 +214,7 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
     let owned = foreign_field.owned();
     let now = value.as_ref().map_or_else(|| NOT_SHOWN.to_owned(), object::words);
     let facts = [
-        ("now", Some(inert(&now))),
+        ("now", Some(sanitize_untrusted(&now))),
         ("set by", Some(field::who(manager, None, time.as_deref()))),
         ("meaning", danger.clone()),
         ("remove", removable.then(|| owned.take_flag())),
@@ -227,6 +227,10 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
         None => "remove the field, or list it under `[[ownership.tolerate]]` to keep it".to_owned(),
         Some(why) => format!("remove the field. It cannot be tolerated: {why}"),
     };
-    let reason = format!("{} of `{key}` was set by {}, not by this stack", backquoted(field), inert(manager));
+    let reason = format!(
+        "{} of `{key}` was set by {}, not by this stack",
+        backquoted(field),
+        sanitize_untrusted(manager)
+    );
     Some(Blocked::because(Code::DangerousField, reason, help).with_facts(facts))
 }

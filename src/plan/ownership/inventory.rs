@@ -10,7 +10,7 @@ use crate::{
 /// Returns the inventory to record. It lists the stack's existing objects with their UIDs, objects that are
 /// yet to be created without a UID, and objects from earlier stack files that still exist.
 pub fn inventory(desired: &Desired, live: &Live) -> Inventory {
-    let known = known(desired, live);
+    let known = recorded_inventory(desired, live);
     let wanted: Vec<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
     let own_entry = |key: &ObjectKey| match live.objects.get(key) {
         Some(Lookup::Found(found)) if is_ours(found, &desired.stack.name) => {
@@ -31,7 +31,7 @@ pub fn still_existing(known: &Inventory, live: &Live) -> Inventory {
 
 /// Returns the inventory that earlier runs recorded. Entries that this stack could never have created are
 /// ignored, since they come from a journal that was copied or edited by hand.
-pub fn known(desired: &Desired, live: &Live) -> Inventory {
+pub fn recorded_inventory(desired: &Desired, live: &Live) -> Inventory {
     let Some(Journal { inventory, .. }) = live.journal.found() else { return Inventory::default() };
     inventory.keys().filter(|key| desired.names.may_make(key)).map(|key| entry(inventory, key)).collect()
 }
@@ -56,7 +56,7 @@ fn namespace_of(key: &ObjectKey) -> Option<&str> {
 
 /// Blocks the plan if the journal was copied from another namespace. Such a journal lists another stack's
 /// objects.
-pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
+pub fn copied_journal_blocker(desired: &Desired, live: &Live) -> Option<Blocked> {
     let names = &desired.names;
     let is_elsewhere =
         |key: &&ObjectKey| namespace_of(key).is_some_and(|namespace| namespace != names.namespace);
@@ -78,8 +78,8 @@ pub fn foreign(desired: &Desired, live: &Live) -> Option<Blocked> {
 }
 
 /// Warns about inventory entries that no run would record. Entries from other namespaces are reported by
-/// `foreign`.
-pub fn ignored(desired: &Desired, live: &Live) -> Option<String> {
+/// `copied_journal_blocker`.
+pub fn ignored_entries_warning(desired: &Desired, live: &Live) -> Option<String> {
     let names = &desired.names;
     let is_local = |key: &&ObjectKey| namespace_of(key).is_none_or(|namespace| namespace == names.namespace);
     let keys: Vec<String> =

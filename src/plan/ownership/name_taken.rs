@@ -24,26 +24,29 @@ use crate::{
 
 /// Returns the reasons why another tool's cluster blocks the plan. The result is empty if there is no such
 /// cluster, or if its adoption can proceed.
-pub fn occupied(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
-    let is_new = adopt_cluster::is_new(desired, &observed.live);
-    let refused = if is_new { adopt_cluster::refused(desired, observed, intent) } else { None };
-    let other =
-        || blocking_object(desired, observed, intent).or_else(|| cannot_resume(desired, observed, intent));
+pub fn name_conflict_blockers(desired: &Desired, observed: &Observed, intent: &Intent) -> Vec<Blocked> {
+    let is_new = adopt_cluster::is_adoption_unstarted(desired, &observed.live);
+    let refused = if is_new { adopt_cluster::adoption_blockers(desired, observed, intent) } else { None };
+    let other = || {
+        foreign_cluster_blocker(desired, observed, intent)
+            .or_else(|| unfinished_adoption_blocker(desired, observed, intent))
+    };
     refused.unwrap_or_else(|| other().into_iter().collect())
 }
 
 /// Blocks an unfinished adoption if the members would not find their data, the peer TLS mode has been
 /// changed, or the cluster has lost quorum.
-fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+fn unfinished_adoption_blocker(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
-    let found = adopt_cluster::theirs(desired, live, &adopt::requested(desired, live, intent))?;
+    let found =
+        adopt_cluster::stateful_set_to_adopt(desired, live, &adopt::requested(desired, live, intent))?;
     if intent.end.is_some() {
         return None;
     }
-    if let Some(reason) = adopt_cluster::loses_data(desired, live, found) {
+    if let Some(reason) = adopt_cluster::data_loss_blocker(desired, live, found) {
         return Some(reason);
     }
-    if desired.names.peer_tls && adopt_cluster::is_self_signed(found, live) {
+    if desired.names.peer_tls && adopt_cluster::uses_peer_auto_tls(found, live) {
         return Some(Blocked::because(
             Code::AdoptCluster,
             "the members use self-signed peer certificates, which a new pod would reject",
@@ -56,11 +59,11 @@ fn cannot_resume(desired: &Desired, observed: &Observed, intent: &Intent) -> Opt
         return None;
     }
     let members = usize::from(desired.stack.members);
-    adopt_cluster::lost_with_pods(desired, observed, &roster, found)
-        .or((found.replicas()? < members).then(|| adopt_cluster::too_few_replicas(desired, members)))
+    adopt_cluster::lost_quorum_without_pvcs_blocker(desired, observed, &roster, found)
+        .or((found.replicas()? < members).then(|| adopt_cluster::scaled_down_blocker(desired, members)))
 }
 
-fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
+fn foreign_cluster_blocker(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Blocked> {
     let live = &observed.live;
     // The `release` command is not blocked, because it leaves other tools' objects alone.
     let is_ours = live.is_restored() || !matches!(recorded_cluster(desired, live), Ok(None));
@@ -70,7 +73,9 @@ fn blocking_object(desired: &Desired, observed: &Observed, intent: &Intent) -> O
     let stateful_set = live.object(&desired.names.stateful_set());
     let theirs = stateful_set.filter(|found| others(found, &desired.stack.name).is_some());
     let (what, mut facts) = match theirs {
-        Some(found) => (format!("`{}` {}", found.key, describe_stateful_set(found)), adopt::origin(found)),
+        Some(found) => {
+            (format!("`{}` {}", found.key, describe_stateful_set(found)), adopt::origin_facts(found))
+        }
         None => (format!("`{}` is a pod", conflicting_pod(desired, observed)?), Vec::new()),
     };
     facts.extend(dependency_facts(desired, live));

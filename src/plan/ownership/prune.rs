@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::inventory::known;
+use super::inventory::recorded_inventory;
 use crate::{
     desired::Desired,
     plan::{
@@ -23,8 +23,8 @@ pub struct LeftOver<'a> {
 }
 
 /// Returns the live objects that are no longer in the stack file.
-pub fn left_over<'a>(desired: &Desired, live: &'a Live) -> Vec<LeftOver<'a>> {
-    let known = known(desired, live);
+pub fn find_leftover_objects<'a>(desired: &Desired, live: &'a Live) -> Vec<LeftOver<'a>> {
+    let known = recorded_inventory(desired, live);
     let wanted: BTreeSet<&ObjectKey> = desired.objects().into_iter().map(|object| &object.key).collect();
     let found = live.objects.iter().filter(|(key, _)| !wanted.contains(key));
     let found = found.filter_map(|(_, found)| found.found());

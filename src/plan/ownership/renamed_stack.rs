@@ -39,7 +39,7 @@ pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
 
 /// Warns that a new stack starts empty, although the namespace has an adopted cluster. Usually, the user has installed
 /// this tool's Helm chart under a release name that differs from the adopted stack's name.
-pub(crate) fn beside_adopted(desired: &Desired, live: &Live) -> Option<String> {
+pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Option<String> {
     let adopted = Vec::from_iter(live.neighbours.adopted.iter().map(|stack| format!("`{stack}`")));
     (!adopted.is_empty()).then(|| {
         format!(

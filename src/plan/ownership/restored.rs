@@ -15,12 +15,12 @@ use crate::{
 };
 
 /// Returns true if a backup tool restored the StatefulSet.
-pub fn has_objects(desired: &Desired, live: &Live) -> bool {
+pub fn is_stateful_set_restored(desired: &Desired, live: &Live) -> bool {
     live.object(&desired.names.stateful_set()).is_some_and(|set| is_restored_object(desired, set))
 }
 
 /// Returns true if the journal records members, and all of their PVCs were restored.
-pub fn has_claims(desired: &Desired, live: &Live) -> bool {
+pub fn are_all_pvcs_restored(desired: &Desired, live: &Live) -> bool {
     let recorded = live.journal.found().map_or(0, |journal| journal.members.len());
     recorded > 0 && claims(desired, live).len() == recorded
 }
@@ -34,7 +34,7 @@ pub fn objects<'a>(desired: &'a Desired, live: &'a Live) -> impl Iterator<Item =
 }
 
 fn is_restored_object(desired: &Desired, found: &Object) -> bool {
-    let owners = field::managers(&found.body);
+    let owners = field::owners_without_fields(&found.body);
     found.label(STACK_LABEL) == Some(&desired.stack.name)
         && !owners.is_empty()
         && owners.iter().all(|owner| owner.manager != field::OURS)
@@ -57,7 +57,7 @@ pub fn claims(desired: &Desired, live: &Live) -> BTreeSet<Adopted> {
 /// those members again.
 ///
 /// An entry is only dropped if the member responds and the cluster has a quorum. That shows that the PVC has the data.
-pub fn accepted<'a>(
+pub fn forget_members_with_adopted_pvcs<'a>(
     desired: &Desired,
     observed: &'a Observed,
     adopted: &BTreeSet<Adopted>,

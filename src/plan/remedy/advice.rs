@@ -47,7 +47,11 @@ impl From<Remedy> for Advice {
         if let Remedy::ByHand { what } = &remedy
             && let Some([help, condition, step]) = Blocked::split_last_resort(what)
         {
-            return Advice::by_hand_or(help.to_owned(), condition, Remedy::ByHand { what: step.to_owned() });
+            return Advice::with_manual_last_resort(
+                help.to_owned(),
+                condition,
+                Remedy::ByHand { what: step.to_owned() },
+            );
         }
         Advice { remedy, last_resort: None }
     }
@@ -60,12 +64,12 @@ impl Advice {
         if let Remedy::Apply { purpose, .. } | Remedy::Kubectl { purpose, .. } = &mut remedy {
             *purpose = format!("only if {condition}: {purpose}. Otherwise {try_first}");
         }
-        Advice { remedy, ..Advice::by_hand_or(try_first, condition, step) }
+        Advice { remedy, ..Advice::with_manual_last_resort(try_first, condition, step) }
     }
 
     /// Creates advice with `step` as its last resort. The `remedy` field is a [`Remedy::ByHand`] that describes both
     /// steps.
-    pub(super) fn by_hand_or(try_first: String, condition: &str, step: Remedy) -> Self {
+    pub(super) fn with_manual_last_resort(try_first: String, condition: &str, step: Remedy) -> Self {
         let what = format!("{try_first}. Only if {condition}, {}", as_sentence(&step));
         let last_resort = LastResort {
             try_first: Remedy::ByHand { what: try_first },
@@ -88,7 +92,7 @@ impl Advice {
     pub(super) fn only_if(self, condition: &str, try_first: String) -> Self {
         match self.last_resort {
             None => Advice::conditional(try_first, condition, self.remedy),
-            Some(inner) => Advice::by_hand_or(
+            Some(inner) => Advice::with_manual_last_resort(
                 format!("{}. Also {try_first}", as_sentence(&inner.try_first)),
                 &format!("{}, and {condition}", inner.condition),
                 inner.step,

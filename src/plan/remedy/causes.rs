@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Advice, Remedy, edits, new_pods::new_pods_offer};
+use super::{Advice, Remedy, edits, new_pods::suggest_recreating_pods};
 use crate::{
     plan::{
         Blocked, Plan, Step,
@@ -25,7 +25,7 @@ use crate::{
     },
     world::{
         observed::{Pod, Trouble},
-        roster::{Known, claims_of},
+        roster::{Known, pvc_names_of},
     },
 };
 
@@ -36,16 +36,16 @@ pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
     let step = delete(
         given,
         "pvc",
-        &claims_of(stranded.iter().copied()),
+        &pvc_names_of(stranded.iter().copied()),
         "deletes the data on that volume, even though it may have the latest writes",
     )?;
-    Some(unless_reachable(&stranded, step.into()))
+    Some(only_if_volumes_stay_unreachable(&stranded, step.into()))
 }
 
 /// Turns `advice`, which discards the stranded members' volumes, into a last resort. The volumes might become reachable
 /// again, because a node pool that looks deleted could just be scaled to zero. Returns `advice` unchanged if `stranded`
 /// is empty.
-pub fn unless_reachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
+pub fn only_if_volumes_stay_unreachable(stranded: &[&Known<'_>], advice: Advice) -> Advice {
     if stranded.is_empty() {
         return advice;
     }
@@ -65,7 +65,7 @@ pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
         return None;
     }
     let doubtful = given.roster.members().filter(|known| known.pod.is_none() && !known.may_hold_data());
-    let claims = claims_of(doubtful);
+    let claims = pvc_names_of(doubtful);
     let step = delete(given, "pvc", &claims, "lets the other members start without it")?;
     let look =
         format!("find out what is on PVC {}: it is not the member's original PVC", claims.join(" and "));
@@ -75,25 +75,25 @@ pub fn delete_unidentified_pvcs(given: Given<'_>) -> Option<Advice> {
 /// Advises `kubectl delete` for these objects in the stack's namespace. Returns `None` if `names` is empty.
 pub fn delete(given: Given<'_>, kind: &str, names: &[&str], purpose: &str) -> Option<Remedy> {
     let command = ["-n", &given.desired.names.namespace, "delete", kind];
-    kubectl(&command, names, purpose.to_owned())
+    kubectl_remedy(&command, names, purpose.to_owned())
 }
 
 /// Advises a `kubectl` command with these names as its last arguments. Returns `None` if `names` is empty.
-pub fn kubectl(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
+pub fn kubectl_remedy(command: &[&str], names: &[&str], purpose: String) -> Option<Remedy> {
     let arguments = command.iter().chain(names).map(|word| (*word).to_owned()).collect();
     (!names.is_empty()).then_some(Remedy::Kubectl { arguments, purpose })
 }
 
 /// Returns the members whose PVC is terminating and will disappear with their pod.
 fn members_with_terminating_pvcs(given: Given<'_>) -> Vec<&str> {
-    let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.claim_is_terminating());
+    let keeping = given.roster.members().filter(|known| known.pod.is_some() && known.is_pvc_terminating());
     keeping.map(|known| known.name.as_str()).collect()
 }
 
 /// Advises a backup, and then deleting the pods, if every voter's PVC is being deleted. Such a cluster serves, but
 /// its members can neither restart nor be replaced. Returns `None` if fewer PVCs are being deleted than there are
 /// voters.
-pub fn all_pvcs_terminating(given: Given<'_>) -> Option<Advice> {
+pub fn advise_on_terminating_pvcs(given: Given<'_>) -> Option<Advice> {
     let pods = members_with_terminating_pvcs(given);
     if pods.len() < given.roster.voters() {
         return None;
@@ -102,7 +102,7 @@ pub fn all_pvcs_terminating(given: Given<'_>) -> Option<Advice> {
          clients, and run `etcdctl-stack backup FILE --no-drill`";
     let step =
         delete(given, "pod", &pods, "deletes the data. `status` then shows how to restore the backup")?;
-    Some(Advice::by_hand_or(save.to_owned(), "that backup has succeeded", step))
+    Some(Advice::with_manual_last_resort(save.to_owned(), "that backup has succeeded", step))
 }
 
 /// Advises deleting the pods that hold a terminating PVC, because an interrupted restore does not stop those pods.
@@ -120,16 +120,17 @@ pub fn delete_pods_blocking_restore(given: Given<'_>, plain_plan: &Plan) -> Opti
 ///
 /// Restarting the sending member is only advised if its database has outgrown the others and a restart is safe. That
 /// requires at least three voters, no unhealthy member, and data that survives the restart.
-pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
-    let known = roster.members().find(|known| roster.has_space_alarm() && roster.sends_snapshot(known))?;
+pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+    let known =
+        roster.members().find(|known| roster.has_space_alarm() && roster.is_sending_snapshot(known))?;
     let name = known.name.as_str();
     let reader = "stop the process that is downloading the snapshot, such as a suspended `backup`";
     let can_be_spared =
         roster.voters() > 2 && roster.members().all(|member| roster.ailment(member).is_none());
     if can_be_spared
-        && roster.grown().contains_key(name)
+        && roster.oversized_databases().contains_key(name)
         && !desired.names.data_in_pods
-        && known.lost_claim().is_none()
+        && known.recorded_pvc_problem().is_none()
     {
         return delete(
             given,
@@ -154,7 +155,7 @@ pub fn stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) -> Opt
 /// The alarm could be left over from restoring that member's data. But a migration raises the same kind of alarm to
 /// block writes to its source cluster. Disarming a migration's alarm would let both clusters accept writes, so the user
 /// must decide.
-pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
+pub fn advise_on_inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
     let look = "find out whether this stack has been moved into another stack. The CORRUPT alarm is for a member \
          ID that is not in this cluster, and a move raises such an alarm to block writes to its source. If \
@@ -164,7 +165,7 @@ pub fn inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let step = Remedy::ByHand { what: disarm.to_owned() };
     let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);
     has_inherited_alarm.then(|| {
-        Advice::by_hand_or(
+        Advice::with_manual_last_resort(
             look.to_owned(),
             "you trust the data and no other cluster is serving a copy of it",
             step,
@@ -185,38 +186,38 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut fields =
         plain_plan.changes.iter().filter(|change| change.key == key).flat_map(|change| &change.fields);
     // A plan that is blocked by a field of the StatefulSet lists no change for that object.
-    let mut contested = plain_plan.blocked.iter().filter_map(edits::contested);
+    let mut contested = plain_plan.blocked.iter().filter_map(edits::conflicting_field);
     let template_changes = fields.any(|field| field.path.starts_with("spec.template"))
         || contested.any(|owned| edits::is_resources_field(&owned));
     let down = || roster.members().filter(|known| known.answer().is_none());
     let keeps_its_template = |pod: &&Pod| !template_changes && pod.revision.as_deref() == revision;
     let as_wanted = || down().filter(|known| known.pod.iter().any(keeps_its_template));
-    if let Some(Known { name, .. }) = as_wanted().find(|known| known.may_not_write()) {
+    if let Some(Known { name, .. }) = as_wanted().find(|known| known.lacks_write_permission()) {
         // On storage that honours fsGroup, the kubelet gives a new pod access to the files.
-        let how = Hindrance::VolumeUnwritable.meaning();
-        let offer = new_pods_offer(given);
+        let how = Hindrance::VolumeUnwritable.explanation_text();
+        let offer = suggest_recreating_pods(given);
         return Some(Remedy::ByHand { what: format!("let {name} write: {how}{offer}") });
     }
     let lacks_memory = as_wanted().find(|known| known.trouble().is_some_and(Trouble::is_out_of_memory_kill));
     let mut set: BTreeMap<&str, Quantity> = BTreeMap::new();
     let mut why = Vec::new();
-    if let Some((known, limit)) = lacks_memory.zip(stack.more_memory()) {
+    if let Some((known, limit)) = lacks_memory.zip(stack.suggest_memory_limit()) {
         set.insert("resources.limits.memory", limit);
         why.push(format!("{} runs out of memory", known.name));
     }
     let has_no_room = |known: &&Known<'_>| {
         let has_wanted_size = known.claim.and_then(|claim| claim.requested) >= Some(stack.storage.size);
-        known.is_out_of_disk() && !known.is_full_for_good() && has_wanted_size
+        known.is_out_of_disk() && !known.is_full_and_unexpandable() && has_wanted_size
     };
     if let Some(known) = roster.members().find(has_no_room) {
-        set.insert("storage.size", stack.more_disk());
+        set.insert("storage.size", stack.suggest_volume_size());
         why.push(format!("the volume of {} is full", known.name));
     }
-    if let Some((size, _)) = full_database(given)
+    if let Some((size, _)) = full_database_sizes(given)
         && !maintenance_frees_space(given)
-        && all_pvcs_terminating(given).is_none()
+        && advise_on_terminating_pvcs(given).is_none()
     {
-        let (quota, volume) = stack.more_quota(size);
+        let (quota, volume) = stack.suggest_quota(size);
         set.insert("etcd.quota", quota);
         set.extend(volume.map(|volume| ("storage.size", volume)));
         why.push("the database is full".to_owned());
@@ -227,19 +228,19 @@ pub fn raise_limits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 
 /// Returns the size of the largest database file and the space that its keys need, in bytes. Returns `None` without
 /// a NOSPACE alarm, or if the database fits the wanted quota.
-fn full_database(given: Given<'_>) -> Option<(u64, u64)> {
-    if !given.roster.has_space_alarm() || cluster_health::space(given) != Space::Full {
+fn full_database_sizes(given: Given<'_>) -> Option<(u64, u64)> {
+    if !given.roster.has_space_alarm() || cluster_health::database_space(given) != Space::Full {
         return None;
     }
     let largest = given.roster.reading?.statuses.values().flatten().max_by_key(|status| status.db_size)?;
     // If one member's file has outgrown the others, the same keys are known to fit into the smaller files.
-    let elsewhere = given.roster.grown().into_values().map(|(_, usual)| usual);
+    let elsewhere = given.roster.oversized_databases().into_values().map(|(_, usual)| usual);
     Some((largest.db_size.unsigned_abs(), elsewhere.fold(largest.db_size_in_use.unsigned_abs(), u64::min)))
 }
 
 /// Returns true if the database is full, and maintenance is sure to free a quarter of the quota.
 pub fn maintenance_frees_space(given: Given<'_>) -> bool {
-    full_database(given).is_some_and(|(_, used)| used < given.desired.stack.etcd.quota / 4 * 3)
+    full_database_sizes(given).is_some_and(|(_, used)| used < given.desired.stack.etcd.quota / 4 * 3)
 }
 
 /// Returns the members to pass to `--replace`. Among the members within the desired size, these are:
@@ -250,7 +251,7 @@ pub fn maintenance_frees_space(given: Given<'_>) -> bool {
 /// - a member that has started, and for which `Known::should_be_replaced` holds.
 ///
 /// A member that an unfinished run replaces anyway is left out. The set is empty if the data is in pods.
-pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
+pub fn members_to_replace(given: Given<'_>) -> BTreeSet<String> {
     let Given { desired, roster, intended, .. } = given;
     if desired.names.data_in_pods {
         return BTreeSet::new();
@@ -277,6 +278,6 @@ pub fn to_replace(given: Given<'_>) -> BTreeSet<String> {
 
 /// Returns the replicas field if the plan is blocked because another manager owns it. `PlannedAdvice` takes this
 /// field automatically, whereas other foreign fields may have been set for a good reason.
-pub fn scaled_by(reason: &Blocked) -> Option<Owned> {
-    edits::contested(reason).filter(|field| field.field == REPLICAS)
+pub fn conflicting_replicas_field(reason: &Blocked) -> Option<Owned> {
+    edits::conflicting_field(reason).filter(|field| field.field == REPLICAS)
 }

@@ -11,7 +11,7 @@ use crate::{
     plan::{Intent, Plan, data::served, model::given::Given, needed},
     world::{
         observed::{KnownSnapshot, Live},
-        roster::{Known, claims_of},
+        roster::{Known, pvc_names_of},
     },
 };
 
@@ -26,9 +26,9 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     let is_unread = |known: &&Known<'_>| {
         known.claim.is_some_and(|claim| claim.phase == "Bound")
             && !known.may_hold_data()
-            && known.last_words().is_none()
+            && known.crash_output().is_none()
     };
-    let claims = claims_of(roster.members().filter(is_unread)).join(", ");
+    let claims = pvc_names_of(roster.members().filter(is_unread)).join(", ");
     if !claims.is_empty() {
         return format!(
             ". This tool has not read {claims}, which may have been bound to an old volume with newer data"
@@ -42,7 +42,7 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
 
 /// Warns if the snapshot is not from the recorded cluster. Snapshots are looked up by stack name and namespace,
 /// which a stack in another Kubernetes cluster may share.
-pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
+pub fn other_cluster_caveat(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
     if given.recorded == Some(snapshot.cluster_id) {
         return String::new();
     }
@@ -55,7 +55,7 @@ pub fn another_cluster(given: Given<'_>, snapshot: &KnownSnapshot) -> String {
 
 /// Names the PVCs and objects that the advised `apply` deletes because of unrelated changes in the stack file. These
 /// deletions are easy to overlook, because the advised command already allows them.
-pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
+pub fn other_deletions_caveat(intent: &Intent, plan: &Plan) -> String {
     let needed = needed(plan);
     let is_repaired = |claim: &&String| {
         intent.restore.is_some() || intent.replace.iter().any(|member| claim.ends_with(&format!("-{member}")))
@@ -70,7 +70,9 @@ pub fn other_losses(intent: &Intent, plan: &Plan) -> String {
 
 /// Says which writes the plan discards, if it needs `--allow-rollback`.
 pub fn rollback(plan: &Plan, desired: &Desired, live: &Live) -> String {
-    served::given_up(plan, desired, live).map(|writes| format!(". It {writes}")).unwrap_or_default()
+    served::describe_discarded_writes(plan, desired, live)
+        .map(|writes| format!(". It {writes}"))
+        .unwrap_or_default()
 }
 
 /// If the intent allows a new CA, lists the alternatives that let clients keep their certificates.

@@ -7,7 +7,7 @@
 //! contains the first, so the advice is to restore the snapshot at 250. If the bucket also has a snapshot of an
 //! unrelated cluster with the same names, no backup has every write, and a user has to choose.
 
-use super::{Advice, PlannedAdvice, Remedy, caveats, describe, edits};
+use super::{Advice, PlannedAdvice, Remedy, caveats, describe_blocker, edits};
 use crate::{
     plan::{
         Intent, Plan, Restore,
@@ -15,7 +15,7 @@ use crate::{
         model::given::Given,
     },
     value::member::Contents,
-    world::{observed::KnownSnapshot, rules::way_back::only_in},
+    world::{observed::KnownSnapshot, rules::way_back::describe_writes_in},
 };
 
 /// Advises restoring a backup when the members have no data that the backups lack. Offers a choice if
@@ -24,7 +24,7 @@ pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
     let first = judge.choices.first()?;
     let volumes = caveats::unread_volumes(given);
-    let Some(why) = judge.question() else { return Some(restore(given, first, &volumes)) };
+    let Some(why) = judge.why_user_must_choose() else { return Some(restore(given, first, &volumes)) };
     let choices = judge.choices.iter().map(|backup| restore(given, backup, "")).collect();
     Some(Remedy::Choose { what: why + &volumes, choices })
 }
@@ -35,10 +35,11 @@ pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
 ///
 /// Returns `None` if the members are serving, if starting them would lose no writes, or if both choices are blocked.
 pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let gap = served::gap(given.desired, given.observed)?;
-    let back =
-        gap.way_back.and_then(|intent| if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
-    let onward = if_applicable(
+    let gap = served::find_missing_writes(given.desired, given.observed)?;
+    let back = gap
+        .way_back
+        .and_then(|intent| advise_if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
+    let onward = advise_if_applicable(
         given,
         plain_plan,
         Intent::default(),
@@ -56,28 +57,33 @@ const RESTORE_PREVIOUS_PURPOSE: &str = "returns to the data that the members had
 
 /// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. Returns `None`
 /// if its plan is blocked anyway.
-fn if_applicable(given: Given<'_>, plain_plan: &Plan, mut intent: Intent, purpose: &str) -> Option<Remedy> {
+fn advise_if_applicable(
+    given: Given<'_>,
+    plain_plan: &Plan,
+    mut intent: Intent,
+    purpose: &str,
+) -> Option<Remedy> {
     intent.take.extend(edits::blocking_fields(plain_plan));
     let undoes = if intent.take.is_empty() { "" } else { ", and undoes the edits that `--take` names" };
-    let planned = PlannedAdvice::with(given, intent);
+    let planned = PlannedAdvice::plan_with_needed_flags(given, intent);
     planned.plan.is_applicable().then(|| planned.advise(&format!("{purpose}{undoes}")))
 }
 
 /// Advises returning to the previous data if no cluster can start from the members' configured data directory.
-pub fn without_restored_data(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let reason = nothing_to_start::reason(given)
+pub fn return_to_previous_data(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let reason = nothing_to_start::check_startable_data(given)
         .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
-    let back = previous::intent(given.desired, &given.observed.live);
-    back.and_then(|intent| if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
-        .or_else(|| Some(Remedy::ByHand { what: describe(&reason) }))
+    let back = previous::switch_back_intent(given.desired, &given.observed.live);
+    back.and_then(|intent| advise_if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
+        .or_else(|| Some(Remedy::ByHand { what: describe_blocker(&reason) }))
 }
 
 /// Advises `planned`, which continues with the members' data.
 ///
 /// The advice becomes a choice if a backup might have writes that the members lack, or if the backups could not be
 /// read. The backups with possible extra writes are listed first, and `planned` last.
-pub(super) fn or_backups(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
-    let beyond = way_back::beyond_members(given);
+pub(super) fn advise_with_backup_choices(given: Given<'_>, planned: PlannedAdvice, purpose: &str) -> Advice {
+    let beyond = way_back::backups_ahead_of_members(given);
     let unread = given.observed.live.snapshots.unread.as_ref();
     if beyond.is_empty() && unread.is_none() {
         return planned.into_advice(purpose);
@@ -108,7 +114,8 @@ pub fn missing_writes_caveat(given: Given<'_>) -> String {
         .unread
         .as_ref()
         .map(|_| "writes in backups that were not read".to_owned());
-    let writes = only_in(&way_back::beyond_members(given).iter().collect::<Vec<_>>()).or(unread);
+    let writes =
+        describe_writes_in(&way_back::backups_ahead_of_members(given).iter().collect::<Vec<_>>()).or(unread);
     writes.map(|writes| format!(". It may leave out {writes}")).unwrap_or_default()
 }
 
@@ -116,7 +123,8 @@ pub fn missing_writes_caveat(given: Given<'_>) -> String {
 fn restore(given: Given<'_>, backup: &KnownSnapshot, caveat: &str) -> Remedy {
     let KnownSnapshot { path, bytes, .. } = backup.clone();
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
-    let planned = PlannedAdvice::with(given, Intent { restore: Some(restore), ..Intent::default() });
+    let planned =
+        PlannedAdvice::plan_with_needed_flags(given, Intent { restore: Some(restore), ..Intent::default() });
     let what = way_back::judge(given.desired, &given.observed.live).describe(backup);
-    planned.advise(&format!("goes back to {what}{}{caveat}", caveats::another_cluster(given, backup)))
+    planned.advise(&format!("goes back to {what}{}{caveat}", caveats::other_cluster_caveat(given, backup)))
 }

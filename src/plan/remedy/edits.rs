@@ -6,27 +6,27 @@
 //! For example, `kubectl edit` has changed the selector of the client Service. All members are healthy, but no
 //! client reaches them. The advice is an `apply` with a `--take` for that field.
 
-use super::{PlannedAdvice, Remedy, describe};
+use super::{PlannedAdvice, Remedy, describe_blocker};
 use crate::{
     plan::{Blocked, Code, Foreign, Intent, Plan, model::given::Given},
     value::{
         field::Owned,
         object::{Kind, Object},
         quantity::Quantity,
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::observed::Trouble,
 };
 
 /// Advises restoring the peer URL of a member whose address in etcd's member list does not match its pod. The text
 /// comes from the reason that blocks the plain plan. Returns `None` without a quorum.
-pub fn moved_member(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    let has_moved_member = roster.members().any(|known| roster.moved(known).is_some());
+pub fn restore_peer_url(Given { roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let has_moved_member = roster.members().any(|known| roster.entry_with_changed_peer_url(known).is_some());
     if !has_moved_member || !roster.has_quorum() {
         return None;
     }
     let reason = plain_plan.blocked.iter().find(|reason| reason.is(Code::ForeignMember))?;
-    Some(Remedy::ByHand { what: describe(reason) })
+    Some(Remedy::ByHand { what: describe_blocker(reason) })
 }
 
 /// The fields that control how a Service routes to the members.
@@ -35,11 +35,11 @@ const ROUTING_FIELDS: [&str; 3] = ["spec.selector", "spec.ports", "spec.publishN
 const BLOCKS_CLIENTS: &str = "keep clients from the members";
 
 /// Advises taking back foreign fields if any of them affects a Service's routing.
-pub fn service_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_service_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let routes = |owned: &Owned| {
         owned.kind == Kind::Service && ROUTING_FIELDS.iter().any(|field| owned.field.starts_with(field))
     };
-    take_all(given, plain_plan, routes, BLOCKS_CLIENTS)
+    advise_taking_fields(given, plain_plan, routes, BLOCKS_CLIENTS)
 }
 
 /// The parts of a pod template that decide where etcd listens, and which handshakes it accepts.
@@ -50,9 +50,9 @@ const SERVING_FIELDS: [&str; 8] =
 ///
 /// If a member is down, every field is a suspect. If all members are serving, the field must match the symptom. A
 /// Service's spec is always a suspect, because broken routing may have no symptom that we can see.
-pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_suspect_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     if !given.roster.has_quorum() || given.roster.members().any(|known| known.evidence().is_some()) {
-        return take_all(given, plain_plan, |_| true, "be the cause");
+        return advise_taking_fields(given, plain_plan, |_| true, "be the cause");
     }
     let network = &given.observed.live.network;
     let has_rejections = network.rejections.found().is_some_and(|rejections| !rejections.is_empty());
@@ -66,11 +66,11 @@ pub fn taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
             affects_serving && (network.has_failed_probe || has_rejections)
         }
     };
-    take_all(given, plain_plan, affects_clients, BLOCKS_CLIENTS)
+    advise_taking_fields(given, plain_plan, affects_clients, BLOCKS_CLIENTS)
 }
 
 /// Advises undoing an edit that lowered the members' memory limit, if a member has run out of memory.
-pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn revert_lowered_memory_limit(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let mut pods = given.roster.members().filter_map(|known| known.pod);
     if !pods.any(|pod| {
         pod.killed_for_memory.is_some() || pod.trouble.as_ref().is_some_and(Trouble::is_out_of_memory_kill)
@@ -82,7 +82,7 @@ pub fn resources_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remed
     if memory_limit(&given.desired.stateful_set).is_some_and(|wanted| wanted <= live_limit) {
         return None;
     }
-    take_all(given, plain_plan, is_resources_field, "leave the members too little memory")
+    advise_taking_fields(given, plain_plan, is_resources_field, "leave the members too little memory")
 }
 
 fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
@@ -90,8 +90,8 @@ fn memory_limit(stateful_set: &Object) -> Option<Quantity> {
 }
 
 /// Advises undoing any edit of the pod template. Used when the API server refuses a member's pod.
-pub fn template_taken_back(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
-    take_all(given, plain_plan, is_in_pod_template, "keep the pod from starting")
+pub fn revert_template_edits(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    advise_taking_fields(given, plain_plan, is_in_pod_template, "keep the pod from starting")
 }
 
 /// Returns true if the field is a request or a limit of the members' pods.
@@ -122,7 +122,7 @@ fn added_since_last_apply(given: Given<'_>, plain_plan: &Plan) -> Vec<Owned> {
 ///
 /// Returns `None` if no field is a suspect, or if anything other than an API server rejection still blocks the
 /// plan.
-fn take_all(
+fn advise_taking_fields(
     given: Given<'_>,
     plain_plan: &Plan,
     is_suspect: impl Fn(&Owned) -> bool,
@@ -134,10 +134,12 @@ fn take_all(
     let purpose = format!(
         "undoes what {} has changed in {kind}/{name}, because that change may {effect}. Stop that program \
          first, or it may repeat the change",
-        inert(manager)
+        sanitize_untrusted(manager)
     );
-    let planned =
-        PlannedAdvice::with(given, Intent { take: take.iter().cloned().collect(), ..Intent::default() });
+    let planned = PlannedAdvice::plan_with_needed_flags(
+        given,
+        Intent { take: take.iter().cloned().collect(), ..Intent::default() },
+    );
     // The API server can reject our field in combination with an added field, such as a second handler on a probe. We
     // report the rejected plan anyway, because no other advice can work until the user undoes the edit.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
@@ -148,14 +150,15 @@ fn take_all(
 pub(super) fn blocking_fields(plain_plan: &Plan) -> Vec<Owned> {
     let blocking = plain_plan.foreign.iter().filter(|field| field.blocks() && field.removable);
     let blocking = blocking.filter(|field| field.key.kind != Kind::Service).map(Foreign::owned);
-    let mut take: Vec<Owned> = plain_plan.blocked.iter().filter_map(contested).chain(blocking).collect();
-    take.extend(added_alongside(plain_plan, &take));
+    let mut take: Vec<Owned> =
+        plain_plan.blocked.iter().filter_map(conflicting_field).chain(blocking).collect();
+    take.extend(added_by_same_managers(plain_plan, &take));
     take
 }
 
 /// Returns the other fields that the managers of `taken` added to the pod template. The `apply` restarts every
 /// member, so any part of the edit that we left in place would spread to the healthy members.
-fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
+fn added_by_same_managers(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
     let is_alongside = |added: &Owned| {
         let mut in_template = taken.iter().filter(|owned| is_in_pod_template(owned));
         in_template.any(|owned| {
@@ -168,7 +171,7 @@ fn added_alongside(plain_plan: &Plan, taken: &[Owned]) -> Vec<Owned> {
 }
 
 /// Returns the foreign field that `reason` refers to, if any, in the form that `--take` needs.
-pub fn contested(reason: &Blocked) -> Option<Owned> {
+pub fn conflicting_field(reason: &Blocked) -> Option<Owned> {
     let contested = reason.contested.as_ref()?;
     let kind = contested.object.kind;
     let name = contested.object.name.clone();

@@ -7,7 +7,7 @@
 //! stops etcd in that pod. Once the pod is stopped, the advice is to give `orders-0` its own volume back, or else
 //! to retain the foreign volume and run `--replace orders-0`.
 
-use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe};
+use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker};
 use crate::{
     plan::{Code, Command, Intent, Restore, data::way_back, model::given::Given},
     value::object::CONTAINER,
@@ -16,14 +16,14 @@ use crate::{
 
 /// Advises stopping the pods that run on the wrong data. Pods with another cluster's data come first. If there is no
 /// pod to stop, advises giving the members their own volumes back. Returns `None` if no member has a mixup.
-pub fn mixups(given: Given<'_>) -> Option<Advice> {
+pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
     let mut mixed_up: Vec<&Known<'_>> =
         given.roster.members().filter(|known| known.mixup().is_some()).collect();
-    mixed_up.sort_by_key(|known| !known.is_foreign());
+    mixed_up.sort_by_key(|known| !known.has_other_cluster_data());
     if mixed_up.is_empty() {
         return None;
     }
-    stop(given, &mixed_up).map(Advice::from).or_else(|| {
+    stop_mixed_up_pods(given, &mixed_up).map(Advice::from).or_else(|| {
         let pods = names(&mixed_up);
         let namespace = &given.desired.names.namespace;
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
@@ -33,7 +33,7 @@ pub fn mixups(given: Given<'_>) -> Option<Advice> {
             pods.join(" "),
         );
         let step = Remedy::ByHand { what: fallback_without_volumes(given, &mixed_up) };
-        Some(Advice::by_hand_or(what, "the right volume cannot be brought back", step))
+        Some(Advice::with_manual_last_resort(what, "the right volume cannot be brought back", step))
     })
 }
 
@@ -46,13 +46,13 @@ fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
 ///
 /// The pods are stopped by giving them an image that does not exist. Removing a label would leave existing client
 /// connections open, and deleting a pod would make the StatefulSet recreate it.
-fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
-    let running = mixed_up.iter().copied().filter(|known| known.stopped_for().is_none());
+fn stop_mixed_up_pods(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
+    let running = mixed_up.iter().copied().filter(|known| known.mixup_that_caused_stop().is_none());
     let first = running.clone().next()?;
     let pods = names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
-    let image = format!("{CONTAINER}={}", first.mixup()?.stopping(first.pod?.image.as_deref()?)?);
+    let image = format!("{CONTAINER}={}", first.mixup()?.image_to_stop_pod(first.pod?.image.as_deref()?)?);
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
-    let is_needed = !first.is_foreign() && roster.relies_on_silent_voters();
+    let is_needed = !first.has_other_cluster_data() && roster.relies_on_unresponsive_voters();
     let downtime = ". The quorum depends on members that have the wrong volume, so expect downtime until they have \
          their own volumes back";
     Some(Remedy::Kubectl {
@@ -71,8 +71,11 @@ fn stop(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Op
 /// plan is blocked, the text suggests an alternative.
 fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
-        let replace =
-            mixed_up.iter().map(|known| known.name.clone()).chain(causes::to_replace(given)).collect();
+        let replace = mixed_up
+            .iter()
+            .map(|known| known.name.clone())
+            .chain(causes::members_to_replace(given))
+            .collect();
         let maintain = causes::maintenance_frees_space(given);
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(
@@ -87,7 +90,7 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)
     };
-    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::with(given, intent);
+    let PlannedAdvice { intent, plan, .. } = PlannedAdvice::plan_with_needed_flags(given, intent);
     let replaced: &[&Known<'_>] = if intent.restore.is_none() { mixed_up } else { &[] };
     let volumes = replaced.iter().filter_map(|known| known.claim?.volume.clone());
     let keep = volumes.reduce(|list, volume| format!("{list} {volume}")).map(|volumes| {
@@ -112,5 +115,8 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
     // Skip the blocking reason about the mixup itself, because its help text would lead back to this advice.
     let other_reason = plan.blocked.iter().find(|reason| !reason.is(Code::OtherCluster));
     let backup = || way_back::help(given.desired, &given.observed.live);
-    other_reason.map(describe).or_else(backup).unwrap_or_else(|| format!("use {}", Command::restore_any()))
+    other_reason
+        .map(describe_blocker)
+        .or_else(backup)
+        .unwrap_or_else(|| format!("use {}", Command::restore_with_placeholder()))
 }

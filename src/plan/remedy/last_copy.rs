@@ -7,7 +7,7 @@
 //! usual advice for a finalizer is to remove it, which could delete the volumes. The advice here is to set their
 //! reclaim policy to `Retain` first.
 
-use super::{Advice, PlannedAdvice, Remedy, choices, describe};
+use super::{Advice, PlannedAdvice, Remedy, choices, describe_blocker};
 use crate::{
     plan::{
         Code, Intent, Restore,
@@ -26,14 +26,14 @@ pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
     }
     retain_terminating_volumes(given)
         .map(Advice::from)
-        .or_else(|| in_pods(given))
-        .or_else(|| on_full_volumes(given).map(Advice::from))
+        .or_else(|| preserve_data_in_pods(given))
+        .or_else(|| advise_larger_volumes(given).map(Advice::from))
 }
 
 /// Advises retaining the volumes of terminating PVCs that might hold the data. A PVC counts if its pod is gone or
 /// terminating, because only a finalizer then protects the PVC. Returns `None` if there is no such PVC.
 fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
-    let going = roster.members().filter(|known| known.may_hold_data() && known.claim_is_terminating());
+    let going = roster.members().filter(|known| known.may_hold_data() && known.is_pvc_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
     let held: Vec<&Claim> =
         stopped.filter_map(|known| known.claim).filter(|claim| !claim.finalizers.is_empty()).collect();
@@ -60,12 +60,14 @@ fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy>
 /// An unresponsive member might have the newest data, so the first advice is to bring that member back. Next, the
 /// advice is to restore a backup if no voter responds or the backup is newer. Otherwise, it is to recover from the
 /// voter with the newest data. If that recovery is blocked, the advice is to save the voter's data.
-fn in_pods(given: Given<'_>) -> Option<Advice> {
-    let reason = lost_in_pods::beyond_repair(given)?;
-    let recover =
-        PlannedAdvice::with(given, Intent { restore: Some(Restore::Survivors), ..Intent::default() });
-    if let Some(unsaved) = lost_in_pods::unsaved(given) {
-        return Some(Remedy::ByHand { what: describe(&unsaved) }.into());
+fn preserve_data_in_pods(given: Given<'_>) -> Option<Advice> {
+    let reason = lost_in_pods::check_quorum_recoverable(given)?;
+    let recover = PlannedAdvice::plan_with_needed_flags(
+        given,
+        Intent { restore: Some(Restore::Survivors), ..Intent::default() },
+    );
+    if let Some(unsaved) = lost_in_pods::check_unsaved_data(given) {
+        return Some(Remedy::ByHand { what: describe_blocker(&unsaved) }.into());
     }
     let refusal = recover.plan.blocked.first().cloned();
     let remedy = match given.roster.newest_voter() {
@@ -75,14 +77,17 @@ fn in_pods(given: Given<'_>) -> Option<Advice> {
         }
         Some(Known { name, .. }) if let Some(refusal) = refusal => Some(Remedy::Save {
             member: name.clone(),
-            purpose: format!("saves the data that is left. `--recover` is blocked: {}", describe(&refusal)),
+            purpose: format!(
+                "saves the data that is left. `--recover` is blocked: {}",
+                describe_blocker(&refusal)
+            ),
         }),
         Some(Known { name, .. }) => {
             let purpose = format!(
                 "saves the data of {name} before it is lost with the pod, and starts a new cluster with \
                  the saved keys"
             );
-            return Some(choices::or_backups(given, recover, &purpose));
+            return Some(choices::advise_with_backup_choices(given, recover, &purpose));
         }
     };
     remedy.map(Advice::from)
@@ -92,16 +97,16 @@ fn in_pods(given: Given<'_>) -> Option<Advice> {
 /// then move the data to larger volumes.
 ///
 /// Returns `None` if enough members are left, or if the stack file already asks for more than each full volume has.
-fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
+fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|known| known.record.is_some()).count();
-    let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_for_good()).collect();
-    let small = restore::too_small(given, true);
+    let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_and_unexpandable()).collect();
+    let small = restore::ordinals_with_undersized_pvcs(given, true);
     if voters.saturating_sub(full.len()) >= quorum(voters)
         || full.iter().all(|known| small.contains(&known.ordinal))
     {
         return None;
     }
-    let size = desired.stack.storage.size.max(twice_the_largest_claim(roster.members()));
+    let size = desired.stack.storage.size.max(double_largest_pvc_size(roster.members()));
     Some(Remedy::Edit {
         set: [("storage.size".to_owned(), size.to_string())].into(),
         purpose: format!(
@@ -112,7 +117,7 @@ fn on_full_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<R
     })
 }
 
-fn twice_the_largest_claim<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
+fn double_largest_pvc_size<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
     let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))
 }

@@ -5,7 +5,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{Remedy, describe};
+use super::{Remedy, describe_blocker};
 use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
 
 /// Advises the first of these that applies. `holder` is the holder of the lock, if any.
@@ -14,15 +14,20 @@ use crate::plan::{Command, Intent, Plan, data::restore::stalled, needed};
 /// 2. Follow the help of a reason that blocks the plain plan.
 /// 3. Check again later, if the plain plan is empty or cannot be applied.
 /// 4. Run a plain `apply`. If its plan deletes data or objects, the advice is to read that plan first.
-pub fn last_resort(plain_plan: &Plan, rollback_caveat: &str, holder: Option<&str>, now: Timestamp) -> Remedy {
+pub fn fallback_remedy(
+    plain_plan: &Plan,
+    rollback_caveat: &str,
+    holder: Option<&str>,
+    now: Timestamp,
+) -> Remedy {
     let again = format!(
         "run `etcdctl-stack status FILE` again at {}",
-        stalled::time(now + SignedDuration::from_secs(45))
+        stalled::format_time_of_day(now + SignedDuration::from_secs(45))
     );
     let needed = needed(plain_plan);
     let what = match (holder, plain_plan.blocked.iter().find(|reason| reason.help.is_some())) {
         (Some(holder), _) => format!("let the run of {holder} finish, and {again}"),
-        (_, Some(reason)) => format!("{}. Then {again}", describe(reason)),
+        (_, Some(reason)) => format!("{}. Then {again}", describe_blocker(reason)),
         _ if plain_plan.is_empty() || !plain_plan.is_applicable() => {
             format!(
                 "{again}: members may still be starting or catching up. If nothing has changed by then, \

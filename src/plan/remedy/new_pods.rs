@@ -5,11 +5,11 @@ use crate::{plan::model::given::Given, world::roster::Known};
 /// Returns a sentence that suggests deleting the pods of unresponsive members whose data would survive, or an empty
 /// string if there are none. A hung or unscheduled pod does not pick up a fix, and a crash-looping pod takes
 /// minutes to do so.
-pub fn new_pods_offer(Given { desired, roster, .. }: Given<'_>) -> String {
+pub fn suggest_recreating_pods(Given { desired, roster, .. }: Given<'_>) -> String {
     let is_unresponsive = |known: &&Known<'_>| {
-        let is_there =
-            known.pod.is_some_and(|pod| !pod.ready && !pod.terminating) && known.unseen_on().is_none();
-        is_there && known.answer().is_none() && known.claim.is_some() && !known.claim_is_terminating()
+        let is_there = known.pod.is_some_and(|pod| !pod.ready && !pod.terminating)
+            && known.not_ready_node_if_unresponsive().is_none();
+        is_there && known.answer().is_none() && known.claim.is_some() && !known.is_pvc_terminating()
     };
     let pods: Vec<&str> = roster.members().filter(is_unresponsive).map(|known| known.name.as_str()).collect();
     if pods.is_empty() || desired.names.data_in_pods {

@@ -11,12 +11,12 @@ use std::collections::BTreeSet;
 
 use super::{
     Advice, Remedy,
-    causes::{delete, kubectl},
-    new_pods::new_pods_offer,
+    causes::{delete, kubectl_remedy},
+    new_pods::suggest_recreating_pods,
 };
 use crate::{
     plan::{Command, model::given::Given},
-    value::shell::inert,
+    value::shell::sanitize_untrusted,
     world::{
         observed::{Node, Trouble},
         roster::Known,
@@ -29,15 +29,19 @@ use crate::{
 /// Deleting a Node object does not stop etcd. If etcd might still be serving on those nodes, the advice is therefore to
 /// bring the kubelet or the node back. `Advice::remedy` is `kubectl delete node` only if some member responds, and the
 /// unresponsive voters are neither a majority nor needed for the current quorum.
-pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
+pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
-    let nodes = Vec::from_iter(roster.members().filter_map(Known::unseen_on).collect::<BTreeSet<_>>());
+    let nodes = Vec::from_iter(
+        roster.members().filter_map(Known::not_ready_node_if_unresponsive).collect::<BTreeSet<_>>(),
+    );
     let node_list = nodes.join(" and ");
-    let silent_voters =
-        roster.members().filter(|known| known.is_voter() && known.unseen_on().is_some()).count();
-    let may_serve = roster.relies_on_silent_voters() || 2 * silent_voters > roster.voters();
+    let silent_voters = roster
+        .members()
+        .filter(|known| known.is_voter() && known.not_ready_node_if_unresponsive().is_some())
+        .count();
+    let may_serve = roster.relies_on_unresponsive_voters() || 2 * silent_voters > roster.voters();
     let delete_nodes =
-        kubectl(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere".to_owned());
+        kubectl_remedy(&["delete", "node"], &nodes, "lets Kubernetes start the pods elsewhere".to_owned());
     let what = if !voting.is_empty() {
         let node = |known: &&Known<'_>| {
             known.silent_node().map_or(format!("the former node of {}", known.name), str::to_owned)
@@ -58,7 +62,11 @@ pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     } else {
         let start =
             format!("bring {node_list} back. If only a kubelet has failed, etcd may still be serving");
-        return Some(Advice::by_hand_or(start, "the machine is switched off for good", delete_nodes?));
+        return Some(Advice::with_manual_last_resort(
+            start,
+            "the machine is switched off for good",
+            delete_nodes?,
+        ));
     };
     Some(Remedy::ByHand { what }.into())
 }
@@ -68,15 +76,18 @@ pub fn not_ready(Given { roster, .. }: Given<'_>) -> Option<Advice> {
 ///
 /// The scheduler reports that no other node can reach the local volume. That looks like a lost node, but the data
 /// still exists.
-pub fn unschedulable(given: Given<'_>) -> Option<Advice> {
+pub fn advise_on_unschedulable_pods(given: Given<'_>) -> Option<Advice> {
     given
         .roster
         .members()
         .filter(|known| known.is_stranded())
-        .find_map(|known| back_onto_its_node(given, known))
+        .find_map(|known| advise_rescheduling_on_volume_node(given, known))
 }
 
-fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>) -> Option<Advice> {
+fn advise_rescheduling_on_volume_node(
+    given @ Given { roster, .. }: Given<'_>,
+    known: &Known<'_>,
+) -> Option<Advice> {
     let name = &known.name;
     let trouble = known.trouble()?;
     let node = node_of_volume(given, known);
@@ -95,20 +106,24 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
                  with its volume",
             other.name, node.name
         );
-        return Some(Advice::by_hand_or(add, "a node is available but cannot access that volume", replace));
+        return Some(Advice::with_manual_last_resort(
+            add,
+            "a node is available but cannot access that volume",
+            replace,
+        ));
     }
     let place = node.map_or("the node".to_owned(), |node| format!("{}, the node", node.name));
     let what = format!(
         "get the pod of {name} onto {place} with its volume{}: {}",
         scheduling_hint(node, trouble),
-        inert(trouble.essence())
+        sanitize_untrusted(trouble.essence())
     );
     let step = match node {
         // A Ready node still exists. A cordoned node may be about to be removed, but we only offer to discard its
         // data if the cluster has a quorum.
         Some(Node { ready: true, schedulable, .. }) if *schedulable || !roster.has_quorum() => {
             // After the obstacle is gone, the scheduler can take five minutes to try the same pod again.
-            return Some(Remedy::ByHand { what: what + &new_pods_offer(given) }.into());
+            return Some(Remedy::ByHand { what: what + &suggest_recreating_pods(given) }.into());
         }
         _ if roster.has_quorum() => replace,
         _ => delete(
@@ -118,7 +133,7 @@ fn back_onto_its_node(given @ Given { roster, .. }: Given<'_>, known: &Known<'_>
             "deletes the data on that volume, even though it may have the latest writes",
         )?,
     };
-    Some(Advice::by_hand_or(what, "that node is gone for good", step))
+    Some(Advice::with_manual_last_resort(what, "that node is gone for good", step))
 }
 
 /// Says what would make the node accept the pod, as a clause that begins with a comma. Empty if that is not known.
@@ -141,7 +156,8 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> String {
 /// Returns a node that can reach the member's volume, preferring Ready and then schedulable nodes. Returns `None`
 /// if there is none, or if the volume or the nodes are unknown.
 fn node_of_volume<'a>(Given { desired, observed, .. }: Given<'a>, known: &Known<'_>) -> Option<&'a Node> {
-    let volume = placement::bound(observed.live.volumes.found()?, &desired.names.claim(known.ordinal))?;
+    let volume =
+        placement::volume_bound_to(observed.live.volumes.found()?, &desired.names.claim(known.ordinal))?;
     let nodes =
         observed.live.nodes.found()?.iter().filter(|node| placement::selects_node(&volume.nodes, node));
     nodes.max_by_key(|node| (node.ready, node.schedulable))

@@ -8,8 +8,8 @@
 
 use self::Rule::{Conditional, Plain};
 use super::{
-    Advice, Remedy, adopt_restored_stack, causes, choices, edits, identity, last_copy, nodes, path, repair,
-    surroundings, template, unexplained, without_quorum,
+    Advice, Remedy, adopt_restored_stack, advise_after_quorum_loss, causes, choices, edits, identity,
+    last_copy, nodes, path, repair, surroundings, template, unexplained,
 };
 use crate::plan::{
     Code, Plan,
@@ -31,11 +31,11 @@ const RULES: &[Rule] = &[
     Plain(unfinished_move),
     // Members that are pointed at the wrong data directory would appear to belong to another cluster, and would serve
     // different data after a restart.
-    Plain(misdirected_members),
+    Plain(correct_data_directory),
     // A member that finds its data directory empty would appear to have lost its data.
-    Plain(choices::without_restored_data),
+    Plain(choices::return_to_previous_data),
     // The `apply` that a later rule advises would let clients into a cluster that is still missing keys.
-    Plain(cluster_without_keys),
+    Plain(restore_missing_keys),
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
     Conditional(mixed_up_volume),
     // Any later advice that starts the members would serve the older data.
@@ -43,48 +43,50 @@ const RULES: &[Rule] = &[
     // The advice to remove a finalizer would delete the last copy of the data.
     Conditional(|given, _| unless_restoring(given, || last_copy::preserve_data(given))),
     // The later rules need a cluster, and the plain plan would create an empty one.
-    Plain(vanished_stack),
+    Plain(restore_vanished_stack),
     // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
     // broken.
     Conditional(path::fix_service_routing),
     // A certificate trust mismatch prevents this tool from diagnosing anything else.
-    Plain(surroundings::misfit),
+    Plain(surroundings::fix_trust_mismatch),
     // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
-    Conditional(|given, _| nodes::not_ready(given)),
+    Conditional(|given, _| nodes::advise_on_not_ready_nodes(given)),
     // PVCs that Velero has restored have new UIDs, so `repair` would replace members that still have their data.
     Conditional(|given, _| adopt_restored_stack(given)),
     // A finalizer, or an API server that refuses the pod, would block a replacement member too.
-    Conditional(|given, _| surroundings::hold(given)),
-    Plain(surroundings::refused_pod),
+    Conditional(|given, _| surroundings::remove_blocking_finalizer(given)),
+    Plain(surroundings::fix_refused_pod),
     // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
-    Conditional(|given, _| nodes::unschedulable(given)),
+    Conditional(|given, _| nodes::advise_on_unschedulable_pods(given)),
     // An alarm for an unlisted member prevents the member removal that `repair` would advise.
-    Conditional(|given, _| causes::inherited_alarm(given)),
+    Conditional(|given, _| causes::advise_on_inherited_alarm(given)),
     // A suspended backup fills the database, and a later rule would blame the stack file's quota.
-    Plain(|given, _| causes::stalled_snapshot(given)),
+    Plain(|given, _| causes::abort_stalled_snapshot(given)),
     // `repair` would mistake a changed peer URL for a member that was removed.
-    Plain(edits::moved_member),
+    Plain(edits::restore_peer_url),
     // If someone has lowered a limit by hand, the next rule would blame the stack file.
-    Plain(edits::resources_taken_back),
+    Plain(edits::revert_lowered_memory_limit),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Plain(causes::raise_limits),
     // This abandons the current cluster, so all fixable causes come first. It precedes `repair` because replacing a
     // member needs a quorum.
-    Conditional(without_quorum),
+    Conditional(advise_after_quorum_loss),
     // Replace a member that is known to be lost before the later rules guess why it is unresponsive.
     Conditional(repair),
     // An edited NetworkPolicy or pod template looks like a network partition.
-    Plain(edits::taken_back),
+    Plain(edits::revert_suspect_edits),
     // The next rule matches the same fault, but cannot name the pod template fields that caused it.
     Plain(template::revert_if_dialing_fails),
     // A confirmed peer connection failure is more specific than the advice for unexplained faults.
-    Conditional(|given, _| Some(unexplained::or_recover(given, path::between_members(given)?))),
+    Conditional(|given, _| {
+        Some(unexplained::offer_recovery_without_quorum(given, path::fix_peer_connection(given)?))
+    }),
     Conditional(unexplained::generic_advice),
     // This rule assumes healthy members, so it comes last.
-    Plain(path::outside_the_stack),
+    Plain(path::advise_on_external_network_fault),
 ];
 
-pub(super) fn first(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+pub(super) fn first_matching_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     RULES.iter().find_map(|rule| match rule {
         Plain(rule) => rule(given, plain_plan).map(Advice::from),
         Conditional(rule) => rule(given, plain_plan),
@@ -97,15 +99,15 @@ fn unless_restoring<T>(given: Given<'_>, advice: impl FnOnce() -> Option<T>) -> 
 }
 
 fn unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
-    Some(Remedy::ByHand { what: Unfinished::of(given.desired, given.observed)?.way_on() })
+    Some(Remedy::ByHand { what: Unfinished::of(given.desired, given.observed)?.finish_or_abandon_advice() })
 }
 
-fn misdirected_members(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+fn correct_data_directory(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     let Misdirected { reason, patch } = Misdirected::find(given.desired, given.observed)?;
     Some(Remedy::Kubectl { arguments: patch, purpose: format!("corrects the ConfigMap, because {reason}") })
 }
 
-fn cluster_without_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+fn restore_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let command = missing_keys::command(given.desired, &given.observed.live, given.intended)?;
     let what = format!(
         "{command} puts back any keys that are still missing from the new cluster, and then lets \
@@ -120,10 +122,10 @@ fn mixed_up_volume(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { roster, intended, .. } = given;
     let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
     let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
-    if is_at_rest || blocks { identity::mixups(given) } else { None }
+    if is_at_rest || blocks { identity::advise_on_mixups(given) } else { None }
 }
 
-fn vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+fn restore_vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     unless_restoring(given, || {
         vanished::snapshot(given.desired, &given.observed.live)?;
         choices::restore_backup(given)

@@ -6,7 +6,7 @@
 //! For example, the pod of `orders-2` has lost a label, so no Service selects it. Its peers cannot resolve its
 //! name, which resembles broken DNS. The advice is the `kubectl label` that restores the label.
 
-use super::{Advice, Remedy, causes::kubectl, edits, services};
+use super::{Advice, Remedy, causes::kubectl_remedy, edits, services};
 use crate::{
     plan::{Plan, applications::probes, model::given::Given},
     value::object::Kind,
@@ -22,7 +22,7 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
     let Given { desired, observed, roster, now, .. } = given;
     let undo = |mismatch: Mismatch<'_>| match mismatch {
         Mismatch::Stranger(endpoint) => remove_stray_endpoint(given, endpoint),
-        Mismatch::Unlabelled(pod) => kubectl(
+        Mismatch::Unlabelled(pod) => kubectl_remedy(
             &["-n", &desired.names.namespace, "label", "pod", &pod.name, "--overwrite"],
             &Vec::from_iter(pod.missing_labels.iter().map(String::as_str)),
             format!(
@@ -37,7 +37,7 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
     let mismatches = roster.mismatches(&desired.names, &observed.live, now);
     let apply_helps = plain_plan.is_applicable()
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
-    edits::service_taken_back(given, plain_plan)
+    edits::revert_service_edits(given, plain_plan)
         .or_else(
             || if mismatches.is_empty() || apply_helps { None } else { services::restore_selection(given) },
         )
@@ -52,11 +52,14 @@ fn remove_stray_endpoint(
     endpoint: Endpoint<'_>,
 ) -> Option<Advice> {
     let names = &desired.names;
-    if !endpoint.is_selected() {
+    if !endpoint.is_from_service_selector() {
         let purpose = "stops routing clients to the addresses in that EndpointSlice";
         let slice = endpoint.slice?["metadata"]["name"].as_str()?;
-        let step =
-            kubectl(&["-n", &names.namespace, "delete", "endpointslice"], &[slice], purpose.to_owned())?;
+        let step = kubectl_remedy(
+            &["-n", &names.namespace, "delete", "endpointslice"],
+            &[slice],
+            purpose.to_owned(),
+        )?;
         let ask = format!(
             "find out who has added EndpointSlice {slice}, and stop any controller that maintains it"
         );
@@ -70,13 +73,17 @@ fn remove_stray_endpoint(
     let label = names.inherited.labels.keys().next().map_or(crate::desired::STACK_LABEL, String::as_str);
     let purpose = "stops routing new connections to that pod. Existing connections stay open until the pod stops, \
          and anything that clients wrote to it exists only there";
-    kubectl(&["-n", &names.namespace, "label", "pod", pod], &[&format!("{label}-")], purpose.to_owned())
-        .map(Advice::from)
+    kubectl_remedy(
+        &["-n", &names.namespace, "label", "pod", pod],
+        &[&format!("{label}-")],
+        purpose.to_owned(),
+    )
+    .map(Advice::from)
 }
 
 /// Advises reconnecting the first pair of voters with a confirmed connection failure, if there is one.
-pub fn between_members(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
-    let cut = links::cuts(roster.reading?).into_iter().next()?;
+pub fn fix_peer_connection(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+    let cut = links::confirmed_failures(roster.reading?).into_iter().next()?;
     let mut ends = cut.ends.clone();
     ends.sort();
     Some(Remedy::ByHand { what: format!("reconnect {}: {}", ends.join(" and "), Obstacle::Cut(cut).help()) })
@@ -84,7 +91,7 @@ pub fn between_members(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
 
 /// Advises on healthy members that are unreachable because of the pod network or the EndpointSlice controller.
 /// Returns `None` unless the plain plan is empty, because applying it might help.
-pub fn outside_the_stack(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn advise_on_external_network_fault(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let Given { desired, observed, roster, now, .. } = given;
     let is_outdated =
         |mismatch: &Mismatch<'_>| matches!(mismatch, Mismatch::Stranger(_) | Mismatch::LeftOut(..));

@@ -8,7 +8,7 @@
 
 use serde_json::{Map, Value, json};
 
-use super::{Remedy, causes::kubectl};
+use super::{Remedy, causes::kubectl_remedy};
 use crate::{
     desired::{self, STACK_LABEL, applied_stack},
     plan::{model::given::Given, objects::settle::settle},
@@ -26,7 +26,7 @@ pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<R
         let name = &wanted.key.name;
         let purpose =
             format!("makes Service {name} select the same pods as after the last apply. No member restarts");
-        kubectl(&["-n", namespace, "patch", "service", name, "--type=merge", "-p"], &[&patch], purpose)
+        kubectl_remedy(&["-n", namespace, "patch", "service", name, "--type=merge", "-p"], &[&patch], purpose)
     })
 }
 

@@ -6,7 +6,7 @@
 //! For example, the pod of `orders-2` was deleted while an admission webhook is down, and the API server refuses
 //! the new pod. The advice is to fix what refuses the pod, and not to replace the member, whose data is intact.
 
-use super::{Advice, Remedy, describe, edits};
+use super::{Advice, Remedy, describe_blocker, edits};
 use crate::{
     plan::{Code, Plan, model::given::Given, trust::fit},
     world::rules::certificates::Misfit,
@@ -15,21 +15,25 @@ use crate::{
 /// Advises fixing a trust mismatch that prevents this tool from connecting and so hides all other faults. Either
 /// the user-provided certificates do not match, or the stack's CA did not issue the members' certificates. Returns
 /// `None` if etcd could be queried, or if neither case applies.
-pub fn misfit(Given { desired, observed, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn fix_trust_mismatch(
+    Given { desired, observed, roster, .. }: Given<'_>,
+    plain_plan: &Plan,
+) -> Option<Remedy> {
     if roster.reading.is_some() {
         return None;
     }
-    let provided = fit::misfit(desired, observed)
+    let provided = fit::find_trust_mismatch(desired, observed)
         .map(|misfit| format!("{misfit}, so this tool cannot connect: {}", Misfit::HELP));
-    let own = || plain_plan.blocked.iter().find(|reason| reason.is(Code::AuthorityReplaced)).map(describe);
+    let own =
+        || plain_plan.blocked.iter().find(|reason| reason.is(Code::AuthorityReplaced)).map(describe_blocker);
     Some(Remedy::ByHand { what: provided.or_else(own)? })
 }
 
 /// Advises removing a finalizer that holds an unresponsive member's pod or a removed member's PVC.
-pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
-    let hold = roster.members().find_map(|known| known.hold_to_lift(roster.has_quorum()))?;
+pub fn remove_blocking_finalizer(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
+    let hold = roster.members().find_map(|known| known.finalizers_to_remove(roster.has_quorum()))?;
     let step = Remedy::Kubectl {
-        arguments: hold.removal(&desired.names.namespace),
+        arguments: hold.removal_arguments(&desired.names.namespace),
         purpose: "removes the finalizer".to_owned(),
     };
     let check = format!("check whether the controller that owns the finalizer is temporarily down: {hold}");
@@ -41,12 +45,15 @@ pub fn hold(Given { desired, roster, .. }: Given<'_>) -> Option<Advice> {
 ///
 /// Returns `None` if no pod is refused. Also returns `None` if the plain plan changes the StatefulSet, because that
 /// change might be the fix.
-pub fn refused_pod(given @ Given { desired, roster, .. }: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+pub fn fix_refused_pod(
+    given @ Given { desired, roster, .. }: Given<'_>,
+    plain_plan: &Plan,
+) -> Option<Remedy> {
     let is_changed = plain_plan.changes.iter().any(|change| change.key == desired.names.stateful_set());
-    let name = &roster.members().find(|known| known.is_refused())?.name;
+    let name = &roster.members().find(|known| known.is_pod_rejected())?.name;
     let what = format!(
         "fix the error that makes the API server reject the pod of {name}. The StatefulSet controller \
              keeps retrying, with exponential backoff"
     );
-    edits::template_taken_back(given, plain_plan).or((!is_changed).then_some(Remedy::ByHand { what }))
+    edits::revert_template_edits(given, plain_plan).or((!is_changed).then_some(Remedy::ByHand { what }))
 }

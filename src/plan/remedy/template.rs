@@ -28,15 +28,15 @@ pub fn revert_if_dialing_fails(
     given @ Given { desired, roster, .. }: Given<'_>,
     plain_plan: &Plan,
 ) -> Option<Remedy> {
-    let cuts = links::cuts(roster.reading?);
+    let cuts = links::confirmed_failures(roster.reading?);
     let cannot_dial = |known: &Known<'_>| cuts.iter().any(|cut| cut.is_one_way && cut.ends[0] == known.name);
     let (names, fields) = template_difference(given.observed, roster, cannot_dial)?;
-    let stops = stops::all(&desired.names, plain_plan);
+    let stops = stops::stops_of_plan(&desired.names, plain_plan);
     let stays =
         |known: &Known<'_>| cannot_dial(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
-        return Some(PlannedAdvice::with(given, Intent::default()).advise(&purpose));
+        return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).advise(&purpose));
     }
     Some(Remedy::ByHand {
         what: format!(

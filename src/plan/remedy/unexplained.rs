@@ -14,7 +14,9 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use super::{Advice, PlannedAdvice, Remedy, causes, choices, describe, new_pods::new_pods_offer};
+use super::{
+    Advice, PlannedAdvice, Remedy, causes, choices, describe_blocker, new_pods::suggest_recreating_pods,
+};
 use crate::{
     plan::{Action, Code, Intent, Plan, Restore, data::restore::stalled, model::given::Given},
     value::{field, object::Kind},
@@ -34,26 +36,31 @@ const REPAIR_GRACE_PERIOD: SignedDuration = SignedDuration::from_mins(3);
 /// There is one exception: a member is down for a known cause, and the `apply` would only resume a run. That run would
 /// wait for the member in vain.
 pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
-    let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.stays_unready(given.now));
-    let is_stuck =
-        |known: &&Known<'_>| known.shown_cause().is_some() || known.evidence().is_some() && has_waited(known);
+    let has_waited = |known: &Known<'_>| known.pod.is_none_or(|pod| pod.is_unready_too_long(given.now));
+    let is_stuck = |known: &&Known<'_>| {
+        known.cause_from_evidence().is_some() || known.evidence().is_some() && has_waited(known)
+    };
     let stuck: Vec<&Known<'_>> = given.roster.members().filter(is_stuck).collect();
     // Prefer an unresponsive member's cause. A responsive member may only be complaining about a faulty peer.
     let explained = stuck
         .iter()
-        .filter(|known| known.shown_cause().is_some() && !known.is_only_ready())
+        .filter(|known| known.cause_from_evidence().is_some() && !known.is_ready_without_client_port())
         .min_by_key(|known| known.answer().is_some());
-    let cure = explained.and_then(|known| Some(known.shown_cause()?.cure(&known.name)));
+    let cure = explained.and_then(|known| Some(known.cause_from_evidence()?.suggest_fix(&known.name)));
     let waits_in_vain = explained.is_some_and(|known| has_waited(known) && known.answer().is_none())
         && only_resumes(given, plain_plan);
     if !given.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
     // A new pod or member would have the same network problem, and a guess does not justify deleting either.
-    if let Some(known) = explained.filter(|known| known.shown_cause().is_some_and(Cause::is_of_network)) {
-        let what =
-            format!("{}. Then run `etcdctl-stack status FILE` again", known.shown_cause()?.cure(&known.name));
-        return Some(or_recover(given, Remedy::ByHand { what }));
+    if let Some(known) =
+        explained.filter(|known| known.cause_from_evidence().is_some_and(Cause::is_network_failure))
+    {
+        let what = format!(
+            "{}. Then run `etcdctl-stack status FILE` again",
+            known.cause_from_evidence()?.suggest_fix(&known.name)
+        );
+        return Some(offer_recovery_without_quorum(given, Remedy::ByHand { what }));
     }
     if given.roster.has_quorum() {
         advice_with_quorum(given, explained.copied(), &stuck, cure)
@@ -89,7 +96,7 @@ fn advice_with_quorum(
     stuck: &[&Known<'_>],
     cure: Option<String>,
 ) -> Option<Advice> {
-    let lost = causes::to_replace(given);
+    let lost = causes::members_to_replace(given);
     // Prefer a member that is not due to be replaced. That member's fault is what blocks replacing the others.
     let known = explained.or(stuck.iter().copied().min_by_key(|known| lost.contains(&known.name)))?;
     let names = &given.desired.names;
@@ -97,7 +104,7 @@ fn advice_with_quorum(
         given.roster.ailment(known).is_some() && known.pod.is_some() && !known.seems_to_serve()
     };
     let down = || stuck.iter().filter(|known| is_down(known));
-    let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.runs() && was_ready(pod)));
+    let may_restart = down().filter(|known| known.pod.is_some_and(|pod| pod.is_running() && was_ready(pod)));
     let pods: Vec<&str> = may_restart.map(|known| known.name.as_str()).collect();
     if cure.is_none() && !pods.is_empty() && !names.data_in_pods && lost.is_empty() {
         let silent =
@@ -125,13 +132,13 @@ fn advice_with_quorum(
         );
     }
     // A running member still has its data, and a replacement would hit the same problem.
-    let is_elsewhere =
-        known.pod.is_some_and(Pod::runs) && cure.is_some() || down().any(|member| member.is_hindered());
+    let is_elsewhere = known.pod.is_some_and(Pod::is_running) && cure.is_some()
+        || down().any(|member| member.has_recoverable_os_error());
     let may_help = is_down(known) && !is_elsewhere;
     let mut what = cure.unwrap_or_else(|| format!("{GENERIC_FIX} for {}", known.name));
-    what += &new_pods_offer(given);
+    what += &suggest_recreating_pods(given);
     let replace = down().map(|known| known.name.clone()).chain(lost).collect();
-    let planned = PlannedAdvice::with(
+    let planned = PlannedAdvice::plan_with_needed_flags(
         given,
         Intent { replace, maintain: causes::maintenance_frees_space(given), ..Intent::default() },
     );
@@ -142,7 +149,11 @@ fn advice_with_quorum(
     if planned.intent.maintain {
         purpose += ". That also deletes the old values of keys (current ones stay)";
     }
-    Some(Advice::by_hand_or(what, "the volume or the data is at fault", planned.advise(&purpose)))
+    Some(Advice::with_manual_last_resort(
+        what,
+        "the volume or the data is at fault",
+        planned.advise(&purpose),
+    ))
 }
 
 /// Returns true if an unready pod was once Ready. If the pod was never Ready, a new pod would fail in the same way.
@@ -161,20 +172,23 @@ fn was_ready(pod: &Pod) -> bool {
 /// Returns `None` if a member may be serving, or if the pods do not show when the outage began.
 fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advice> {
     let from = stalled::recoverable_from(given.roster)?;
-    let fix = match (&cure, recent_repair(given)) {
+    let fix = match (&cure, recent_repair_time(given)) {
         (None, Some(at)) => {
-            format!("wait, because the change at {} may not have reached the pods yet", stalled::time(at))
+            format!(
+                "wait, because the change at {} may not have reached the pods yet",
+                stalled::format_time_of_day(at)
+            )
         }
         _ => format!("{}. The cluster then recovers by itself", cure.as_deref().unwrap_or(GENERIC_FIX)),
     };
     // Without a known cure, `Advice::remedy` is the recovery command itself, for programs that read that field.
-    let combine = if cure.is_none() { Advice::conditional } else { Advice::by_hand_or };
-    Some(with_recovery(given, from, fix + &new_pods_offer(given), combine))
+    let combine = if cure.is_none() { Advice::conditional } else { Advice::with_manual_last_resort };
+    Some(with_recovery(given, from, fix + &suggest_recreating_pods(given), combine))
 }
 
 /// Returns the time of the latest attempt at a repair: an apply, or a write to one of the stack's Secrets. The attempt
 /// only counts if it came after a member went down, and less than `REPAIR_GRACE_PERIOD` ago.
-fn recent_repair(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
+fn recent_repair_time(Given { observed, roster, now, .. }: Given<'_>) -> Option<Timestamp> {
     let live = &observed.live;
     let down_since = roster.members().filter_map(|known| known.pod?.unready_since).min()?;
     let run = live.journal.found().and_then(|journal| journal.run.as_ref());
@@ -198,12 +212,12 @@ fn with_recovery(
     combine: fn(String, &str, Remedy) -> Advice,
 ) -> Advice {
     let plan_at = |now| {
-        PlannedAdvice::with(
+        PlannedAdvice::plan_with_needed_flags(
             Given { now, ..given },
             Intent { restore: Some(Restore::Survivors), ..Intent::default() },
         )
     };
-    let repaired_by = recent_repair(given).map(|at| at + REPAIR_GRACE_PERIOD);
+    let repaired_by = recent_repair_time(given).map(|at| at + REPAIR_GRACE_PERIOD);
     let recovery = plan_at(given.now);
     if recovery.plan.is_applicable() && repaired_by.is_none() {
         let purpose = format!(
@@ -217,24 +231,26 @@ fn with_recovery(
     if plan.is_applicable() {
         let what = format!(
             "{fix}. If there is still no quorum at {}, `status` offers a recovery from the members' data",
-            stalled::time(from)
+            stalled::format_time_of_day(from)
         );
         return Remedy::ByHand { what }.into();
     }
     match plan.blocked.iter().find(|reason| reason.is(Code::ClaimLost)) {
-        Some(reason) => Advice::by_hand_or(fix, UNFIXABLE, Remedy::ByHand { what: describe(reason) }),
+        Some(reason) => {
+            Advice::with_manual_last_resort(fix, UNFIXABLE, Remedy::ByHand { what: describe_blocker(reason) })
+        }
         None => Remedy::ByHand { what: fix }.into(),
     }
 }
 
 /// Adds the offer of a recovery to a `Remedy::ByHand`, unless the cluster has a quorum or a member might be serving.
 /// The remedy is left unchanged if it is of another kind or already has a last resort.
-pub fn or_recover(given: Given<'_>, remedy: Remedy) -> Advice {
+pub fn offer_recovery_without_quorum(given: Given<'_>, remedy: Remedy) -> Advice {
     match (Advice::from(remedy), stalled::recoverable_from(given.roster)) {
         (Advice { remedy: Remedy::ByHand { what }, last_resort: None }, Some(from))
             if !given.roster.has_quorum() =>
         {
-            with_recovery(given, from, what, Advice::by_hand_or)
+            with_recovery(given, from, what, Advice::with_manual_last_resort)
         }
         (advice, _) => advice,
     }

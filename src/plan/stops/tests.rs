@@ -22,7 +22,8 @@ fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
         Step::new("stop", vec![action]).waits_for([Wait::Gone { ordinal: 0 }]),
         Step::new("start", Vec::new()).waits_for([Wait::Founded { ordinal: 0 }]),
     ];
-    let returns = |steps: &[Step]| Vec::from_iter(stops(&names, steps).iter().map(|stop| stop.returns));
+    let returns =
+        |steps: &[Step]| Vec::from_iter(stops_of_first_step(&names, steps).iter().map(|stop| stop.returns));
     assert_eq!((returns(&steps), returns(&steps[..1])), (vec![true], vec![false]));
 }
 
@@ -33,6 +34,6 @@ fn dry_run_uses_the_lowest_ordinal_whose_pod_is_recreated() {
         let name = quickstart().names.member(ordinal);
         Stop { ordinal, name, deletes_pod: true, deletes_claim: false, returns, others_serve: true }
     };
-    assert_eq!(first_to_return(&observed, &[stop(2, true), stop(1, true), stop(0, false)]), Some(1));
-    assert_eq!(first_to_return(&observed, &[stop(3, true)]), None);
+    assert_eq!(ordinal_to_dry_run(&observed, &[stop(2, true), stop(1, true), stop(0, false)]), Some(1));
+    assert_eq!(ordinal_to_dry_run(&observed, &[stop(3, true)]), None);
 }

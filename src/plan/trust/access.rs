@@ -20,7 +20,7 @@ use crate::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         certificate::Side,
         object::{Kind, Named},
-        shell::{backquoted, inert, quoted},
+        shell::{backquoted, quoted, sanitize_untrusted},
     },
     world::observed::{
         EtcdReading, Journal, Live, Lookup, Members, Observed, Password, Pod, Unread, journal::Made,
@@ -535,7 +535,7 @@ impl Changes {
                 ),
                 "store the password under `password` in that Secret, then plan again",
             )
-            .about("auth.users"),
+            .with_stack_key("auth.users"),
         );
         None
     }
@@ -600,7 +600,7 @@ impl Changes {
     fn add_steps(&mut self, edits: Vec<(Subject, SubjectChanges)>, enable: Option<Step>) {
         let titled = |verb: &str, subjects: Vec<&Subject>| {
             let names: Vec<String> = subjects.into_iter().map(Subject::to_string).collect();
-            format!("{verb} {}", inert(&names.join(", ")))
+            format!("{verb} {}", sanitize_untrusted(&names.join(", ")))
         };
         let gives: Vec<_> = edits.iter().filter(|(_, edits)| !edits.gives.is_empty()).collect();
         if !gives.is_empty() {
@@ -611,7 +611,10 @@ impl Changes {
         let passwords = edits.iter().filter_map(|(of, edits)| Some((of, edits.password.clone()?)));
         self.gives.extend(passwords.map(|(of, action)| {
             Step::new(
-                format!("change the password of {}: the old one is refused at once", inert(&of.to_string())),
+                format!(
+                    "change the password of {}: the old one is refused at once",
+                    sanitize_untrusted(&of.to_string())
+                ),
                 vec![action],
             )
         }));

@@ -12,7 +12,7 @@ use crate::{
 /// An auth token ends with a Raft index, and a member waits to reach that index before it validates the token.
 /// The restored cluster has a different index, so requests with an old token hang and the client never logs in
 /// again.
-pub fn clients_to_restart(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
+pub fn client_restart_warning(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
     let is_new_cluster = intended.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
     if intended.restore.is_none() && !is_new_cluster {
         return None;

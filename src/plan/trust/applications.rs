@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Returns the index just after the step that waits for the source cluster to stop, if there is such a step.
-pub fn after_the_stop<'a>(steps: impl IntoIterator<Item = &'a Step>) -> Option<usize> {
+pub fn index_after_source_stops<'a>(steps: impl IntoIterator<Item = &'a Step>) -> Option<usize> {
     steps.into_iter().position(|step| has_move_part(step, MovePart::Stop)).map(|index| index + 1)
 }
 

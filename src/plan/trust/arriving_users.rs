@@ -9,7 +9,7 @@ use crate::{
     plan::{Blocked, model::given::Given},
     value::{
         access::{Auth, ROOT},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::journal::Source,
 };
@@ -94,7 +94,7 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
         let lost = had
             .filter(|(keys, access)| permissions.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
         all.extend(lost.map(|(keys, access)| {
-            format!("the role {} loses its permission `{access} {}`: to keep the permission, add it to the role in `auth.roles`", backquoted(name), inert(&keys.to_string()))
+            format!("the role {} loses its permission `{access} {}`: to keep the permission, add it to the role in `auth.roles`", backquoted(name), sanitize_untrusted(&keys.to_string()))
         }));
     }
     all

@@ -13,7 +13,7 @@ use crate::{
     plan::{Action, Blocked, Change, Code, Cost, Plan, Step, Verb, model::facts::certificate_in},
     value::{
         access::ROOT,
-        binding::{Binding, Binds, Bound, COPY_OF, copy_of},
+        binding::{Binding, Binds, Bound, COPY_OF, annotated_copy_key},
         object::{Kind, Named, ObjectKey},
     },
     world::observed::{Live, Lookup},
@@ -34,7 +34,7 @@ fn is_wanted(desired: &Desired, old: &Binding) -> bool {
 }
 
 fn was_written(binding: &Binding, live: &Live) -> bool {
-    live.object(&binding.original).and_then(copy_of).as_ref() == Some(&binding.object.key)
+    live.object(&binding.original).and_then(annotated_copy_key).as_ref() == Some(&binding.object.key)
 }
 
 /// Returns the state of the binding's Secret, or the reason why the Secret cannot be written. A recording does not
@@ -56,7 +56,7 @@ fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
 }
 
 /// Returns each binding Secret that was written earlier, with a description of its problem if it has one.
-pub fn states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)> {
+pub fn written_secret_states(desired: &Desired, live: &Live) -> Vec<(ObjectKey, Option<String>)> {
     let state = |binding: Binding| {
         let stale = |bound: Bound| {
             (!bound.is_current).then(|| {
@@ -95,7 +95,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
         live,
     );
     // During a move, updates to existing Secrets are delayed until the source cluster has stopped.
-    let stop = applications::after_the_stop(&plan.steps);
+    let stop = applications::index_after_source_stops(&plan.steps);
     let mut delayed = Vec::new();
     // Never block a restore or an unfinished move: the cluster may be down, or the source may be rejecting writes.
     let is_urgent = plan.intended.restore.is_some() && !applications::starts_move_in(&plan.steps);
@@ -118,7 +118,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             Err(why) => {
                 plan.blocked.push(
                     Blocked::because(Code::CopyRefused, why, unwritable_secret_help(desired, live, &binding))
-                        .about("tls.users"),
+                        .with_stack_key("tls.users"),
                 );
                 continue;
             }
@@ -313,10 +313,10 @@ fn premature_ca_retirement(
     binding: &Binding,
 ) -> Option<Blocked> {
     let key = &binding.object.key;
-    let next = rotation::next(live, &desired.names.client_authority())?;
+    let next = rotation::incoming_ca(live, &desired.names.client_authority())?;
     let has_new_ca =
         live.bound.get(key)?.as_ref().is_ok_and(|bound| bound.signed_by.as_ref() == Some(&next.key_sha256));
-    (rotation::retires(desired, live, &plan.intended) && !has_new_ca).then(|| {
+    (rotation::is_retiring_client_ca(desired, live, &plan.intended) && !has_new_ca).then(|| {
         Blocked::because(
             Code::ClientsHaveNotMoved,
             format!(
@@ -366,7 +366,7 @@ fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -
 }
 
 /// Returns the commands that allow the guard to renew this Secret, or `None` if it is not in another namespace.
-pub fn grant_for_guard(desired: &Desired, key: &ObjectKey) -> Option<String> {
+pub fn guard_rbac_commands(desired: &Desired, key: &ObjectKey) -> Option<String> {
     let (_, binding) = desired.bindings().into_iter().find(|(_, binding)| binding.object.key == *key)?;
     binding.is_copy().then(|| rbac_commands(desired, &binding, ""))
 }

@@ -23,7 +23,7 @@ use crate::{
         binding,
         certificate::{Authority, Facts, Request, Side, Usage},
         object::ObjectKey,
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::observed::{Live, Lookup},
 };
@@ -94,7 +94,7 @@ impl Judge<'_> {
                     "`tls.crt` must hold a valid CA certificate, and `tls.key` must hold its unencrypted \
                      private key",
                 )
-                .about("tls.ca"),
+                .with_stack_key("tls.ca"),
             )
         };
         let Some(theirs) = live.secrets.get(source) else {
@@ -107,7 +107,7 @@ impl Judge<'_> {
             Some(Ok(facts)) => facts,
         };
         let name = theirs.trusts.first().map_or(&facts.subject, |own| &own.name);
-        let next = rotation::next(live, &secret.object.key);
+        let next = rotation::incoming_ca(live, &secret.object.key);
         match ours {
             _ if facts.usage != Usage::Authority => refused("it is not a CA certificate"),
             _ if !facts.key_matches => refused("the private key does not match the certificate"),
@@ -226,7 +226,7 @@ impl Judge<'_> {
         trusts: &[Authority],
     ) -> Option<IssueReason> {
         let has = |key: &String| trusts.iter().any(|ca| ca.key_sha256 == *key);
-        match (ca_verdict, rotation::next(self.live, &authority.object.key), current_ca) {
+        match (ca_verdict, rotation::incoming_ca(self.live, &authority.object.key), current_ca) {
             (Verdict::Issue(reason @ IssueReason::Rotation(_)), _, _) => Some(reason.clone()),
             (_, Some(next), _) if !has(&next.key_sha256) => Some(IssueReason::Rotation(next.name.clone())),
             (_, None, Some(current_ca)) if trusts.first()?.key_sha256 != current_ca.key_sha256 => {
@@ -275,9 +275,9 @@ fn is_missing_or_empty(key: &ObjectKey, live: &Live) -> bool {
 
 /// Lists the Secret's data keys that are not part of its certificate or binding. If this tool owns the whole
 /// Secret, issuing a certificate would delete those keys.
-pub fn other_keys(key: &ObjectKey, live: &Live) -> Option<String> {
+pub fn describe_unrelated_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     let keys = live.secrets.get(key)?.keys.iter();
-    let is_mounted = live.object(key).and_then(binding::copy_of).as_ref() == Some(key);
+    let is_mounted = live.object(key).and_then(binding::annotated_copy_key).as_ref() == Some(key);
     let others: Vec<String> = keys
         .filter(|name| !CERTIFICATE_KEYS.contains(&name.as_str()))
         .filter(|name| !is_mounted || !binding::KEYS.contains(&name.as_str()))
@@ -311,7 +311,9 @@ fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
             (new, old) => format!("subject {} instead of {}", backquoted(new), backquoted(old)),
         });
     }
-    let list = |names: Vec<&String>| names.into_iter().map(|name| inert(name)).collect::<Vec<_>>().join(", ");
+    let list = |names: Vec<&String>| {
+        names.into_iter().map(|name| sanitize_untrusted(name)).collect::<Vec<_>>().join(", ")
+    };
     let added = list(want.difference(&have).collect());
     let removed = list(have.difference(&want).collect());
     if !added.is_empty() {
@@ -368,7 +370,7 @@ pub fn end(days_left: i64) -> String {
 }
 
 /// Returns the plan's note that explains which certificate is issued and why.
-pub fn note(secret: &SecretRequest, reason: &IssueReason) -> String {
+pub fn describe_issuance(secret: &SecretRequest, reason: &IssueReason) -> String {
     let request = &secret.request;
     let names = request.dns_names.len() + request.ip_addresses.len();
     let names = match (request.usage, names) {

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Returns the certificates that expire within `tls.validity.renew_before_days`, including externally issued ones.
-pub fn expiring<'a>(
+pub fn expiring_certificates<'a>(
     desired: &Desired,
     live: &'a Live,
     now: Timestamp,
@@ -28,7 +28,7 @@ pub fn expiring<'a>(
 
 /// Returns the expiring leaf certificates that the guard should renew now. A certificate is renewed at most
 /// once a day, and only if the new certificate would expire later.
-pub fn due_leaves<'a>(
+pub fn leaves_to_renew<'a>(
     desired: &Desired,
     live: &'a Live,
     now: Timestamp,
@@ -43,7 +43,7 @@ pub fn due_leaves<'a>(
         let secret = desired.secrets.iter().find(|secret| secret.object.key == **key);
         secret.is_some_and(|secret| would_extend_validity(secret, leaf)) && !was_renewed(live, key, leaf, now)
     };
-    expiring(desired, live, now).filter(is_due).collect()
+    expiring_certificates(desired, live, now).filter(is_due).collect()
 }
 
 /// Returns true if the guard has already replaced this Secret's certificate in the last day.
@@ -51,5 +51,5 @@ pub fn was_renewed(live: &Live, key: &ObjectKey, leaf: &Facts, now: Timestamp) -
     let is_renewal = |entry: &Counted| {
         entry.repair == Repair::Certificates && entry.subject == key.name && entry.identity != leaf.sha256
     };
-    live.journal.found().is_some_and(|journal| journal.guard.within(DAY, now).any(is_renewal))
+    live.journal.found().is_some_and(|journal| journal.guard.repairs_within(DAY, now).any(is_renewal))
 }

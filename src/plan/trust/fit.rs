@@ -13,7 +13,7 @@ use crate::{
 
 /// Returns the trust mismatch between this tool's certificate and the members' certificate, if any. An unconfirmed
 /// mismatch is only returned if the members appear to serve clients but this tool cannot query them.
-pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
+pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<Misfit> {
     let names = &desired.names;
     let server = names.server_secret();
     let operator = names.operator_secret();
@@ -23,16 +23,17 @@ pub fn misfit(desired: &Desired, observed: &Observed) -> Option<Misfit> {
     }
     // A Secret without a certificate is reported separately.
     let held = |key| Some((key, observed.live.secrets.get(key).filter(|held| held.certificate.is_some())?));
-    let misfit = certificates::misfit(held(&server)?, held(&operator)?, desired.checks_certificates())?;
+    let misfit =
+        certificates::find_trust_mismatch(held(&server)?, held(&operator)?, desired.checks_certificates())?;
     (misfit.is_certain || Roster::of(names, observed).serves_unseen()).then_some(misfit)
 }
 
 /// Returns a reason to block the plan if no member responds and a certificate trust mismatch explains why.
-pub fn locked_out(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
+pub fn trust_mismatch_blocker(Given { desired, observed, roster, .. }: Given<'_>) -> Option<Blocked> {
     if roster.reading.is_some() {
         return None;
     }
-    let misfit = misfit(desired, observed)?;
+    let misfit = find_trust_mismatch(desired, observed)?;
     let reason = format!("this tool cannot connect to the members: {misfit}");
-    Some(Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP).about("tls.existing"))
+    Some(Blocked::because(Code::ExistingCertificate, reason, Misfit::HELP).with_stack_key("tls.existing"))
 }

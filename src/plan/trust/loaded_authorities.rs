@@ -83,7 +83,7 @@ impl<'a> MountedCas<'a> {
         let Some(authority) = request(names.authority(side)) else {
             let secret = live.secrets.get(&names.mounted(side))?;
             let presented = certificate_in(live, &names.presented(side))?;
-            let fits = side == Side::Peer || fit::misfit(judge.desired, observed).is_none();
+            let fits = side == Side::Peer || fit::find_trust_mismatch(judge.desired, observed).is_none();
             return Some(MountedCas {
                 authorities: &secret.trusts,
                 is_renewed: false,
@@ -98,7 +98,7 @@ impl<'a> MountedCas<'a> {
         let key = &authority.object.key;
         let leaf = live.secrets.get(&names.mounted(side))?;
         let own = live.secrets.get(key)?;
-        let next = rotation::next(live, key);
+        let next = rotation::incoming_ca(live, key);
         let present = certificate_in(live, key);
         let keys = [present.map(|present| &present.key_sha256), next.map(|next| &next.key_sha256)];
         let known = leaf.trusts.iter().chain(&own.trusts);

@@ -65,13 +65,13 @@ pub fn locks_us_out(intended: &Intended) -> bool {
 }
 
 /// Returns true if the plan generates a missing client CA.
-pub fn creates_client_authority(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
-    has_own_client_authority(desired)
+pub fn creates_client_ca(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReason>) -> bool {
+    is_client_ca_generated(desired)
         && issues.get(&desired.names.client_authority()) == Some(&IssueReason::Missing)
 }
 
 /// Returns true if this tool generates the client CA, as opposed to importing it or using external certificates.
-pub fn has_own_client_authority(desired: &Desired) -> bool {
+pub fn is_client_ca_generated(desired: &Desired) -> bool {
     let key = desired.names.client_authority();
     desired.secrets.iter().any(|secret| secret.object.key == key && secret.copy_of.is_none())
 }
@@ -82,7 +82,7 @@ pub fn locks_clients_out(intended: &Intended, issues: &BTreeMap<ObjectKey, Issue
 }
 
 /// Returns the warning that existing clients need new certificates because the client CA is new.
-pub fn what_clients_need(desired: &Desired) -> String {
+pub fn new_client_ca_warning(desired: &Desired) -> String {
     format!(
         "clients need new certificates, because the CA in `{}` is new. Afterwards, give the new `ca.crt` \
          and certificate to {}. Clients cannot connect until you restart them with the new files",

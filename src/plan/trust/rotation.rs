@@ -56,7 +56,7 @@ fn rotation_stage(
     let Given { desired, observed, .. } = given;
     let authority = desired.names.authority(side);
     let live = &observed.live;
-    let Some(next) = next(live, &authority) else {
+    let Some(next) = incoming_ca(live, &authority) else {
         return matches!(issues.get(&authority), Some(IssueReason::Rotation(_))).then_some(Rotation::Trusted);
     };
     let has_new_certificate = |secret: &SecretRequest| is_signed_by(live, &secret.object.key, next);
@@ -89,7 +89,7 @@ pub fn leaves(
 }
 
 /// Returns the new CA that is stored in a CA's Secret during a rotation.
-pub fn next<'a>(live: &'a Live, authority: &ObjectKey) -> Option<&'a Authority> {
+pub fn incoming_ca<'a>(live: &'a Live, authority: &ObjectKey) -> Option<&'a Authority> {
     live.secrets.get(authority)?.next.as_ref()
 }
 
@@ -111,11 +111,11 @@ pub fn next_ca_name(wanted: &Request, current: &Facts) -> String {
 /// Returns true if a rotation of this CA was requested and the new CA has not been created yet.
 pub fn is_due(live: &Live, rotate: &BTreeMap<Side, String>, authority: &ObjectKey) -> bool {
     let asked = |facts: &Facts| rotate.values().any(|key| *key == facts.key_sha256);
-    certificate_in(live, authority).is_some_and(asked) && next(live, authority).is_none()
+    certificate_in(live, authority).is_some_and(asked) && incoming_ca(live, authority).is_none()
 }
 
 /// Returns true if `--retire-ca` was requested for the client CA that is still in use.
-pub fn retires(desired: &Desired, live: &Live, intended: &Intended) -> bool {
+pub fn is_retiring_client_ca(desired: &Desired, live: &Live, intended: &Intended) -> bool {
     certificate_in(live, &desired.names.authority(Side::Client))
         .is_some_and(|current| intended.retire.as_ref() == Some(&current.key_sha256))
 }
@@ -147,7 +147,7 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
     if intent.retire && intended.retire.is_none() {
         let key = names.client_authority();
         let current = certificate_in(live, &key);
-        let next = next(live, &key);
+        let next = incoming_ca(live, &key);
         let signed_all_clients = |next: &&Authority| {
             leaves(desired, Side::Client).1.all(|secret| is_signed_by(live, &secret.object.key, next))
         };
@@ -171,8 +171,8 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
 
 /// Warns that repeating `--rotate-ca client` during a rotation does not create a third CA. Certificates from
 /// the new CA therefore stay valid.
-pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
-    let next = next(live, &desired.names.client_authority())?;
+pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
+    let next = incoming_ca(live, &desired.names.client_authority())?;
     intended.rotate.contains_key(&Side::Client).then(|| {
         format!(
             "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
@@ -183,7 +183,7 @@ pub fn already_begun(desired: &Desired, live: &Live, intended: &Intended) -> Opt
 }
 
 /// Tells the user which clients to restart before retiring the old client CA.
-pub fn clients_to_move(desired: &Desired, live: &Live) -> Option<String> {
+pub fn describe_clients_to_restart(desired: &Desired, live: &Live) -> Option<String> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
     Some(format!(

@@ -12,7 +12,7 @@ use crate::{
     report::{path::Checked, status::PendingState},
     stack::Network,
     value::link::Link,
-    world::rules::policies::keep_out,
+    world::rules::policies::is_client_blocked,
 };
 
 /// If a member exited this recently, it might have been down when the probe tried to connect.
@@ -22,12 +22,12 @@ const RECENT_EXIT_WINDOW: SignedDuration = SignedDuration::from_secs(60);
 /// reverts someone's edit.
 ///
 /// Any other advice relies on evidence that only `status` shows, so the user is told to run `status` instead.
-pub(super) fn revert_edit(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
+pub(super) fn advise_reverting_edit(probing: Probing<'_>, probed: &Probed, now: Timestamp) -> Option<Remedy> {
     let Probing { plan, desired, observed, .. } = probing;
     // An edit to the members cannot explain a DNS failure, or a NetworkPolicy that excludes the namespace. Reverting
     // the edit would restart the members for nothing.
     let failed = probed.path.iter().find(|checked| checked.has_failed()).map(|checked| checked.link);
-    if failed == Some(Link::Name) || failed == Some(Link::Connection) && is_kept_out(probing) {
+    if failed == Some(Link::Name) || failed == Some(Link::Connection) && is_namespace_excluded(probing) {
         return None;
     }
     let mut observed = observed.clone();
@@ -85,10 +85,10 @@ pub(super) fn describe_next_step(
             "check kube-proxy, or its replacement, on the pod's node: the pod can reach the members \
              directly, but not through the Service".to_owned()
         }
-        Some(Link::Connection) if is_kept_out(probing) => format!(
+        Some(Link::Connection) if is_namespace_excluded(probing) => format!(
             "add {} to `network.allow_clients` and apply. That setting currently blocks the namespace \
              `{namespace}`",
-            Network::entry_for(namespace)
+            Network::allow_namespace_entry(namespace)
         ),
         Some(Link::Connection) if is_closed => format!(
             "find out what accepts connections from {namespace} and then closes them. The likely cause is a \
@@ -119,10 +119,11 @@ pub(super) fn describe_next_step(
 
 /// Returns true if `network.allow_clients` excludes the probe's namespace, and no other NetworkPolicy is known to admit
 /// that namespace.
-fn is_kept_out(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool {
+fn is_namespace_excluded(probing @ Probing { desired, observed, .. }: Probing<'_>) -> bool {
     let others = foreign_policies(desired, &observed.live, "Ingress");
-    probes::is_left_out(desired, probing.any_pod())
-        && (others.is_empty() || keep_out(&others, desired.names.ports.client, probing.any_pod()))
+    probes::is_blocked_by_policy(desired, probing.any_pod_in_namespace())
+        && (others.is_empty()
+            || is_client_blocked(&others, desired.names.ports.client, probing.any_pod_in_namespace()))
 }
 
 /// Returns the members whose etcd process exited recently. They could be in a crash loop even if they respond now.

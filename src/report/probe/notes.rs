@@ -13,7 +13,7 @@ const MAX_REFUSAL_KINDS: usize = 5;
 
 /// Lists the requests that members refused between two observations, most frequent first. Returns `None` if there
 /// were none. Only members whose metrics were read both times are counted.
-pub fn refused_requests(before: &Observed, after: &Observed) -> Option<String> {
+pub fn refused_requests_note(before: &Observed, after: &Observed) -> Option<String> {
     let earlier = metrics_by_member(before);
     let samples: Vec<_> = metrics_by_member(after)
         .into_iter()
@@ -68,8 +68,9 @@ fn typical_cause(code: &str) -> &'static str {
 }
 
 /// Returns a note that etcd has no keys under these prefixes, or `None` if the list is empty.
-pub fn empty_prefixes(prefixes: &[Key]) -> Option<String> {
-    let places = prefixes.iter().map(Key::under).reduce(|list, place| format!("{list} or{place}"))?;
+pub fn empty_prefixes_note(prefixes: &[Key]) -> Option<String> {
+    let places =
+        prefixes.iter().map(Key::under_prefix_phrase).reduce(|list, place| format!("{list} or{place}"))?;
     Some(format!(
         "etcd has no keys{places}. If it should have some, `etcdctl-stack changes FILE --deleted` shows what was deleted"
     ))

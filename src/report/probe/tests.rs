@@ -17,19 +17,21 @@ const NOW: Timestamp = Timestamp::constant(1_800_000_000, 0);
 
 /// Diagnoses a probe from etcdctl's logs. The first log is for the Service, and the rest are for the members. `CLUSTER`
 /// and `MEMBER` in a log are replaced with the correct IDs.
-fn probed(logs: &[&str]) -> Probed {
-    probed_among(&Lookup::Found(Vec::new()), logs)
+fn diagnose_logs(logs: &[&str]) -> Probed {
+    diagnose_with_policies(&Lookup::Found(Vec::new()), logs)
 }
 
 /// Diagnoses a probe from etcdctl's logs, with these NetworkPolicies in the probe's namespace.
-fn probed_among(policies: &Lookup<Vec<Value>>, logs: &[&str]) -> Probed {
-    from_shop(&planned(""), |probing| judge(probing, &attempts(probing.observed, logs), policies, NOW))
+fn diagnose_with_policies(policies: &Lookup<Vec<Value>>, logs: &[&str]) -> Probed {
+    with_probe_in_shop(&plan_quickstart_with(""), |probing| {
+        diagnose_attempts(probing, &attempts_from_logs(probing.observed, logs), policies, NOW)
+    })
 }
 
 const APP: &str = "[[tls.users]]\nname = \"app\"\nnamespace = \"shop\"\nsecret = \"etcd\"\n";
 
 /// Plans the quickstart stack against its recording, with `more` appended to the stack file.
-fn planned(more: &str) -> Planned {
+fn plan_quickstart_with(more: &str) -> Planned {
     let text = format!("{}\n{more}", include_str!("../../../stacks/quickstart.toml"));
     let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();
     let against = Against { file: String::new(), applied_at: None };
@@ -42,13 +44,16 @@ fn planned(more: &str) -> Planned {
 }
 
 /// Calls `check` for a probe in the namespace `shop`. The probe connects as the stack's first user, if there is one.
-fn from_shop<T>(Planned { plan, desired, observed }: &Planned, check: impl FnOnce(Probing<'_>) -> T) -> T {
+fn with_probe_in_shop<T>(
+    Planned { plan, desired, observed }: &Planned,
+    check: impl FnOnce(Probing<'_>) -> T,
+) -> T {
     let sender = &Sender { namespace: "shop", user: desired.stack.tls.users.first(), labels: [].into() };
     let status = &status::of(plan, desired, observed, NOW);
     check(Probing { plan, desired, observed, status, sender, namespace_labels: None })
 }
 
-fn attempts(observed: &Observed, logs: &[&str]) -> Vec<Attempt> {
+fn attempts_from_logs(observed: &Observed, logs: &[&str]) -> Vec<Attempt> {
     let journal = observed.live.journal.found().unwrap();
     let attempt = |(log, member): (&&str, Option<&String>)| {
         let id = journal.members[member.map_or("quickstart-0", String::as_str)].id.0.to_string();
@@ -63,7 +68,7 @@ const ANSWER: &str = r#"{"header":{"cluster_id":CLUSTER,"member_id":MEMBER,"revi
 const DROPPED: &str = r#"{"level":"warn","error":"rpc error: code = DeadlineExceeded desc = latest balancer error: connection error: desc = \"transport: Error while dialing: dial tcp 10.96.4.7:2379: i/o timeout\""}
 Error: context deadline exceeded"#;
 
-fn states(probed: &Probed) -> String {
+fn verdict_symbols(probed: &Probed) -> String {
     let mark = |checked: &Checked| match checked.verdict {
         Verdict::Ok => '+',
         Verdict::Failed { .. } => 'x',
@@ -79,54 +84,57 @@ fn advice(probed: &Probed) -> &str {
 
 #[test]
 fn probe_passes_only_if_the_expected_member_answers_every_request() {
-    assert!(probed(&[ANSWER; 4]).has_passed());
+    assert!(diagnose_logs(&[ANSWER; 4]).has_passed());
     for wrong in ["CLUSTER", "MEMBER"] {
-        let other = probed(&[ANSWER, ANSWER, &ANSWER.replace(wrong, "7"), ANSWER]);
-        assert_eq!(states(&other), "+++++x");
+        let other = diagnose_logs(&[ANSWER, ANSWER, &ANSWER.replace(wrong, "7"), ANSWER]);
+        assert_eq!(verdict_symbols(&other), "+++++x");
         assert!(other.path[5].failures()[0].problem.ends_with("quickstart-1"));
     }
 }
 
 #[test]
 fn probe_reports_the_first_failed_stage_and_bases_its_advice_on_it() {
-    let all = probed(&[DROPPED; 4]);
-    assert_eq!(states(&all), "+x????");
+    let all = diagnose_logs(&[DROPPED; 4]);
+    assert_eq!(verdict_symbols(&all), "+x????");
     let seen = Seen::new("etcdctl to the Service", NOW, "dial tcp 10.96.4.7:2379: i/o timeout");
     assert_eq!(all.path[1].failures()[0].seen, [seen]);
     assert!(advice(&all).starts_with("allow traffic on port 2379 from pods in shop"), "{}", advice(&all));
     assert!(advice(&all).ends_with("do not restart or replace them"));
-    assert!(advice(&probed(&[DROPPED, ANSWER, ANSWER, ANSWER])).starts_with("check kube-proxy"));
+    assert!(advice(&diagnose_logs(&[DROPPED, ANSWER, ANSWER, ANSWER])).starts_with("check kube-proxy"));
 }
 
 #[test]
 fn unrecognised_etcdctl_output_fails_the_probe_without_blaming_a_stage() {
     for log in ["Error: gremlins", ""] {
-        let probed = probed(&[log, ANSWER, ANSWER, ANSWER]);
+        let probed = diagnose_logs(&[log, ANSWER, ANSWER, ANSWER]);
         assert!(probed.has_failed() && !probed.has_passed());
-        assert_eq!(states(&probed), "??????");
+        assert_eq!(verdict_symbols(&probed), "??????");
     }
 }
 
 #[test]
 fn probe_leaves_network_stages_unknown_if_the_certificate_cannot_be_loaded() {
-    assert_eq!(states(&probed(&["Error: tls: private key does not match public key"; 4])), "??x???");
+    assert_eq!(
+        verdict_symbols(&diagnose_logs(&["Error: tls: private key does not match public key"; 4])),
+        "??x???"
+    );
 }
 
 #[test]
 fn passing_probe_reports_what_it_could_not_check() {
-    let passed = probed(&[ANSWER; 4]);
+    let passed = diagnose_logs(&[ANSWER; 4]);
     assert!(advice(&passed).starts_with("if an application still fails") && passed.notes.is_empty());
-    let unread = probed_among(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
+    let unread = diagnose_with_policies(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
     assert!(unread.has_passed() && unread.notes[0].ends_with("are unknown: not allowed"));
 }
 
 #[test]
 fn probe_mounts_a_secret_in_another_namespace_only_if_it_belongs_to_the_stack() {
     let refusal = |bound: Result<Bound, String>| {
-        let mut planned = planned(APP);
+        let mut planned = plan_quickstart_with(APP);
         let secret = planned.desired.stack.tls.users[0].mounted.clone().unwrap();
         planned.observed.live.bound.insert(secret, bound);
-        from_shop(&planned, foreign_secret)
+        with_probe_in_shop(&planned, secret_mount_refusal)
     };
     let edited = Bound { exists: true, is_ours: true, is_current: false, ..Bound::default() };
     assert_eq!(refusal(Ok(edited.clone())), None);
@@ -138,38 +146,49 @@ fn probe_mounts_a_secret_in_another_namespace_only_if_it_belongs_to_the_stack() 
 
 #[test]
 fn probe_pod_mounts_only_the_tls_entries_of_the_secret() {
-    let pod = from_shop(&planned(APP), |probing| pod(probing.desired, probing.sender, &[0], "a", &[]));
+    let pod = with_probe_in_shop(&plan_quickstart_with(APP), |probing| {
+        pod(probing.desired, probing.sender, &[0], "a", &[])
+    });
     let items = pod.body["spec"]["volumes"][0]["secret"]["items"].as_array().unwrap();
     let keys: BTreeSet<&str> = items.iter().filter_map(|item| item["key"].as_str()).collect();
     assert_eq!(keys, ["ca.crt", "tls.crt", "tls.key"].into());
 }
 
 /// Returns a `[network]` table that admits one namespace. `pods` holds extra fields for the `allow_clients` entry.
-fn admitting(namespace: &str, pods: &str) -> String {
+fn network_table_admitting(namespace: &str, pods: &str) -> String {
     let selector = format!("namespaceSelector.matchLabels.\"kubernetes.io/metadata.name\" = \"{namespace}\"");
     format!("[network]\npolicy = true\nallow_clients = [{{ {selector}{pods} }}]\n")
 }
 
-fn probed_in(planned: &Planned, logs: &[&str]) -> Probed {
-    from_shop(planned, |probing| judge(probing, &attempts(probing.observed, logs), &Lookup::Absent, NOW))
+fn diagnose_for_stack(planned: &Planned, logs: &[&str]) -> Probed {
+    with_probe_in_shop(planned, |probing| {
+        diagnose_attempts(probing, &attempts_from_logs(probing.observed, logs), &Lookup::Absent, NOW)
+    })
 }
 
 #[test]
 fn probe_reports_that_allow_clients_excludes_its_namespace() {
-    let probed = probed_in(&planned(&(admitting("bank", "") + APP)), &[DROPPED; 4]);
+    let probed = diagnose_for_stack(
+        &plan_quickstart_with(&(network_table_admitting("bank", "") + APP)),
+        &[DROPPED; 4],
+    );
     assert!(advice(&probed).contains("= \"shop\" } to `network.allow_clients`"), "{}", advice(&probed));
-    let refusal = from_shop(&planned(&admitting("bank", "")), pointless);
+    let refusal =
+        with_probe_in_shop(&plan_quickstart_with(&network_table_admitting("bank", "")), reason_to_skip_probe);
     assert_eq!(refusal.unwrap(), "`network.allow_clients` keeps the namespace `shop` out");
 }
 
 #[test]
 fn probe_command_is_suggested_only_if_allow_clients_admits_it() {
-    let advised = |more: String| probes::command(&planned(&more).desired);
+    let advised = |more: String| probes::command(&plan_quickstart_with(&more).desired);
     let from_shop = "etcdctl-stack probe FILE --from shop";
-    assert_eq!(advised(admitting("shop", "")), None);
-    assert_eq!(advised(admitting("shop", "") + APP).unwrap(), from_shop);
-    assert_eq!(advised(admitting("shop", "") + "[tls.client]\nmode = \"off\"").unwrap(), from_shop);
-    let by_label = admitting("shop", ", podSelector.matchLabels.app = \"web\"");
+    assert_eq!(advised(network_table_admitting("shop", "")), None);
+    assert_eq!(advised(network_table_admitting("shop", "") + APP).unwrap(), from_shop);
+    assert_eq!(
+        advised(network_table_admitting("shop", "") + "[tls.client]\nmode = \"off\"").unwrap(),
+        from_shop
+    );
+    let by_label = network_table_admitting("shop", ", podSelector.matchLabels.app = \"web\"");
     assert_eq!(advised(by_label + APP).unwrap(), format!("{from_shop} --label app=web"));
 }
 
@@ -188,15 +207,19 @@ fn probe_reports_only_grpc_error_counters_that_increased() {
             ("PermissionDenied", "Range", "unary", 4),
         ];
         let vitals = Vitals::of_metrics(&lines.map(line).concat());
-        let mut observed = planned("").observed;
+        let mut observed = plan_quickstart_with("").observed;
         let Members::Read(reading) = &mut observed.members else { panic!("no members") };
         reading.vitals = reading.statuses.keys().map(|name| (name.clone(), Ok(vitals.clone()))).collect();
         observed
     };
-    let note = notes::refused_requests(&after(2), &after(9)).unwrap();
+    let note = notes::refused_requests_note(&after(2), &after(9)).unwrap();
     assert!(note.ends_with(": 21 Put with NotFound (for example, an expired lease)"), "{note}");
-    assert_eq!(notes::refused_requests(&after(9), &after(2)), None);
-    assert!(notes::refused_requests(&planned("").observed, &after(9)).unwrap().contains("cannot check"));
+    assert_eq!(notes::refused_requests_note(&after(9), &after(2)), None);
+    assert!(
+        notes::refused_requests_note(&plan_quickstart_with("").observed, &after(9))
+            .unwrap()
+            .contains("cannot check")
+    );
 }
 
 #[test]
@@ -209,10 +232,10 @@ fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
         server_name: String::new(),
         error: "tls: client offered only unsupported versions".into(),
     };
-    let mut planned = planned("");
+    let mut planned = plan_quickstart_with("");
     planned.observed.live.network.rejections =
         Lookup::Found([(1, "shopping/app"), (2, "shop/app")].map(rejection).into());
-    let probed = probed_in(&planned, &[ANSWER; 4]);
+    let probed = diagnose_for_stack(&planned, &[ANSWER; 4]);
     assert!(probed.has_passed());
     assert!(
         matches!(&probed.notes[..], [note] if note.starts_with("TLS with pod shop/app")),
@@ -224,8 +247,8 @@ fn passing_probe_mentions_rejected_tls_handshakes_from_its_namespace() {
 #[test]
 fn probe_blames_a_closed_connection_on_a_proxy_instead_of_certificates() {
     for error in ["error reading server preface: EOF", "authentication handshake failed: EOF"] {
-        let probed = probed(&[json!({ "error": error }).to_string().as_str(); 4]);
-        assert_eq!(states(&probed), "+x????");
+        let probed = diagnose_logs(&[json!({ "error": error }).to_string().as_str(); 4]);
+        assert_eq!(verdict_symbols(&probed), "+x????");
         assert!(advice(&probed).contains("likely cause is a proxy"), "{}", advice(&probed));
     }
 }
@@ -233,10 +256,10 @@ fn probe_blames_a_closed_connection_on_a_proxy_instead_of_certificates() {
 #[test]
 fn probe_does_not_call_a_recently_restarted_member_healthy() {
     let advice_after = |seconds: i64| {
-        let mut planned = planned("");
+        let mut planned = plan_quickstart_with("");
         let Lookup::Found(pods) = &mut planned.observed.live.pods else { panic!("no pods") };
         pods[1].exited_at = Some(NOW - jiff::SignedDuration::from_secs(seconds));
-        advice(&probed_in(&planned, &[DROPPED; 4])).to_owned()
+        advice(&diagnose_for_stack(&planned, &[DROPPED; 4])).to_owned()
     };
     let soon = advice_after(20);
     assert!(soon.contains("quickstart-1 restarted") && !soon.contains("healthy"), "{soon}");
@@ -245,7 +268,7 @@ fn probe_does_not_call_a_recently_restarted_member_healthy() {
 
 #[test]
 fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network() {
-    let mut planned = planned("");
+    let mut planned = plan_quickstart_with("");
     let Planned { plan, desired, observed } = &mut planned;
     let Some(Lookup::Found(set)) = observed.live.objects.get_mut(&desired.names.stateful_set()) else {
         panic!("no StatefulSet")
@@ -259,8 +282,8 @@ fn probe_advises_reverting_an_edited_listen_address_before_blaming_the_network()
     observed.proposals = crate::plan::predict(desired, &observed.live, &Intent::default());
     *plan = crate::plan::plan(desired, observed, &Intent::default(), NOW);
 
-    assert_eq!(from_shop(&planned, |probing| probing.status.remedy.clone()), None);
-    let next = probed_in(&planned, &[DROPPED; 4]).next;
+    assert_eq!(with_probe_in_shop(&planned, |probing| probing.status.remedy.clone()), None);
+    let next = diagnose_for_stack(&planned, &[DROPPED; 4]).next;
     assert!(
         matches!(&next, Some(Remedy::Apply { flags, .. }) if flags[0].ends_with(".args@kubectl-replace'")),
         "{next:?}"

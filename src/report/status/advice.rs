@@ -41,7 +41,7 @@ pub fn remedy(
     let unreached = if state == State::Unknown { unreachable_advice(desired, observed) } else { None };
     unreached
         .or_else(|| resume_with_allowances(plan, &rollback_caveat, next))
-        .or_else(|| needs_advice.then(|| plan::last_resort(plan, &rollback_caveat, lock_holder, now)))
+        .or_else(|| needs_advice.then(|| plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now)))
         .map(Advice::from)
 }
 
@@ -57,7 +57,7 @@ pub enum RunState {
 
 /// Returns the basic next step, without flags. Returns `None` while a run is in progress or if there is no step to
 /// suggest.
-pub fn next(plan: &Plan, state: State, run: RunState) -> Option<Next> {
+pub fn basic_next_step(plan: &Plan, state: State, run: RunState) -> Option<Next> {
     let is_interrupted = match run {
         RunState::InProgress => return None,
         RunState::Interrupted => true,
@@ -85,7 +85,7 @@ fn resume_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>
 
 /// Advises retrying or probing from inside the cluster, if the only known failure is that this tool cannot connect.
 fn unreachable_advice(desired: &Desired, observed: &Observed) -> Option<Remedy> {
-    Roster::of(&desired.names, observed).is_out_of_reach().then(|| Remedy::ByHand {
+    Roster::of(&desired.names, observed).seems_healthy_but_unreachable().then(|| Remedy::ByHand {
         what: format!(
             "run `etcdctl-stack status FILE` again{}. This tool cannot connect, but the cluster may still be \
              serving clients, so do not restart or replace any member",

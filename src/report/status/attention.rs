@@ -22,7 +22,7 @@ const QUOTA_ADVICE: &str = "deletes old revisions (current values are kept). If 
 const RENEW_ADVICE: &str = "run `apply`, or renew it with the program that issued it";
 
 /// Returns the conditions that need attention, most urgent first.
-pub fn attention(status: &ClusterStatus) -> Vec<String> {
+pub fn collect_warnings(status: &ClusterStatus) -> Vec<String> {
     let members = &status.members;
     let space = Vec::from_iter(space_warning(members));
     [

@@ -9,7 +9,7 @@ use crate::{
 /// Reports members that are sending a snapshot. If the cluster is unhealthy, also reports unusually large databases
 /// and open file counts.
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
-    let mut grown = roster.grown();
+    let mut grown = roster.oversized_databases();
     let compare_sizes = |(own, usual)| {
         format!(
             "{}, compared with {} on another member",
@@ -17,7 +17,7 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>) {
             Quantity::in_mebibytes(usual)
         )
     };
-    for Known { name, .. } in roster.members().filter(|known| roster.sends_snapshot(known)) {
+    for Known { name, .. } in roster.members().filter(|known| roster.is_sending_snapshot(known)) {
         match grown.remove(name.as_str()).map(compare_sizes) {
             Some(size) => status.attention.push(format!(
                 "{name} is sending a snapshot and cannot reuse free space until the transfer finishes. Its \

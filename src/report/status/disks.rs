@@ -12,7 +12,7 @@ use crate::{
 const PREALLOCATED_WAL_BYTES: u64 = 64_000_000;
 
 /// Reports each eviction. If WALs have nearly filled any volumes, also reports the fullest of those volumes.
-pub fn attention(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
+pub fn disk_warnings(desired: &Desired, roster: &Roster<'_>) -> Vec<String> {
     let eviction = |known: &Known<'_>| {
         let eviction = known.pod?.evicted.as_ref()?;
         let at = eviction.at.strftime("%Y-%m-%d %H:%M UTC");

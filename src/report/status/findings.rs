@@ -35,12 +35,12 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
         let list = if moving.is_outage() { &mut status.problems } else { &mut status.attention };
         list.push(moving.describe());
     }
-    status.attention.extend(plan::served::attention(desired, observed));
+    status.attention.extend(plan::served::restore_status_warning(desired, observed));
     status.notes.extend(helm::last_release(live).iter().flat_map(|release| release.warnings()));
     let is_reported = |unread: &String| status.notes.iter().any(|note| note.contains(unread));
     let unsearched = live.snapshots.unread.clone().filter(|unread| !is_reported(unread));
     status.notes.extend(unsearched);
-    status.notes.extend(plan::way_back::judge(desired, live).gaps());
+    status.notes.extend(plan::way_back::judge(desired, live).describe_unrestorable_timelines());
     if status.state != State::Unhealthy {
         // A running or hibernating cluster looks fine even while its PVCs are being deleted.
         let lost =
@@ -53,14 +53,14 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
 fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: &Observed, now: Timestamp) {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
-    status.attention.extend(attention::attention(status));
-    status.attention.extend(clients::unknown_users(desired, &roster));
+    status.attention.extend(attention::collect_warnings(status));
+    status.attention.extend(clients::unknown_user_warnings(desired, &roster));
     status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
-    status.attention.extend(disks::attention(desired, &roster));
+    status.attention.extend(disks::disk_warnings(desired, &roster));
     status.notes.extend(rejected::notes(desired, live));
     status.notes.extend(plan::applications::notes(desired, live));
     let staying = roster.members().filter(|known| known.ordinal < desired.stack.members.into());
-    status.notes.extend(plan::old_class::note(
+    status.notes.extend(plan::old_class::describe_old_class_pvcs(
         desired,
         staying.filter_map(|known| Some((known.ordinal, known.claim?))),
     ));
@@ -76,7 +76,7 @@ fn add_auxiliary_findings(
     now: Timestamp,
 ) {
     let live = &observed.live;
-    for (key, trouble) in plan::bindings::states(desired, live) {
+    for (key, trouble) in plan::bindings::written_secret_states(desired, live) {
         let state = live.bound[&key]
             .as_ref()
             .map_or("unreadable", |bound| if bound.is_current { "current" } else { "stale" });
@@ -89,7 +89,8 @@ fn add_auxiliary_findings(
     status.continuous_backup = streamer.is_ready;
     status.attention.extend(streamer.trouble);
     status.attention.extend(
-        plan::backup_test::failure(desired, live, status.last_backup).map(plan::backup_test::describe),
+        plan::backup_test::unresolved_failure(desired, live, status.last_backup)
+            .map(plan::backup_test::describe),
     );
     status.attention.extend(plan::guard_notices(desired, live, now));
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
@@ -98,7 +99,9 @@ fn add_auxiliary_findings(
         for (what, key) in
             [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]
         {
-            status.attention.extend(live.object(&key).and_then(|job| schedule::trouble(what, job, now)));
+            status.attention.extend(
+                live.object(&key).and_then(|job| schedule::describe_cron_job_problem(what, job, now)),
+            );
         }
     }
 }

@@ -5,7 +5,7 @@ use crate::{
     desired::Desired,
     plan::{self, Plan, recorded_cluster},
     report::short_name,
-    value::{member::quorum, shell::inert},
+    value::{member::quorum, shell::sanitize_untrusted},
     world::{
         observed::{EtcdReading, Live, Lookup, Members, Observed, journal::Ending},
         roster::{Known, Roster},
@@ -25,7 +25,7 @@ pub fn state(
     let is_hibernating = desired.stack.hibernate && observed.members == Members::NotRunning;
     match roster.reading {
         Some(reading) if !has_fault && healthy_voters == reading.membership.voters() => State::Healthy,
-        Some(_) if !has_fault && roster.is_out_of_reach() => State::Unknown,
+        Some(_) if !has_fault && roster.seems_healthy_but_unreachable() => State::Unknown,
         Some(_) => State::Unhealthy,
         None if is_explained && is_absent(plan, desired, observed) => State::Absent,
         None if is_explained && is_hibernating => State::Hibernating,
@@ -35,7 +35,7 @@ pub fn state(
 }
 
 /// Reports any PVCs that may hold data although no cluster is recorded.
-pub fn unexplained_data(desired: &Desired, observed: &Observed) -> Option<String> {
+pub fn describe_unexplained_pvcs(desired: &Desired, observed: &Observed) -> Option<String> {
     let claims = unexplained_pvcs(desired, observed).join(", ");
     (!claims.is_empty()).then(|| format!("no cluster is recorded, but {claims} may have data"))
 }
@@ -59,7 +59,7 @@ pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'
     }
     let first = desired.names.claim(0).name;
     let names = live.claims.found().into_iter().flatten().map(|claim| claim.name.as_str());
-    names.filter(|name| *name != first || plan::folders::is_replaced(desired, live)).collect()
+    names.filter(|name| *name != first || plan::folders::would_replace_used_data(desired, live)).collect()
 }
 
 /// Whether a cluster is recorded, or its data is on the first member's volume.
@@ -69,7 +69,7 @@ fn has_cluster(desired: &Desired, live: &Live) -> bool {
 }
 
 /// Returns the cluster-wide problems, excluding those of individual members.
-pub fn problems(
+pub fn cluster_wide_problems(
     desired: &Desired,
     observed: &Observed,
     roster: &Roster<'_>,
@@ -79,7 +79,11 @@ pub fn problems(
     match &observed.members {
         Members::Read(reading) => {
             let all = [
-                if roster.is_out_of_reach() { None } else { quorum_problem(reading, healthy_voters) },
+                if roster.seems_healthy_but_unreachable() {
+                    None
+                } else {
+                    quorum_problem(reading, healthy_voters)
+                },
                 membership_problem(desired, observed, roster),
                 disabled_auth_problem(desired, observed, reading),
             ];
@@ -93,21 +97,21 @@ pub fn problems(
             let destroyed =
                 last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));
             let problem = destroyed.map_or("it has no pods".to_owned(), |run| {
-                let is_plain = plan::served::gap(desired, observed).is_none()
+                let is_plain = plan::served::find_missing_writes(desired, observed).is_none()
                     && plan::move_in::Unfinished::of(desired, observed).is_none();
                 let apply_hint = if is_plain {
                     "; if all PVCs were kept, `apply` recreates the cluster with its data"
                 } else {
                     ""
                 };
-                format!("it was destroyed by {}{apply_hint}", inert(short_name(&run.who)))
+                format!("it was destroyed by {}{apply_hint}", sanitize_untrusted(short_name(&run.who)))
             });
             (known && !desired.stack.hibernate).then_some(problem).into_iter().collect()
         }
         Members::Failed(_)
             if !members.is_empty() && members.iter().all(|member| member.healthy == Some(false)) =>
         {
-            let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.runs()));
+            let runs = roster.members().any(|known| known.pod.is_some_and(|pod| pod.is_running()));
             vec![if runs { "no member answers" } else { "no member is running" }.to_owned()]
         }
         Members::Failed(_) => Vec::new(),
@@ -120,7 +124,11 @@ fn membership_problem(desired: &Desired, observed: &Observed, roster: &Roster<'_
     let set = observed.live.object(&desired.names.stateful_set())?;
     let started = roster.members().take(set.replicas().unwrap_or(1));
     let moved = |known: &Known<'_>| {
-        Some(format!("etcd lists {} at {}", known.name, roster.moved(known)?.peer_urls.join(", ")))
+        Some(format!(
+            "etcd lists {} at {}",
+            known.name,
+            roster.entry_with_changed_peer_url(known)?.peer_urls.join(", ")
+        ))
     };
     if let Some(moved) = roster.members().find_map(moved) {
         return Some(format!("{moved}, which is not the address of its pod"));

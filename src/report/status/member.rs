@@ -20,14 +20,17 @@ pub fn members(desired: &Desired, observed: &Observed) -> Vec<MemberStatus> {
     let roster = &Roster::of(&desired.names, observed);
     let stateful_set = observed.live.object(&desired.names.stateful_set());
     let ours = roster.members().filter(|known| {
-        known.pod.is_some() || known.refusal.is_some() || roster.listed_or_named(known).is_some()
+        known.pod.is_some() || known.refusal.is_some() || roster.entry_by_url_or_name(known).is_some()
     });
     let mut all: Vec<MemberStatus> = ours
-        .map(|known| member_status(roster.reading, known, roster.listed_or_named(known), stateful_set))
+        .map(|known| member_status(roster.reading, known, roster.entry_by_url_or_name(known), stateful_set))
         .collect();
-    if roster.is_out_of_reach() {
-        let is_unreached =
-            |name: &str| roster.members().any(|known| known.name == name && known.only_unreached().is_some());
+    if roster.seems_healthy_but_unreachable() {
+        let is_unreached = |name: &str| {
+            roster
+                .members()
+                .any(|known| known.name == name && known.query_error_if_otherwise_healthy().is_some())
+        };
         all.iter_mut().filter(|member| is_unreached(&member.name)).for_each(|member| member.healthy = None);
     }
     for other in roster.unknown() {
@@ -62,8 +65,8 @@ fn member_status(
         // If no member responds, health is unknown unless Kubernetes shows a problem.
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
-        cause: known.verdict(),
-        likely: known.likely().map(|cause| Likely(cause.to_string())),
+        cause: known.cause_to_display(),
+        likely: known.likely_cause().map(|cause| Likely(cause.to_string())),
         evidence: known.clues(),
         version: answer.map(|status| status.version.clone()),
         node: known.pod.and_then(|pod| pod.node.clone()),
@@ -87,7 +90,7 @@ fn describe_problem(
     listed: Option<&Member>,
     will_be_recreated: bool,
 ) -> Option<String> {
-    if known.is_only_ready() {
+    if known.is_ready_without_client_port() {
         return Some("is Ready, but does not answer".to_owned());
     }
     if known.votes_unseen() {
@@ -97,15 +100,15 @@ fn describe_problem(
         ));
     }
     if known.answer().is_none()
-        && known.unseen_on().is_none()
-        && let Some(cause) = known.held_up()
+        && known.not_ready_node_if_unresponsive().is_none()
+        && let Some(cause) = known.describe_finalizer_or_rejection()
     {
         return Some(format!("is down: {cause}"));
     }
     let stopped = describe_stopped_pod(known, will_be_recreated);
     let Some(reading) = reading else {
-        let is_unready =
-            known.pod.is_some_and(|pod| pod.unready_since.is_some()) && known.unseen_on().is_none();
+        let is_unready = known.pod.is_some_and(|pod| pod.unready_since.is_some())
+            && known.not_ready_node_if_unresponsive().is_none();
         return stopped
             .or_else(|| is_unready.then(|| "runs, but does not answer and is not Ready".to_owned()));
     };
@@ -113,7 +116,7 @@ fn describe_problem(
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));
     };
     let complaint = complaint(reading, member, &known.name)?;
-    if let Some(reason) = known.only_unreached() {
+    if let Some(reason) = known.query_error_if_otherwise_healthy() {
         return Some(format!("does not answer this tool, although its pod is Ready: {reason}"));
     }
     Some(match known.pod {
@@ -143,11 +146,13 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
         Some(trouble) if trouble.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }
-        Some(trouble) if pod.mounts_no_claim && trouble.shows_loss() && known.has_found_no_data() => Some(
-            "is not running: its data was lost when its previous pod was deleted, and the member cannot \
+        Some(trouble) if pod.mounts_no_claim && trouble.shows_data_loss() && known.has_found_no_data() => {
+            Some(
+                "is not running: its data was lost when its previous pod was deleted, and the member cannot \
              start without data"
-                .to_owned(),
-        ),
+                    .to_owned(),
+            )
+        }
         Some(trouble) => Some(format!("is not running: {}", trouble.describe())),
         None if pod.phase == "Pending" && known.clues().is_empty() => Some("is starting".to_owned()),
         None if pod.phase == "Pending" => Some("has not started".to_owned()),

@@ -30,10 +30,9 @@ pub fn notes(names: &Names, live: &Live) -> Vec<String> {
         }) {
             return None;
         }
-        let help = match candidates
-            .iter()
-            .find_map(|prometheus| Some((prometheus, wanted_labels(&selection_of(prometheus).objects)?)))
-        {
+        let help = match candidates.iter().find_map(|prometheus| {
+            Some((prometheus, matching_labels_as_toml(&selection_of(prometheus).objects)?))
+        }) {
             Some((prometheus, labels)) => {
                 format!(
                     "for {} {}/{}, set `labels = {{ {labels} }}` under `[monitoring]`",
@@ -72,7 +71,7 @@ fn may_watch_namespace(
 
 /// Returns TOML for labels that satisfy a selector. Returns `None` if the labels cannot be derived from the selector,
 /// or would include `LEAF_PROMETHEUS`.
-fn wanted_labels(selector: &Value) -> Option<String> {
+fn matching_labels_as_toml(selector: &Value) -> Option<String> {
     let mut labels = selector["matchLabels"].as_object().cloned().unwrap_or_default();
     for expression in items(&selector["matchExpressions"]).filter(|expression| expression["operator"] == "In")
     {

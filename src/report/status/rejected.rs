@@ -12,16 +12,22 @@ const MAX_CLIENT_NOTES: usize = 3;
 
 /// Groups failed handshakes by client and error, and returns a note for each of the most recent groups.
 pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
-    notes_about(desired, live, |_| true)
+    notes_for_matching_rejections(desired, live, |_| true)
 }
 
 /// Like [`notes`], but only for clients that are known to be pods in this namespace.
-pub fn notes_from(desired: &Desired, live: &Live, namespace: &str) -> Vec<String> {
+pub fn notes_for_namespace(desired: &Desired, live: &Live, namespace: &str) -> Vec<String> {
     let prefix = format!("{namespace}/");
-    notes_about(desired, live, |rejection| rejection.pod.as_ref().is_some_and(|pod| pod.starts_with(&prefix)))
+    notes_for_matching_rejections(desired, live, |rejection| {
+        rejection.pod.as_ref().is_some_and(|pod| pod.starts_with(&prefix))
+    })
 }
 
-fn notes_about(desired: &Desired, live: &Live, is_wanted: impl Fn(&Rejection) -> bool) -> Vec<String> {
+fn notes_for_matching_rejections(
+    desired: &Desired,
+    live: &Live,
+    is_wanted: impl Fn(&Rejection) -> bool,
+) -> Vec<String> {
     let Lookup::Found(rejections) = &live.network.rejections else { return Vec::new() };
     // Ignore digits when grouping, because the error for an expired certificate includes the current time.
     let kind = |rejection: &Rejection| (rejection.address, rejection.error.replace(char::is_numeric, ""));
@@ -59,7 +65,8 @@ fn suggest_fix(
 ) -> Option<String> {
     let secret = desired.names.server_secret();
     let served = live.secrets.get(&secret).and_then(|held| held.certificate.as_ref()?.as_ref().ok());
-    let lacks_server_name = !server_name.is_empty() && served.is_some_and(|facts| !facts.is_for(server_name));
+    let lacks_server_name =
+        !server_name.is_empty() && served.is_some_and(|facts| !facts.covers_host(server_name));
     if error.contains("does not look like a TLS handshake") {
         Some("That client must use https://".to_owned())
     } else if error.contains("remote error") && lacks_server_name {

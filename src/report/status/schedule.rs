@@ -19,7 +19,7 @@ fn timestamp_at(job: &Object, pointer: &str) -> Option<Timestamp> {
 
 /// Reports a CronJob that is suspended or overdue, or whose last job failed or hangs. `what` names the task, such
 /// as `backup`.
-pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
+pub fn describe_cron_job_problem(what: &str, job: &Object, now: Timestamp) -> Option<String> {
     let spec = &job.body["spec"];
     let succeeded = succeeded(job);
     let is_running = job.body["status"]["active"].as_array().is_some_and(|active| !active.is_empty());
@@ -27,7 +27,7 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
         timestamp_at(job, "/status/lastScheduleTime").filter(|scheduled| succeeded < Some(*scheduled));
     // If jobs cannot be created, or fail back to back, the only sign is a long time since the last success.
     let since = succeeded.or_else(|| job.created());
-    let gap = longest_gap(spec["schedule"].as_str().unwrap_or_default());
+    let gap = max_time_between_jobs(spec["schedule"].as_str().unwrap_or_default());
     let is_overdue = since.is_some_and(|since| now.duration_since(since) > gap + MAX_JOB_DURATION);
     let pods = "pods -l app.kubernetes.io/name=etcdctl";
     let cron_job = format!("cronjob {}", job.key.name);
@@ -48,7 +48,7 @@ pub fn trouble(what: &str, job: &Object, now: Timestamp) -> Option<String> {
 }
 
 /// Returns an upper bound for the time between two jobs. The bound depends on the coarsest cron field that is not `*`.
-fn longest_gap(schedule: &str) -> SignedDuration {
+fn max_time_between_jobs(schedule: &str) -> SignedDuration {
     let schedule = schedule.replace('?', "*");
     SignedDuration::from_hours(match schedule.split_whitespace().collect::<Vec<_>>()[..] {
         ["@hourly"] | [_, "*", "*", "*", "*"] => 1,
@@ -72,8 +72,8 @@ mod tests {
 
     fn warning_for(spec: Value, status: Value) -> String {
         let body = json!({ "metadata": { "creationTimestamp": YESTERDAY }, "spec": spec, "status": status });
-        let job = Object { key: Names::of_a_test().backup(), body };
-        trouble("backup", &job, "2026-12-23T03:05:00Z".parse().unwrap()).unwrap_or_default()
+        let job = Object { key: Names::for_tests().backup(), body };
+        describe_cron_job_problem("backup", &job, "2026-12-23T03:05:00Z".parse().unwrap()).unwrap_or_default()
     }
 
     #[test]

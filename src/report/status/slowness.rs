@@ -35,7 +35,7 @@ const MEMORY_WARNING_PERCENT: u64 = 90;
 pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: Timestamp) {
     let measured = status.members.iter().filter_map(|member| Some((member, member.performance.as_ref()?)));
     let measured: Vec<(&MemberStatus, &Performance)> = measured.collect();
-    let memory_warning = memory_pressure(&measured, roster, stack);
+    let memory_warning = memory_pressure_warning(&measured, roster, stack);
     // A member that is short of memory stalls on page faults. In the metrics of that member and its peers, the stalls
     // look like a slow disk or network. All members have the same memory limit and data, so ignore every member's
     // latencies if any member is short of memory.
@@ -45,9 +45,9 @@ pub fn add(status: &mut ClusterStatus, roster: &Roster<'_>, stack: &Stack, now: 
         |is_starved: bool| if is_starved || memory_warning.is_some() { &[] } else { &measured[..] };
     let recent = unless_starved(killed.is_some_and(is_recent));
     let since_start = unless_starved(killed.is_some());
-    let disk = slow_disk(recent, since_start);
-    let link = slow_peer_connection(since_start, &status.members);
-    let urgent: Vec<String> = frequent_elections(recent).into_iter().chain(memory_warning).collect();
+    let disk = slow_disk_finding(recent, since_start);
+    let link = slow_peer_connection_note(since_start, &status.members);
+    let urgent: Vec<String> = frequent_elections_warning(recent).into_iter().chain(memory_warning).collect();
     let uncounted = if urgent.is_empty() { incomplete_log_note(recent, stack) } else { None };
     match disk {
         Some(DiskFinding { is_urgent: true, line }) => status.attention.push(line),
@@ -72,7 +72,7 @@ struct DiskFinding {
 }
 
 /// Reports the slowest disk. Recent stalled writes take priority over percentiles since startup.
-fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFinding> {
+fn slow_disk_finding(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFinding> {
     const ADVICE: &str =
         "which delays requests and can trigger leader elections. Use a faster or dedicated disk";
     let stalls =
@@ -101,7 +101,7 @@ fn slow_disk(recent: &Measured<'_>, since_start: &Measured<'_>) -> Option<DiskFi
     })
 }
 
-fn slow_peer_connection(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
+fn slow_peer_connection_note(measured: &Measured<'_>, all: &[MemberStatus]) -> Option<String> {
     // While a member is down, its peers keep recording the last round-trip time that they measured to that member.
     let name = |id| {
         all.iter()
@@ -121,7 +121,7 @@ fn slow_peer_connection(measured: &Measured<'_>, all: &[MemberStatus]) -> Option
     ))
 }
 
-fn frequent_elections(measured: &Measured<'_>) -> Option<String> {
+fn frequent_elections_warning(measured: &Measured<'_>) -> Option<String> {
     let most = measured.iter().filter_map(|(_, figures)| Some(figures.recent?.elections)).max()?;
     (most >= MANY_ELECTIONS).then(|| {
         format!(
@@ -152,7 +152,7 @@ fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String>
     ))
 }
 
-fn memory_pressure(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {
+fn memory_pressure_warning(measured: &Measured<'_>, roster: &Roster<'_>, stack: &Stack) -> Option<String> {
     let shares = measured.iter().filter_map(|(member, figures)| {
         let known = roster.members().find(|known| known.name == member.name)?;
         let limit = *known.pod?.counted.get("limits.memory")?;

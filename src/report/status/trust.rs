@@ -54,8 +54,8 @@ pub fn failures(
     outlived: &Outlived,
     now: Timestamp,
 ) -> Vec<Failure> {
-    let missing_name = missing_service_name(desired, &observed.live, now);
-    missing_name.into_iter().chain(refused_certificate(observed, roster, outlived, now)).collect()
+    let missing_name = missing_service_name_failure(desired, &observed.live, now);
+    missing_name.into_iter().chain(rejected_certificate_failure(observed, roster, outlived, now)).collect()
 }
 
 fn refusing_members<'a, 'r>(
@@ -66,7 +66,7 @@ fn refusing_members<'a, 'r>(
 }
 
 /// Reports members that rejected a valid admin certificate.
-fn refused_certificate(
+fn rejected_certificate_failure(
     observed: &Observed,
     roster: &Roster<'_>,
     outlived: &Outlived,
@@ -91,7 +91,7 @@ fn refused_certificate(
 
 /// Reports a server certificate that lacks the client Service's DNS name. The certificate is only checked if the stack
 /// manages it and it has not expired.
-fn missing_service_name(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
+fn missing_service_name_failure(desired: &Desired, live: &Live, now: Timestamp) -> Option<Failure> {
     let names = &desired.names;
     let secret = names.server_secret();
     let host = format!("{}.{}.svc", names.client_service().name, names.namespace);

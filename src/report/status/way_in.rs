@@ -21,7 +21,7 @@ use crate::{
         field,
         link::Link,
         object::{Kind, items},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::{
         observed::{Live, Lookup, Pod, guard::Unreached},
@@ -35,7 +35,7 @@ const API_SERVER: &str = "the API server";
 /// endpoints if they are wrong. The result is empty if the stack has never had a Service.
 ///
 /// `tls` holds the TLS failures that the caller has already found.
-pub fn links(
+pub fn check_client_path(
     desired: &Desired,
     live: &Live,
     roster: &Roster<'_>,
@@ -69,32 +69,38 @@ pub fn links(
     };
     let endpoints = match (&live.network.slices, roster.reading) {
         _ if !service.is_empty() => Verdict::not_checked("they follow from the Service"),
-        (Lookup::Found(_), Some(_)) => Verdict::of(to_failures(of_clients), Verdict::Ok),
+        (Lookup::Found(_), Some(_)) => Verdict::from_failures_or(to_failures(of_clients), Verdict::Ok),
         (Lookup::Found(_), None) => {
-            Verdict::of(to_failures(of_clients), Verdict::not_checked("no member answers"))
+            Verdict::from_failures_or(to_failures(of_clients), Verdict::not_checked("no member answers"))
         }
-        (Lookup::Failed(why), _) => Verdict::of(to_failures(of_clients), Verdict::not_checked(why)),
-        (Lookup::Absent, _) => {
-            Verdict::of(to_failures(of_clients), Verdict::not_checked("no EndpointSlice was read"))
+        (Lookup::Failed(why), _) => {
+            Verdict::from_failures_or(to_failures(of_clients), Verdict::not_checked(why))
         }
+        (Lookup::Absent, _) => Verdict::from_failures_or(
+            to_failures(of_clients),
+            Verdict::not_checked("no EndpointSlice was read"),
+        ),
     };
     let from_guard = roster
         .unreached_by_guard(live, now)
         .into_iter()
         .map(|report| guard_connection_failure(report, live, now))
         .collect();
-    let tls = Verdict::of(tls, needs_probe_with(logs));
+    let tls = Verdict::from_failures_or(tls, needs_probe_with(logs));
     let mut links = vec![
-        Checked::of_clients(Link::Name, needs_probe()),
-        Checked::of_clients(Link::Service, Verdict::of(service, Verdict::Ok)),
-        Checked::of_clients(Link::Endpoints, endpoints),
-        Checked::of_clients(Link::Connection, Verdict::of(from_guard, needs_probe_with(policies))),
+        Checked::client_stage(Link::Name, needs_probe()),
+        Checked::client_stage(Link::Service, Verdict::from_failures_or(service, Verdict::Ok)),
+        Checked::client_stage(Link::Endpoints, endpoints),
+        Checked::client_stage(
+            Link::Connection,
+            Verdict::from_failures_or(from_guard, needs_probe_with(policies)),
+        ),
     ];
     if desired.uses_tls() {
-        links.push(Checked::of_clients(Link::Tls, tls));
+        links.push(Checked::client_stage(Link::Tls, tls));
     }
-    links.push(Checked::of_clients(Link::Login, needs_probe()));
-    links.extend(Checked::of_peers(Link::Endpoints, to_failures(of_peers)));
+    links.push(Checked::client_stage(Link::Login, needs_probe()));
+    links.extend(Checked::failed_peer_stage(Link::Endpoints, to_failures(of_peers)));
     links
 }
 
@@ -128,7 +134,7 @@ fn service_failures(desired: &Desired, live: &Live, drift: Option<&Drift>, now: 
             let manager = &field.by.as_ref()?.manager;
             Some(format!(
                 "{} has changed {} of `{key}`, which clients need to reach the members",
-                inert(manager),
+                sanitize_untrusted(manager),
                 backquoted(&field.path)
             ))
         });
@@ -223,5 +229,5 @@ fn guard_connection_failure(
         format!("the guard gets no answer from {member} at {address}, although {member} answers through a port-forward"),
         Seen::new("the guard", now, error),
     )
-    .likely(Some(format!("the pod network to {node}, or a NetworkPolicy")))
+    .with_likely_cause(Some(format!("the pod network to {node}, or a NetworkPolicy")))
 }

@@ -20,7 +20,7 @@ use crate::{
 const THIS_TOOL: &str = "this tool";
 
 /// Returns verdicts for the members and the quorum, followed by any failing stages between peers.
-pub fn links(
+pub fn check_cluster_stages(
     roster: &Roster<'_>,
     members: &[MemberStatus],
     other_cluster: Option<Failure>,
@@ -28,14 +28,17 @@ pub fn links(
     now: Timestamp,
 ) -> Vec<Checked> {
     let unreached = || Verdict::not_checked("this tool cannot reach enough members");
-    let is_known = roster.reading.is_some() && !roster.is_out_of_reach();
+    let is_known = roster.reading.is_some() && !roster.seems_healthy_but_unreachable();
     let unhealthy = members.iter().filter(|member| member.healthy == Some(false));
     let unhealthy = unhealthy.filter_map(|member| member_failure(member, now)).chain(other_cluster).collect();
     let quorum = match roster.reading {
         Some(reading) if is_known => {
-            let seen =
-                Seen::new(THIS_TOOL, now, format!("{} voters answer", links::answering(reading).count()));
-            Verdict::of(
+            let seen = Seen::new(
+                THIS_TOOL,
+                now,
+                format!("{} voters answer", links::responding_voters(reading).count()),
+            );
+            Verdict::from_failures_or(
                 Vec::from_iter(
                     quorum_problem(reading, healthy_voters).map(|problem| Failure::new(problem, seen)),
                 ),
@@ -43,26 +46,26 @@ pub fn links(
             )
         }
         _ if roster.has_quorum() => Verdict::Ok,
-        _ => Verdict::of(Vec::from_iter(without_leader(roster, now)), unreached()),
+        _ => Verdict::from_failures_or(Vec::from_iter(no_leader_failure(roster, now)), unreached()),
     };
     let mut all = vec![
-        Checked::of_clients(
+        Checked::client_stage(
             Link::Member,
-            Verdict::of(unhealthy, if is_known { Verdict::Ok } else { unreached() }),
+            Verdict::from_failures_or(unhealthy, if is_known { Verdict::Ok } else { unreached() }),
         ),
-        Checked::of_clients(Link::Quorum, quorum),
+        Checked::client_stage(Link::Quorum, quorum),
     ];
     all.extend(
         peer_failures(roster, now)
             .into_iter()
-            .filter_map(|(link, failures)| Checked::of_peers(link, failures)),
+            .filter_map(|(link, failures)| Checked::failed_peer_stage(link, failures)),
     );
     all
 }
 
 /// Reports a loss of quorum based on the recorded members' metrics. The members that report no leader are set aside.
 /// Quorum is lost if the remaining members cannot form a majority.
-pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
+pub fn no_leader_failure(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
     let recorded: Vec<_> = roster.members().filter(|known| known.record.is_some()).collect();
     let leaderless: Vec<&str> = recorded
         .iter()
@@ -80,7 +83,11 @@ pub fn without_leader(roster: &Roster<'_>, now: Timestamp) -> Option<Failure> {
 }
 
 /// Returns a failure if the members report a cluster ID other than `recorded`.
-pub fn other_cluster(roster: &Roster<'_>, recorded: Option<Id>, now: Timestamp) -> Option<Failure> {
+pub fn wrong_cluster_id_failure(
+    roster: &Roster<'_>,
+    recorded: Option<Id>,
+    now: Timestamp,
+) -> Option<Failure> {
     let actual = roster.reading?.membership.cluster_id;
     let recorded = recorded?;
     let seen = Seen::new("the member list", now, format!("cluster {actual}"));
@@ -100,8 +107,8 @@ fn member_failure(member: &MemberStatus, now: Timestamp) -> Option<Failure> {
 /// each other every five seconds.
 fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Failure>> {
     let mut failures: BTreeMap<Link, Vec<Failure>> = BTreeMap::new();
-    for cut in roster.reading.into_iter().flat_map(links::cuts) {
-        let link = cut.error.as_deref().and_then(Link::stopped_at).filter(|link| *link <= Link::Tls);
+    for cut in roster.reading.into_iter().flat_map(links::confirmed_failures) {
+        let link = cut.error.as_deref().and_then(Link::failed_stage).filter(|link| *link <= Link::Tls);
         let [first, second] = &cut.ends;
         let seen = Seen::new(format!("the metrics of {first}"), now, format!("no connection to {second}"));
         failures
@@ -110,11 +117,11 @@ fn peer_failures(roster: &Roster<'_>, now: Timestamp) -> BTreeMap<Link, Vec<Fail
             .push(Failure::new(cut.to_string(), seen));
     }
     for known in roster.members() {
-        if let Some(cause @ Cause::Link(link, line)) = known.shown_cause() {
+        if let Some(cause @ Cause::Link(link, line)) = known.cause_from_evidence() {
             let seen = Seen::new("a member's log", line.at, &line.text);
             let failure =
                 Failure::new(format!("a request between {} and another member has failed", known.name), seen);
-            failures.entry(*link).or_default().push(failure.likely(Some(cause.to_string())));
+            failures.entry(*link).or_default().push(failure.with_likely_cause(Some(cause.to_string())));
         }
     }
     failures

@@ -108,7 +108,7 @@ fn find_comment_about<'a>(
 }
 
 /// Returns the marker of our comment about `file`, if there is exactly one such comment.
-pub(crate) fn marker_about(file: &str, notes: &[Note], me: &str) -> Option<Marker> {
+pub(crate) fn find_marker_for_file(file: &str, notes: &[Note], me: &str) -> Option<Marker> {
     find_comment_about(file, notes, me).ok().map(|(_, marker, _)| marker)
 }
 
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn a_review_of_the_tip_after_the_comment_approves_its_digest() {
+    fn review_of_head_commit_after_the_comment_approves_its_digest() {
         assert_eq!(approved_digest(&request(), &[note()], &[valid_approval()]), Ok("7f3a".to_owned()));
         let changes_requested = Review { verdict: Verdict::ChangesRequested, ..valid_approval() };
         assert_eq!(

@@ -77,7 +77,7 @@ fn our_comments<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a No
     let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
     let marked = notes.iter().filter(is_mine).filter_map(|note| Some((note, Marker::read(&note.body)?)));
     let mut ours: Vec<(&Note, Marker)> =
-        marked.filter(|(_, existing)| identify_same_comment(existing, marker)).collect();
+        marked.filter(|(_, existing)| is_same_comment(existing, marker)).collect();
     ours.sort_by_key(|(note, _)| (note.created_at, note.id));
     ours
 }
@@ -86,7 +86,7 @@ fn our_comments<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a No
 ///
 /// The names must match. If both markers cover a single stack and record its target, then either the targets or the
 /// plan digests must match too.
-fn identify_same_comment(left: &Marker, right: &Marker) -> bool {
+fn is_same_comment(left: &Marker, right: &Marker) -> bool {
     let target = |marker: &Marker| match marker.stacks.as_slice() {
         [only] if only.file == marker.name => only.target.clone(),
         _ => None,

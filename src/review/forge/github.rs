@@ -145,7 +145,7 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/graphql/reference/objects#user>
-    pub(super) async fn me(&self) -> Result<String, Error> {
+    pub(super) async fn fetch_token_user(&self) -> Result<String, Error> {
         let purpose = Purpose { what: "look up the user of the token", ..READ_COMMENTS };
         let data = self.query("query { viewer { login } }", json!({}), purpose).await?;
         let user: User = self.http.parse_body(data["viewer"].clone())?;
@@ -154,15 +154,18 @@ impl GitHub {
 
     /// Returns the comments by `me` that begin with a marker. Only those are looked up in GraphQL.
     /// <https://docs.github.com/en/rest/issues/comments#list-issue-comments>
-    pub(super) async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
+    pub(super) async fn fetch_own_comments(&self, me: &str) -> Result<Vec<Note>, Error> {
         let all: Vec<Comment> = self
             .http
             .read_all_pages(is_last_page, &format!("{}?", self.comments_url()), READ_COMMENTS)
             .await?;
         let is_mine = |comment: &Comment| comment.user.as_ref().is_some_and(|user| user.login == me);
         let is_marked = |comment: &Comment| comment.body.as_deref().and_then(Marker::read).is_some();
-        let mut notes: Vec<Note> =
-            all.into_iter().filter(|comment| is_mine(comment) && is_marked(comment)).map(note).collect();
+        let mut notes: Vec<Note> = all
+            .into_iter()
+            .filter(|comment| is_mine(comment) && is_marked(comment))
+            .map(comment_to_note)
+            .collect();
         for batch in notes.chunks_mut(PAGE) {
             self.fetch_hidden_and_edited_flags(batch).await?;
         }
@@ -183,8 +186,9 @@ impl GitHub {
         let found: Vec<Beyond> = found.into_iter().flatten().collect();
         for note in notes {
             let node = found.iter().find(|node| Some(&node.id) == note.node.as_ref());
-            let node =
-                node.ok_or_else(|| self.http.unexpected("a comment is missing from the GraphQL result"))?;
+            let node = node.ok_or_else(|| {
+                self.http.unexpected_response_error("a comment is missing from the GraphQL result")
+            })?;
             note.is_hidden = node.is_minimized;
             let author = node.author.as_ref().map(|author| &author.login);
             note.is_edited_by_another =
@@ -204,14 +208,14 @@ impl GitHub {
 
     pub(super) async fn create(&self, body: &str) -> Result<Note, Error> {
         let response = self.http.send(&self.new_comment_request(body), CREATE).await?;
-        self.http.parse_body(response.body).map(note)
+        self.http.parse_body(response.body).map(comment_to_note)
     }
 
     /// <https://docs.github.com/en/rest/issues/comments#update-an-issue-comment>
     pub(super) async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
         let url = format!("{}/issues/comments/{id}", self.repository);
         let sent = Sent { method: "PATCH", url, body: Some(json!({ "body": body })) };
-        self.http.parse_body(self.http.send(&sent, UPDATE).await?.body).map(note)
+        self.http.parse_body(self.http.send(&sent, UPDATE).await?.body).map(comment_to_note)
     }
 
     /// <https://docs.github.com/en/graphql/reference/mutations#minimizecomment>
@@ -222,13 +226,13 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/rest/pulls/pulls#get-a-pull-request>
-    pub(super) async fn request(&self) -> Result<Request, Error> {
+    pub(super) async fn fetch_pull_request(&self) -> Result<Request, Error> {
         let url = format!("{}/pulls/{}", self.repository, self.number);
-        let pull: Pull = self.http.read(url, READ_PULL).await?;
+        let pull: Pull = self.http.get_json(url, READ_PULL).await?;
         let id = |side: &Side| side.repo.as_ref().map(|repository| repository.id);
         Ok(Request {
             number: pull.number,
-            author: login(pull.user),
+            author: login_or_ghost(pull.user),
             // The head repository is null if the fork was deleted.
             is_fork: id(&pull.head) != id(&pull.base),
             head: pull.head.sha,
@@ -253,10 +257,10 @@ impl GitHub {
                 "DISMISSED" => Verdict::Withdrawn,
                 _ => continue,
             };
-            let by = login(review.user);
+            let by = login_or_ghost(review.user);
             let can_write = match write_access.get(&by) {
                 Some(can_write) => *can_write,
-                None => self.may_write(&by).await?,
+                None => self.has_write_access(&by).await?,
             };
             write_access.insert(by.clone(), can_write);
             if can_write {
@@ -267,9 +271,9 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/rest/collaborators/collaborators#get-repository-permissions-for-a-user>
-    async fn may_write(&self, user: &str) -> Result<bool, Error> {
+    async fn has_write_access(&self, user: &str) -> Result<bool, Error> {
         let url = format!("{}/collaborators/{}/permission", self.repository, encode_path_segment(user));
-        match self.http.read::<Level>(url, READ_PERMISSION).await {
+        match self.http.get_json::<Level>(url, READ_PERMISSION).await {
             Err(Error::NotFound { .. }) => Ok(false),
             level => Ok(matches!(level?.permission.as_str(), "admin" | "write")),
         }
@@ -278,7 +282,11 @@ impl GitHub {
     /// Returns the pull request whose merge commit is `commit`, if there is exactly one. `into` restricts the
     /// search to one base branch.
     /// <https://docs.github.com/en/rest/commits/commits#list-pull-requests-associated-with-a-commit>
-    pub(super) async fn merged(&self, commit: &str, into: Option<&str>) -> Result<Option<u64>, Error> {
+    pub(super) async fn find_merged_pull_request(
+        &self,
+        commit: &str,
+        into: Option<&str>,
+    ) -> Result<Option<u64>, Error> {
         let url = format!("{}/commits/{}/pulls", self.repository, encode_path_segment(commit));
         let all: Vec<Pull> =
             self.http.read_all_pages(is_last_page, &format!("{url}?"), READ_COMMIT_PULLS).await?;
@@ -291,7 +299,7 @@ impl GitHub {
     }
 
     /// <https://docs.github.com/en/rest/pulls/pulls#list-pull-requests-files>
-    pub(super) async fn files(&self, number: u64) -> Result<Vec<String>, Error> {
+    pub(super) async fn fetch_changed_files(&self, number: u64) -> Result<Vec<String>, Error> {
         let url = format!("{}/pulls/{number}/files?", self.repository);
         let all: Vec<Changed> = self.http.read_all_pages(is_last_page, &url, READ_PULL).await?;
         Ok(all.into_iter().map(|file| file.filename).collect())
@@ -313,11 +321,11 @@ impl GitHub {
     }
 }
 
-fn note(comment: Comment) -> Note {
+fn comment_to_note(comment: Comment) -> Note {
     Note {
         id: comment.id,
         node: Some(comment.node_id),
-        author: login(comment.user),
+        author: login_or_ghost(comment.user),
         is_edited_by_another: false,
         body: comment.body.unwrap_or_default(),
         created_at: comment.created_at,
@@ -328,7 +336,7 @@ fn note(comment: Comment) -> Note {
 }
 
 /// Returns the user's login. The API returns null for a deleted user, whom GitHub displays as `ghost`.
-fn login(user: Option<User>) -> String {
+fn login_or_ghost(user: Option<User>) -> String {
     user.map_or_else(|| "ghost".to_owned(), |user| user.login)
 }
 

@@ -110,21 +110,21 @@ impl GitLab {
     }
 
     /// <https://docs.gitlab.com/api/users/#retrieve-the-current-user>
-    pub(super) async fn me(&self) -> Result<String, Error> {
+    pub(super) async fn fetch_token_user(&self) -> Result<String, Error> {
         let purpose = Purpose { what: "look up the user of the token", ..READ_MERGE_REQUEST };
-        Ok(self.http.read::<User>(format!("{}/user", self.api), purpose).await?.username)
+        Ok(self.http.get_json::<User>(format!("{}/user", self.api), purpose).await?.username)
     }
 
     /// <https://docs.gitlab.com/api/notes/#list-all-merge-request-notes>
-    pub(super) async fn notes(&self, me: &str) -> Result<Vec<Note>, Error> {
+    pub(super) async fn fetch_own_comments(&self, me: &str) -> Result<Vec<Note>, Error> {
         let all: Vec<NoteOf> =
             self.http.read_all_pages(is_last_page, &self.sorted_notes_url(), READ_COMMENTS).await?;
         let is_ours =
             |note: &NoteOf| !note.system && note.author.username == me && Marker::read(&note.body).is_some();
-        Ok(all.into_iter().filter(is_ours).map(|note| self.note(note)).collect())
+        Ok(all.into_iter().filter(is_ours).map(|note| self.convert_note(note)).collect())
     }
 
-    fn note(&self, note: NoteOf) -> Note {
+    fn convert_note(&self, note: NoteOf) -> Note {
         Note {
             id: note.id,
             node: None,
@@ -164,10 +164,10 @@ impl GitLab {
 
     /// <https://docs.gitlab.com/api/notes/#modify-existing-merge-request-note>
     pub(super) async fn update(&self, id: u64, body: &str) -> Result<Note, Error> {
-        self.parse_note_with_url(self.put(id, body).await?).await
+        self.parse_note_with_url(self.put_note_body(id, body).await?).await
     }
 
-    async fn put(&self, id: u64, body: &str) -> Result<Response, Error> {
+    async fn put_note_body(&self, id: u64, body: &str) -> Result<Response, Error> {
         let url = format!("{}/{id}", self.notes_url());
         self.http.send(&Sent { method: "PUT", url, body: Some(json!({ "body": body })) }, UPDATE).await
     }
@@ -175,8 +175,8 @@ impl GitLab {
     /// Parses a created or updated note and adds a link to it. The link needs the merge request's web URL,
     /// and is omitted if that cannot be fetched.
     async fn parse_note_with_url(&self, response: Response) -> Result<Note, Error> {
-        let mut note = self.note(self.http.parse_body(response.body)?);
-        let request = self.http.read::<MergeRequest>(self.merge_request_url(), READ_MERGE_REQUEST).await;
+        let mut note = self.convert_note(self.http.parse_body(response.body)?);
+        let request = self.http.get_json::<MergeRequest>(self.merge_request_url(), READ_MERGE_REQUEST).await;
         let page = request.ok().map(|request| request.web_url).filter(|page| !page.is_empty());
         note.url = page.map(|page| format!("{page}#note_{}", note.id));
         Ok(note)
@@ -185,12 +185,12 @@ impl GitLab {
     /// GitLab cannot hide a note, so this replaces its text with one line. That line has no marker, so later
     /// runs ignore the note.
     pub(super) async fn hide(&self, note: &Note) -> Result<(), Error> {
-        self.put(note.id, OUTDATED).await.map(drop)
+        self.put_note_body(note.id, OUTDATED).await.map(drop)
     }
 
     /// <https://docs.gitlab.com/api/merge_requests/#retrieve-a-merge-request>
-    pub(super) async fn request(&self) -> Result<Request, Error> {
-        let request: MergeRequest = self.http.read(self.merge_request_url(), READ_MERGE_REQUEST).await?;
+    pub(super) async fn fetch_merge_request(&self) -> Result<Request, Error> {
+        let request: MergeRequest = self.http.get_json(self.merge_request_url(), READ_MERGE_REQUEST).await?;
         Ok(Request {
             number: request.iid,
             author: request.author.username,
@@ -210,7 +210,7 @@ impl GitLab {
     /// <https://docs.gitlab.com/api/merge_requests/#list-merge-request-diff-versions>
     pub(super) async fn reviews(&self) -> Result<Vec<Review>, Error> {
         let url = format!("{}/approvals", self.merge_request_url());
-        let approvals: Approvals = self.http.read(url, READ_MERGE_REQUEST).await?;
+        let approvals: Approvals = self.http.get_json(url, READ_MERGE_REQUEST).await?;
         let versions_url = format!("{}/versions?", self.merge_request_url());
         let versions: Vec<Version> =
             self.http.read_all_pages(is_last_page, &versions_url, READ_MERGE_REQUEST).await?;
@@ -219,7 +219,7 @@ impl GitLab {
         let notes: Vec<NoteOf> = notes.into_iter().filter(|note| note.system).collect();
         let mut reviews = Vec::new();
         for Approver { user, approved_at } in approvals.approved_by {
-            if !self.may_push(user.id).await? {
+            if !self.has_push_access(user.id).await? {
                 continue;
             }
             let at = approved_at.or_else(|| latest_note_time(&notes, &user, "approved this merge request"));
@@ -240,20 +240,20 @@ impl GitLab {
     }
 
     /// <https://docs.gitlab.com/api/members/#retrieve-a-member-including-inherited-and-invited-members>
-    async fn may_push(&self, user: u64) -> Result<bool, Error> {
+    async fn has_push_access(&self, user: u64) -> Result<bool, Error> {
         let url = format!("{}/members/all/{user}", self.project);
         let purpose = Purpose { what: "read the permissions of an approver", ..READ_MERGE_REQUEST };
-        match self.http.read::<Member>(url, purpose).await {
+        match self.http.get_json::<Member>(url, purpose).await {
             Err(Error::NotFound { .. }) => Ok(false),
             member => Ok(member?.access_level >= DEVELOPER),
         }
     }
 
     /// <https://docs.gitlab.com/api/commits/#list-merge-requests-associated-with-a-commit>
-    pub(super) async fn merged(&self, commit: &str) -> Result<Option<u64>, Error> {
+    pub(super) async fn find_merge_request_of_commit(&self, commit: &str) -> Result<Option<u64>, Error> {
         let url =
             format!("{}/repository/commits/{}/merge_requests", self.project, encode_path_segment(commit));
-        let all: Vec<MergeRequest> = self.http.read(url, READ_MERGE_REQUEST).await?;
+        let all: Vec<MergeRequest> = self.http.get_json(url, READ_MERGE_REQUEST).await?;
         let merged: Vec<_> = all.iter().filter(|request| request.state == "merged").collect();
         Ok(if let [only] = merged[..] { Some(only.iid) } else { None })
     }

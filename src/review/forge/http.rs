@@ -103,7 +103,7 @@ impl Patience {
     /// # Errors
     ///
     /// If the budget is too small, leaves it unchanged and returns the remaining seconds.
-    fn take(&self, wait: Duration) -> Result<(), u64> {
+    fn deduct_wait(&self, wait: Duration) -> Result<(), u64> {
         let wanted = u64::try_from(wait.as_millis()).unwrap_or(u64::MAX);
         let take = |left: u64| left.checked_sub(wanted);
         self.left
@@ -205,7 +205,7 @@ impl Http {
                     (error, backoff(tries))
                 }
             };
-            if tries >= MAX_ATTEMPTS || self.patience.take(wait).is_err() {
+            if tries >= MAX_ATTEMPTS || self.patience.deduct_wait(wait).is_err() {
                 return Err(error);
             }
             tokio::time::sleep(wait).await;
@@ -224,12 +224,15 @@ impl Http {
         let headers = response.headers().clone();
         let bytes = input::body(reqwest::Body::from(response), limit::FORGE_REPLY).await;
         let bytes = bytes.map_err(|cut| match cut {
-            Cut::Exceeded(exceeded) => Failure::Permanent(self.unexpected(&exceeded.to_string())),
+            Cut::Exceeded(exceeded) => {
+                Failure::Permanent(self.unexpected_response_error(&exceeded.to_string()))
+            }
             Cut::Broken(error) => self.transport_failure(&error),
         })?;
         let body = serde_json::from_str::<Value>(&String::from_utf8_lossy(&bytes));
         if status.is_success() {
-            let body = body.map_err(|error| Failure::Permanent(self.unexpected(&error.to_string())))?;
+            let body =
+                body.map_err(|error| Failure::Permanent(self.unexpected_response_error(&error.to_string())))?;
             return Ok(Response { headers, body });
         }
         let message = error_message(status, body.ok().as_ref());
@@ -298,7 +301,11 @@ impl Http {
     }
 
     /// Sends a GET request and deserializes the JSON response.
-    pub(super) async fn read<T: DeserializeOwned>(&self, url: String, purpose: Purpose) -> Result<T, Error> {
+    pub(super) async fn get_json<T: DeserializeOwned>(
+        &self,
+        url: String,
+        purpose: Purpose,
+    ) -> Result<T, Error> {
         self.parse_body(self.send(&Sent { method: "GET", url, body: None }, purpose).await?.body)
     }
 
@@ -313,7 +320,9 @@ impl Http {
     ) -> Result<Vec<T>, Error> {
         let mut all = Vec::new();
         for page in 1.. {
-            limit::FORGE_LIST.admit(page).map_err(|exceeded| self.unexpected(&exceeded.to_string()))?;
+            limit::FORGE_LIST
+                .admit(page)
+                .map_err(|exceeded| self.unexpected_response_error(&exceeded.to_string()))?;
             let url = format!("{url}per_page={PAGE}&page={page}");
             let response = self.send(&Sent { method: "GET", url, body: None }, purpose).await?;
             all.extend(self.parse_body::<Vec<T>>(response.body)?);
@@ -325,10 +334,10 @@ impl Http {
     }
 
     pub(super) fn parse_body<T: DeserializeOwned>(&self, body: Value) -> Result<T, Error> {
-        serde_json::from_value(body).map_err(|error| self.unexpected(&error.to_string()))
+        serde_json::from_value(body).map_err(|error| self.unexpected_response_error(&error.to_string()))
     }
 
-    pub(super) fn unexpected(&self, reason: &str) -> Error {
+    pub(super) fn unexpected_response_error(&self, reason: &str) -> Error {
         Error::Unexpected { server: self.server.clone(), reason: reason.to_owned() }
     }
 }

@@ -41,8 +41,8 @@ impl Push {
                 return Ok(Some(*number));
             }
             let Some(commit) = self.commits.pop() else { return Ok(None) };
-            if let Some(number) = forge.merged(&commit, Some(&self.branch)).await? {
-                self.merged.push((number, forge.files(number).await?));
+            if let Some(number) = forge.find_merged_pull_request(&commit, Some(&self.branch)).await? {
+                self.merged.push((number, forge.fetch_changed_files(number).await?));
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Checks the total size of the annotations on each object.
 
-use crate::stack::{Stack, finding::Finder, places::join};
+use crate::stack::{Stack, finding::Finder, places::join_key_path};
 
 use super::Texts;
 
@@ -12,7 +12,7 @@ pub(super) fn check_sizes(f: &mut Finder, stack: &Stack) {
     check_total_size(f, "stack.annotations", &stack.annotations, &empty);
     check_total_size(f, "pod.annotations", &stack.pod.annotations, &empty);
     check_total_size(f, "storage.annotations", &stack.storage.metadata.annotations, &empty);
-    if f.right(&["stack.annotations"]) {
+    if f.has_no_errors_at(&["stack.annotations"]) {
         check_total_size(f, "service.annotations", &stack.service.annotations, &stack.annotations);
         let guard_annotations =
             stack.guard.as_ref().map_or(&empty, |guard| &guard.service_account_annotations);
@@ -36,7 +36,7 @@ fn check_total_size(f: &mut Finder, table: &str, own: &Texts, stack_wide: &Texts
     let Some(largest) = own.iter().max_by_key(bytes) else { return };
     let with = if shared > 0 { " together with `stack.annotations`" } else { "" };
     let message = format!("`{table}` has {total} bytes{with}, but the limit is {MAX_BYTES}");
-    f.unworkable("stack::too_large", &join(table, largest.0), message)
+    f.error_unless_stored("stack::too_large", &join_key_path(table, largest.0), message)
         .label(format!("the largest, with {} bytes", bytes(&largest)))
         .help(
             "shorten or remove some annotations: Kubernetes allows 256 KiB per object, and 1 KiB of that \

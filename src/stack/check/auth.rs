@@ -13,7 +13,13 @@ use crate::{
     value::access::{Access, Auth, Keys, ROOT, User},
 };
 
-pub(super) fn auth(stack: &str, section: AuthSection, tls: &mut Tls, etcd: &Etcd, f: &mut Finder) -> Auth {
+pub(super) fn validate_auth_section(
+    stack: &str,
+    section: AuthSection,
+    tls: &mut Tls,
+    etcd: &Etcd,
+    f: &mut Finder,
+) -> Auth {
     let AuthSection { enabled, roles, users } = section;
     let roles = parse_roles(f, roles.unwrap_or_default());
     let users = parse_users(f, stack, users.unwrap_or_default(), &roles, tls);
@@ -52,7 +58,7 @@ fn check_name(f: &mut Finder, key: &str, what: &str, name: &str, reserved_messag
             .label("defined again here")
             .help("keep one of them");
     } else {
-        check_syntax(f, key, name, &format!("a valid {what} name"), syntax::user_name);
+        check_syntax(f, key, name, &format!("a valid {what} name"), syntax::validate_user_name);
     }
 }
 
@@ -76,7 +82,7 @@ fn parse_key_range(f: &mut Finder, table: &str, section: PermissionSection) -> O
     match (section.key, section.prefix, section.from, section.to) {
         (Some(key), None, None, None) => {
             if key.is_empty() {
-                f.contradiction(&format!("{table}.key"), "etcd does not allow an empty key")
+                f.report_conflicting_value(&format!("{table}.key"), "etcd does not allow an empty key")
                     .label("this is empty")
                     .help("for all keys, write `prefix = \"\"`");
             }
@@ -85,7 +91,7 @@ fn parse_key_range(f: &mut Finder, table: &str, section: PermissionSection) -> O
         (None, Some(prefix), None, None) => Some(Keys::prefix(&prefix)),
         (None, None, Some(from), Some(to)) => {
             if from >= to {
-                f.contradiction(
+                f.report_conflicting_value(
                     &format!("{table}.to"),
                     format!("the key range from {from:?} to {to:?} is empty"),
                 )
@@ -94,8 +100,8 @@ fn parse_key_range(f: &mut Finder, table: &str, section: PermissionSection) -> O
             Some(Keys::between(&from, &to))
         }
         _ => {
-            if f.right(&[table]) {
-                f.contradiction(table, "a permission needs exactly one range of keys")
+            if f.has_no_errors_at(&[table]) {
+                f.report_conflicting_value(table, "a permission needs exactly one range of keys")
                     .label("this is not one range")
                     .help("set `key`, `prefix`, or both `from` and `to`");
             }
@@ -117,14 +123,17 @@ fn parse_users(
         let table = format!("auth.users[{index}]");
         let role_names = role_names.unwrap_or_default();
         for (index, role) in role_names.iter().enumerate() {
-            if role != ROOT && !roles.contains_key(role) && f.right(&["auth.roles"]) {
-                f.contradiction(&format!("{table}.roles[{index}]"), format!("there is no role `{role}`"))
-                    .label("not defined")
-                    .help(format!("add it to `[[auth.roles]]`{}", suggest_roles(roles.keys())));
+            if role != ROOT && !roles.contains_key(role) && f.has_no_errors_at(&["auth.roles"]) {
+                f.report_conflicting_value(
+                    &format!("{table}.roles[{index}]"),
+                    format!("there is no role `{role}`"),
+                )
+                .label("not defined")
+                .help(format!("add it to `[[auth.roles]]`{}", suggest_roles(roles.keys())));
             }
         }
         let key = format!("{table}.password_secret");
-        check_optional(f, &key, &password_secret, "a valid Secret name", syntax::dns_subdomain);
+        check_optional(f, &key, &password_secret, "a valid Secret name", syntax::validate_dns_subdomain);
         let Some(name) = name else { continue };
         let key = format!("{table}.name");
         let reserved_message = "the user `root` is reserved for the operator";
@@ -133,7 +142,7 @@ fn parse_users(
         // We cannot know which client certificates an external issuer has signed.
         let may_have_certificate =
             tls.existing.client.is_some() || tls.users.iter().any(|user| user.common_name() == Some(&name));
-        if !may_have_certificate && password_secret.is_none() && f.right(&["tls.users", &key]) {
+        if !may_have_certificate && password_secret.is_none() && f.has_no_errors_at(&["tls.users", &key]) {
             f.warning(
                 "stack::no_certificate",
                 &key,
@@ -168,7 +177,7 @@ fn assign_password_secret(stack: &str, tls: &mut Tls, name: &str) -> Option<Stri
 fn check_client_certificates_required(f: &mut Finder, tls: &Tls) {
     if tls.clients != ClientTls::Mutual {
         let key = "tls.client.mode";
-        f.contradiction(key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
+        f.report_conflicting_value(key, format!("`auth.enabled` needs `{key}` to be `mutual`"))
             .label("members don't ask for certificates")
             .help(
                 "remove this setting: the tool needs a client certificate to log in as `root`. For clients \
@@ -178,7 +187,7 @@ fn check_client_certificates_required(f: &mut Finder, tls: &Tls) {
     }
     if tls.accept_plain {
         let key = "tls.client.accept_plain";
-        f.contradiction(key, format!("`auth.enabled` cannot be used with `{key}`"))
+        f.report_conflicting_value(key, format!("`auth.enabled` cannot be used with `{key}`"))
             .label("accepts clients without a certificate")
             .help("move all clients to TLS, remove this setting, then enable `[auth]`");
     }
@@ -190,7 +199,7 @@ fn warn_about_missing_etcd_users(f: &mut Finder, tls: &Tls, users: &BTreeMap<Str
         (user.common_name().is_some() || user.mounted.is_some()) && !users.contains_key(&user.name)
     });
     for (index, stack::User { name, .. }) in unknown {
-        if f.right(&["tls.users", "auth.users"]) {
+        if f.has_no_errors_at(&["tls.users", "auth.users"]) {
             f.warning(
                 "stack::no_user",
                 &format!("tls.users[{index}].name"),
@@ -217,7 +226,7 @@ fn check_token_type(f: &mut Finder, etcd: &Etcd) {
     ];
     for (key, value) in settings {
         if value.is_some_and(|value| value != "simple") {
-            f.contradiction(key, "password login requires etcd's `simple` auth token type")
+            f.report_conflicting_value(key, "password login requires etcd's `simple` auth token type")
                 .label("etcd rejects tokens of this type for a few seconds after a role changes")
                 .help("remove it, or give every user a certificate instead of a password");
         }

@@ -15,7 +15,7 @@ use super::{check_each, check_optional, check_syntax, parse_bytes, parse_duratio
 /// Earlier releases can list at most one million objects. A change log of two weeks stays below that limit.
 const MAX_CONTINUOUS_HOURS: u64 = 336;
 
-pub(super) fn backup(
+pub(super) fn validate_backup_section(
     f: &mut Finder,
     cluster_token: Option<&str>,
     version: Version,
@@ -46,7 +46,7 @@ pub(super) fn backup(
     {
         if is_set && cloud.is_some_and(|cloud| cloud != required_cloud) {
             let key = format!("backup.{key}");
-            f.misplaced(&key, format!("`{key}` has no effect on this kind of bucket"))
+            f.report_disallowed_key(&key, format!("`{key}` has no effect on this kind of bucket"))
                 .label(format!("only used with `{}`", required_cloud.scheme()))
                 .help("remove it");
         }
@@ -58,13 +58,15 @@ pub(super) fn backup(
         "the name of a storage account",
         require_storage_account_name,
     );
-    let only_for_pods =
-        [("secret", secret.is_some() && !f.given("guard")), ("service_account", service_account.is_some())];
+    let only_for_pods = [
+        ("secret", secret.is_some() && !f.is_key_set("guard")),
+        ("service_account", service_account.is_some()),
+    ];
     for (key, _) in
         only_for_pods.iter().filter(|(_, is_set)| *is_set && image.is_none() && schedule.is_none())
     {
         let key = format!("backup.{key}");
-        f.misplaced(&key, format!("`{key}` has no effect without an image"))
+        f.report_disallowed_key(&key, format!("`{key}` has no effect without an image"))
             .label("only used by the pods that upload or download snapshots")
             .help("set `backup.image` as well, or remove this");
     }
@@ -72,33 +74,36 @@ pub(super) fn backup(
     let continuous = parse_continuous(f, continuous.as_deref(), version, schedule.as_deref());
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
-        f.misplaced(&key, format!("`{key}` has no effect without a schedule"))
+        f.report_disallowed_key(&key, format!("`{key}` has no effect without a schedule"))
             .label("only used by scheduled backups")
             .help("set `backup.schedule` as well, or remove this");
     }
-    if keep_daily.is_some() && !f.given("backup.keep") {
-        f.misplaced("backup.keep_daily", "`backup.keep_daily` has no effect without `backup.keep`")
-            .label("all snapshots are kept")
-            .help("set `backup.keep` as well, or remove this");
+    if keep_daily.is_some() && !f.is_key_set("backup.keep") {
+        f.report_disallowed_key(
+            "backup.keep_daily",
+            "`backup.keep_daily` has no effect without `backup.keep`",
+        )
+        .label("all snapshots are kept")
+        .help("set `backup.keep` as well, or remove this");
     }
     if keep.is_some() && cluster_token.is_some() {
-        f.misplaced("backup.keep", "`backup.keep` cannot be combined with `cluster.token`")
+        f.report_disallowed_key("backup.keep", "`backup.keep` cannot be combined with `cluster.token`")
             .label("would delete snapshots of an earlier cluster")
             .help(
                 "a new cluster with the same token has the same ID, so its snapshots cannot be \
                    told apart from the old ones; use a lifecycle rule on the bucket to delete old snapshots",
             );
     }
-    check_optional(f, "backup.secret", &secret, "a valid object name", syntax::dns_subdomain);
+    check_optional(f, "backup.secret", &secret, "a valid object name", syntax::validate_dns_subdomain);
     check_optional(
         f,
         "backup.service_account",
         &service_account,
         "a valid object name",
-        syntax::dns_subdomain,
+        syntax::validate_dns_subdomain,
     );
-    if let Some(Err(reason)) = image.as_deref().map(syntax::image) {
-        f.unworkable("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
+    if let Some(Err(reason)) = image.as_deref().map(syntax::validate_image_reference) {
+        f.error_unless_stored("stack::bad_text", "backup.image", "`backup.image` is not a valid image name")
             .label(reason);
     }
     let disk = parse_bytes(f, "backup.disk", disk.as_deref());
@@ -116,7 +121,7 @@ pub(super) fn backup(
             let key = "backup.schedule";
             super::check_schedule(f, key, &at);
             if image.is_none() {
-                f.contradiction(key, format!("`{key}` needs `backup.image`"))
+                f.report_conflicting_value(key, format!("`{key}` needs `backup.image`"))
                 .label("the CronJob runs etcdctl-stack")
                 .help("build an image with `etcdctl-stack image image.tar`, push it to your registry and set \
                      `backup.image` to its name");
@@ -145,7 +150,7 @@ pub(super) fn backup(
 /// Returns the URL of the backup location: `backup.bucket`, or `backup.claim` as `pvc://NAME`.
 fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -> Option<String> {
     let Some(claim) = claim else {
-        if !f.given("backup.bucket") && !f.given("backup.claim") {
+        if !f.is_key_set("backup.bucket") && !f.is_key_set("backup.claim") {
             f.error(
                 "stack::missing_key",
                 "backup",
@@ -154,29 +159,29 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
             .label("no location for snapshots")
             .help("add `bucket = \"s3://backups/etcd\"`, or name a PVC in `backup.claim`");
         } else if bucket.as_deref().and_then(Cloud::of) == Some(Cloud::Claim) {
-            f.misplaced("backup.bucket", "`backup.bucket` cannot name a PVC")
+            f.report_disallowed_key("backup.bucket", "`backup.bucket` cannot name a PVC")
                 .label("not a bucket")
                 .help("use `backup.claim`");
         }
         return bucket;
     };
-    check_syntax(f, "backup.claim", &claim, "a valid object name", syntax::dns_subdomain);
+    check_syntax(f, "backup.claim", &claim, "a valid object name", syntax::validate_dns_subdomain);
     for key in ["backup.bucket", "backup.endpoint", "backup.continuous"] {
-        if f.given(key) {
-            f.contradiction(key, format!("`{key}` cannot be combined with `backup.claim`"))
+        if f.is_key_set(key) {
+            f.report_conflicting_value(key, format!("`{key}` cannot be combined with `backup.claim`"))
                 .label("only for a bucket")
                 .help("remove one of the two");
         }
     }
-    if !f.given("backup.image") && !f.given("backup.schedule") {
-        f.contradiction("backup.claim", "`backup.claim` needs `backup.image`")
+    if !f.is_key_set("backup.image") && !f.is_key_set("backup.schedule") {
+        f.report_conflicting_value("backup.claim", "`backup.claim` needs `backup.image`")
             .label("the PVC is accessed through a pod that runs etcdctl-stack")
             .help(
                 "build an image with `etcdctl-stack image image.tar`, push it to your registry and set \
                  `backup.image` to its name",
             );
     }
-    syntax::dns_subdomain(&claim).ok().map(|()| format!("{}{claim}", Cloud::Claim.scheme()))
+    syntax::validate_dns_subdomain(&claim).ok().map(|()| format!("{}{claim}", Cloud::Claim.scheme()))
 }
 
 /// Validates `backup.continuous` and returns it in seconds.
@@ -194,12 +199,12 @@ fn parse_continuous(
             .help("to restore older data, keep more snapshots with `backup.keep`");
     }
     if schedule.is_none() {
-        f.misplaced(key, format!("`{key}` needs `backup.schedule`"))
+        f.report_disallowed_key(key, format!("`{key}` needs `backup.schedule`"))
             .label("the scheduled job verifies the change log and deletes old entries")
             .help("set `backup.schedule` as well, such as \"0 3 * * *\"");
     }
     if version < WATCHES_FROM {
-        f.misplaced(key, format!("`{key}` needs etcd {WATCHES_FROM} or newer, not {version}"))
+        f.report_disallowed_key(key, format!("`{key}` needs etcd {WATCHES_FROM} or newer, not {version}"))
             .label("older versions can omit delete events from a watch")
             .help("first upgrade with `cluster.version`");
     }
@@ -218,7 +223,7 @@ fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
         .windows(2)
         .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))
     {
-        f.contradiction(key, format!("`{key}` mixes post-quantum keys with others"))
+        f.report_conflicting_value(key, format!("`{key}` mixes post-quantum keys with others"))
             .label("age cannot encrypt a file to both kinds of key")
             .help("either remove the post-quantum keys (starting with `age1pq`), or remove all other keys");
     }

@@ -32,7 +32,7 @@ pub(super) fn check_stack_section(section: &StackSection, origin: Origin, f: &mu
         check_stack_name(f, name, if origin == Origin::Adopted { 52 } else { 40 });
     }
     check_optional(f, "stack.namespace", namespace, "a valid namespace name", |name| {
-        syntax::dns_label(name, 63)
+        syntax::validate_dns_label(name, 63)
     });
     if context.as_deref().is_some_and(str::is_empty) {
         f.error("stack::bad_text", "stack.context", "`stack.context` is empty")
@@ -40,14 +40,14 @@ pub(super) fn check_stack_section(section: &StackSection, origin: Origin, f: &mu
             .help("remove it to use the current context");
     }
     let empty = Texts::new();
-    check_labels(f, "stack.labels", section.labels.as_ref().unwrap_or(&empty), syntax::label_value);
+    check_labels(f, "stack.labels", section.labels.as_ref().unwrap_or(&empty), syntax::validate_label_value);
     check_annotations(f, "stack.annotations", section.annotations.as_ref().unwrap_or(&empty));
 }
 
 fn check_stack_name(f: &mut Finder, name: &str, max_length: usize) {
     let key = "stack.name";
-    check_syntax(f, key, name, "a valid stack name", |name| syntax::dns_label(name, max_length));
-    if !f.right(&[key]) {
+    check_syntax(f, key, name, "a valid stack name", |name| syntax::validate_dns_label(name, max_length));
+    if !f.has_no_errors_at(&[key]) {
         return;
     }
     if !name.starts_with(|c: char| c.is_ascii_lowercase()) {
@@ -71,11 +71,11 @@ pub(super) struct ClusterSettings {
     pub token: Option<String>,
 }
 
-pub(super) fn cluster(section: ClusterSection, f: &mut Finder) -> ClusterSettings {
+pub(super) fn validate_cluster_section(section: ClusterSection, f: &mut Finder) -> ClusterSettings {
     let ClusterSection { members, hibernate, version: _, domain, token, data_folder: _ } = section;
     let members = members.unwrap_or(3);
     warn_about_fault_tolerance(f, members);
-    check_optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::dns_subdomain);
+    check_optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::validate_dns_subdomain);
     check_optional(f, "cluster.token", &token, "a valid cluster token", require_valid_token);
     let domain = domain.unwrap_or_else(|| "cluster.local".to_owned());
     ClusterSettings { members, hibernate: hibernate.unwrap_or(false), domain, token }
@@ -106,7 +106,7 @@ fn warn_about_fault_tolerance(f: &mut Finder, members: u8) {
 
 fn require_valid_token(text: &str) -> Result<(), String> {
     match text.chars().find(|c| !c.is_ascii_graphic()) {
-        Some(c) => Err(syntax::not_allowed(c)),
+        Some(c) => Err(syntax::describe_forbidden_character(c)),
         None if text.is_empty() || text.len() > 128 => {
             Err(format!("has {} characters; 1 to 128 are allowed", text.len()))
         }

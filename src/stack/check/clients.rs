@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::stack::{Login, Network, Stack, finding::Finder, places::join};
+use crate::stack::{Login, Network, Stack, finding::Finder, places::join_key_path};
 
 /// Prefixes of the annotations that make Reflector, kubernetes-replicator and Config Syncer copy a Secret.
 const SECRET_COPY_PREFIXES: [&str; 3] = [
@@ -18,7 +18,7 @@ pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
     if let Some((name, _)) = stack.annotations.iter().find(enables_copying) {
         f.warning(
             "stack::copies_all_secrets",
-            &join("stack.annotations", name),
+            &join_key_path("stack.annotations", name),
             "this annotation lets the CAs and the admin certificate be copied to other namespaces",
         )
         .label("is set on every Secret of the stack")
@@ -38,7 +38,7 @@ pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
                 format!("`network.allow_clients` keeps the namespace `{namespace}` out"),
             )
             .label("its pods cannot connect")
-            .help(format!("add {}", Network::entry_for(namespace)));
+            .help(format!("add {}", Network::allow_namespace_entry(namespace)));
         }
     }
 }
@@ -62,7 +62,7 @@ fn warn_about_missing_certificate(f: &mut Finder, Stack { auth, tls, .. }: &Stac
     let mut users = auth.iter().filter(|auth| auth.enabled).flat_map(|auth| &auth.users);
     if let Some((name, _)) =
         users.find(|(name, user)| user.password_secret.is_some() && !has_certificate(name))
-        && f.right(&["tls", "auth"])
+        && f.has_no_errors_at(&["tls", "auth"])
     {
         f.warning(
             "stack::no_certificate",

@@ -8,7 +8,7 @@ use crate::{
 const DISK_LIMIT_KEY: &str = "resources.limits.ephemeral-storage";
 
 pub(super) fn warn_about_disk_space(f: &mut Finder, stack: &Stack) {
-    if f.right(&["storage.size", "etcd.quota", "etcd.max_request", "etcd.snapshot_count"]) {
+    if f.has_no_errors_at(&["storage.size", "etcd.quota", "etcd.max_request", "etcd.snapshot_count"]) {
         warn_about_large_wal(f, stack);
         warn_about_low_disk_limit(f, stack);
     }
@@ -18,10 +18,10 @@ fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
     let key = "etcd.snapshot_count";
     let etcd = &stack.etcd;
     let size = stack.storage.size;
-    let default = log::snapshot_count(etcd.quota, size, etcd.max_request);
-    if etcd.snapshot_count > default && stack.log_can_fill_the_disk() {
+    let default = log::default_snapshot_count(etcd.quota, size, etcd.max_request);
+    if etcd.snapshot_count > default && stack.can_wal_fill_disk() {
         let count = etcd.snapshot_count;
-        let largest = Quantity::in_mebibytes(etcd.largest_log());
+        let largest = Quantity::in_mebibytes(etcd.worst_case_wal_bytes());
         f.warning(
             "stack::long_log",
             key,
@@ -33,7 +33,7 @@ fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
 }
 
 fn warn_about_low_disk_limit(f: &mut Finder, stack: &Stack) {
-    if let Some(limit) = stack.evicting_disk_limit() {
+    if let Some(limit) = stack.too_low_disk_limit() {
         f.warning(
             "stack::small_disk_limit",
             DISK_LIMIT_KEY,
@@ -43,6 +43,6 @@ fn warn_about_low_disk_limit(f: &mut Finder, stack: &Stack) {
             ),
         )
         .label("all members reach the limit at the same time")
-        .help(format!("remove it, or raise it to {}", stack.lowest_disk_limit()));
+        .help(format!("remove it, or raise it to {}", stack.min_safe_disk_limit()));
     }
 }

@@ -18,7 +18,7 @@ const MAX_RECOMMENDED_QUOTA: u64 = 8192 * MEBI;
 /// etcd warns about a larger request limit.
 const MAX_RECOMMENDED_REQUEST: u64 = 10 * MEBI;
 
-pub(super) fn etcd(
+pub(super) fn validate_etcd_section(
     version: Version,
     size: Quantity,
     origin: Origin,
@@ -35,7 +35,11 @@ pub(super) fn etcd(
         auto_compaction,
         heartbeat,
         election_timeout,
-        snapshot_count: section.snapshot_count.unwrap_or(log::snapshot_count(quota, size, max_request)),
+        snapshot_count: section.snapshot_count.unwrap_or(log::default_snapshot_count(
+            quota,
+            size,
+            max_request,
+        )),
         has_default_snapshot_count: section.snapshot_count.is_none(),
         log_files: None,
         max_request,
@@ -44,10 +48,10 @@ pub(super) fn etcd(
         extra_args: section.extra_args.unwrap_or_default(),
         extra_env: section.extra_env.unwrap_or_default(),
     };
-    if etcd.has_default_snapshot_count && !etcd.has_extra("max-wals") {
-        etcd.log_files = log::files(quota, size);
+    if etcd.has_default_snapshot_count && !etcd.has_extra_option("max-wals") {
+        etcd.log_files = log::max_wal_files(quota, size);
     }
-    if f.right(&["cluster.version", "image.tag"]) {
+    if f.has_no_errors_at(&["cluster.version", "image.tag"]) {
         flags::check_extra_args(f, version, &etcd.extra_args);
         flags::check_extra_env(f, version, &etcd.extra_env, &etcd.extra_args);
     }
@@ -60,8 +64,8 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Orig
     // Whole mebibytes are easier to read, unless the volume is tiny.
     let max_quota = if room > 64 * MEBI { room / MEBI * MEBI } else { room };
     let Some(quota) = parse_bytes(f, key, value) else { return max_quota.min(MAX_RECOMMENDED_QUOTA) };
-    if quota.bytes() > room && f.right(&["storage.size"]) {
-        let needed = Quantity::from_bytes(volume_for(quota.bytes()));
+    if quota.bytes() > room && f.has_no_errors_at(&["storage.size"]) {
+        let needed = Quantity::from_bytes(min_volume_size_for_quota(quota.bytes()));
         let max_quota = Quantity::from_bytes(max_quota);
         // For an adopted cluster, this is only a warning. The cluster might already use this quota, and its database
         // might already be that large.
@@ -89,7 +93,7 @@ fn parse_quota(f: &mut Finder, value: Option<&str>, size: Quantity, origin: Orig
 }
 
 /// Returns the smallest volume size that fits a quota, in bytes, rounded up to a whole GiB.
-pub(in crate::stack) fn volume_for(quota: u64) -> u64 {
+pub(in crate::stack) fn min_volume_size_for_quota(quota: u64) -> u64 {
     let gibibytes = (u128::from(quota) * 100).div_ceil(QUOTA_PERCENT << 30);
     u64::try_from(gibibytes << 30).unwrap_or(u64::MAX)
 }
@@ -98,10 +102,13 @@ fn parse_max_request(f: &mut Finder, value: Option<&str>, quota: u64) -> u64 {
     let key = "etcd.max_request";
     let Some(amount) = parse_bytes(f, key, value) else { return 1_572_864 };
     let request = amount.bytes();
-    if request >= quota && f.right(&["etcd.quota", "storage.size"]) {
+    if request >= quota && f.has_no_errors_at(&["etcd.quota", "storage.size"]) {
         let quota = Quantity::from_bytes(quota);
-        f.contradiction(key, format!("`{key}` is {amount}, but must be less than the quota of {quota}"))
-            .label("a single request could fill the database");
+        f.report_conflicting_value(
+            key,
+            format!("`{key}` is {amount}, but must be less than the quota of {quota}"),
+        )
+        .label("a single request could fill the database");
     } else if request > MAX_RECOMMENDED_REQUEST {
         f.warning(
             "stack::large_request",
@@ -134,9 +141,9 @@ fn parse_raft_timing(f: &mut Finder, heartbeat: Option<&str>, election: Option<&
         )
         .label("at most \"50s\"");
     }
-    if election < heartbeat.saturating_mul(5) && f.right(&[heartbeat_key, election_key]) {
-        let blamed = if f.given(election_key) { election_key } else { heartbeat_key };
-        f.contradiction(
+    if election < heartbeat.saturating_mul(5) && f.has_no_errors_at(&[heartbeat_key, election_key]) {
+        let blamed = if f.is_key_set(election_key) { election_key } else { heartbeat_key };
+        f.report_conflicting_value(
             blamed,
             format!("`{election_key}` is {election} ms, less than 5 times `{heartbeat_key}`, which is {heartbeat} ms"),
         )
@@ -173,7 +180,8 @@ fn parse_compaction(f: &mut Finder, value: Option<&str>) -> Compaction {
 }
 
 fn parse_whole_seconds(text: &str) -> Option<u32> {
-    let milliseconds =
-        crate::stack::syntax::milliseconds(text).ok().filter(|millis| millis % 1000 == 0 && *millis > 0)?;
+    let milliseconds = crate::stack::syntax::parse_duration_millis(text)
+        .ok()
+        .filter(|millis| millis % 1000 == 0 && *millis > 0)?;
     u32::try_from(milliseconds / 1000).ok()
 }

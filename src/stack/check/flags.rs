@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::Texts;
 use crate::{
-    stack::{finding::Finder, places::join, syntax, walk::nearest},
+    stack::{finding::Finder, places::join_key_path, syntax, walk::most_similar_name},
     value::version::{Feature, Known, Version, flag_known, flag_of_variable, flags, gate_of_flag, gates},
 };
 
@@ -82,7 +82,7 @@ fn reserved_flag_help(f: &Finder, flag: &str) -> Option<&'static str> {
     // The `*-cert-allowed-*` flags need external certificates, because users cannot choose the names in the
     // certificates that this tool issues.
     if let Some((side, _)) = flag.split_once("-cert-allowed-") {
-        let is_external = f.given(&format!("tls.existing.{side}_secret"));
+        let is_external = f.is_key_set(&format!("tls.existing.{side}_secret"));
         return (!is_external).then_some("remove it; it only works with certificates from `[tls.existing]`");
     }
     let matches = |pattern: &str| match pattern.strip_suffix('*') {
@@ -94,7 +94,7 @@ fn reserved_flag_help(f: &Finder, flag: &str) -> Option<&'static str> {
 
 pub(super) fn check_extra_args(f: &mut Finder, version: Version, texts: &Texts) {
     for (name, value) in texts {
-        let key = join("etcd.extra_args", name);
+        let key = join_key_path("etcd.extra_args", name);
         if name.starts_with('-') {
             f.key_error("stack::bad_text", &key, format!("`{key}` starts with a dash"))
                 .label("must not start with a dash")
@@ -122,9 +122,9 @@ pub(super) fn check_extra_args(f: &mut Finder, version: Version, texts: &Texts) 
 
 pub(super) fn check_extra_env(f: &mut Finder, version: Version, texts: &Texts, arguments: &Texts) {
     for (name, value) in texts {
-        let key = join("etcd.extra_env", name);
+        let key = join_key_path("etcd.extra_env", name);
         check_execve_limits(f, &key, &format!("{name}={value}"));
-        if let Err(reason) = syntax::variable(name) {
+        if let Err(reason) = syntax::validate_variable_name(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid variable name"))
                 .label(reason);
             continue;
@@ -165,11 +165,11 @@ fn check_execve_limits(f: &mut Finder, key: &str, assignment: &str) {
             "`{key}` has {} bytes including its name, but the limit is {MAX_BYTES}",
             assignment.len()
         );
-        f.unworkable("stack::too_large", key, message)
+        f.error_unless_stored("stack::too_large", key, message)
             .label("Linux would not start etcd")
             .help("put it into a ConfigMap or Secret, and mount that with `pod.extra_volumes`");
     } else if assignment.contains('\0') {
-        f.unworkable("stack::bad_text", key, format!("`{key}` contains a NUL character"))
+        f.error_unless_stored("stack::bad_text", key, format!("`{key}` contains a NUL character"))
             .label("Linux would not start etcd")
             .help("remove it");
     }
@@ -199,7 +199,7 @@ fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, 
             let minors: Vec<String> = minors.iter().map(|minor| format!("3.{minor}")).collect();
             (format!("only in {}", minors.join(" and ")), Some("remove it".to_owned()))
         }
-        Known::No => match nearest(flag, &flags(version)) {
+        Known::No => match most_similar_name(flag, &flags(version)) {
             Some(near) => (format!("did you mean `{}`?", in_written_style(near)), None),
             None => ("no supported version has this flag".to_owned(), None),
         },
@@ -214,7 +214,7 @@ fn check_flag_exists(f: &mut Finder, key: &str, written_name: &str, flag: &str, 
 /// deprecated flag sets the same gate.
 fn check_feature_gates(f: &mut Finder, version: Version, text: &str, arguments: &BTreeMap<String, String>) {
     let key = "etcd.extra_args.feature-gates";
-    if !f.right(&[key]) {
+    if !f.has_no_errors_at(&[key]) {
         return;
     }
     let known = gates(version);
@@ -233,12 +233,12 @@ fn check_feature_gates(f: &mut Finder, version: Version, text: &str, arguments: 
                 .label("reserved")
                 .help(instead);
         } else if !known.contains(&name) {
-            let near = nearest(name, &known)
+            let near = most_similar_name(name, &known)
                 .map_or("no such gate".to_owned(), |near| format!("did you mean `{near}`?"));
             f.error("stack::unknown_flag", key, format!("etcd {version} has no feature gate `{name}`"))
                 .label(near);
         } else if let Some(flag) = arguments.keys().find(|flag| gate_of_flag(flag) == Some(name)) {
-            f.contradiction(key, format!("`{name}` is set both here and by `{flag}`"))
+            f.report_conflicting_value(key, format!("`{name}` is set both here and by `{flag}`"))
                 .label("etcd would refuse to start")
                 .help(format!("remove `{flag}`"));
         }

@@ -12,13 +12,13 @@ use crate::{
 pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
     let key = "guard.sizes";
     let sizes = section?.sizes.as_ref()?;
-    if sizes.is_empty() && f.right(&[key]) {
+    if sizes.is_empty() && f.has_no_errors_at(&[key]) {
         f.error("stack::out_of_range", key, format!("`{key}` is empty"))
             .label("names no size")
             .help("list the allowed member counts, such as [3, 5], or remove this setting");
     }
-    if f.given("cluster.members") {
-        f.misplaced(key, format!("`{key}` cannot be combined with `cluster.members`"))
+    if f.is_key_set("cluster.members") {
+        f.report_disallowed_key(key, format!("`{key}` cannot be combined with `cluster.members`"))
             .label("lets `kubectl scale` choose the size")
             .help(
                 "remove `cluster.members`: a running cluster keeps its current size as long as \
@@ -48,7 +48,7 @@ pub(super) fn add_to_stack(
     } = section;
     let service_account_annotations = service_account_annotations.unwrap_or_default();
     check_annotations(f, "guard.service_account_annotations", &service_account_annotations);
-    check_optional(f, "guard.image", &image, "a valid image name", syntax::image);
+    check_optional(f, "guard.image", &image, "a valid image name", syntax::validate_image_reference);
     let listed = repairs.unwrap_or_default();
     let sizes = BTreeSet::from_iter(sizes.unwrap_or_default());
     let implied_by_sizes = if sizes.is_empty() { Vec::new() } else { vec![Repair::Sizes, Repair::Replicas] };
@@ -65,7 +65,7 @@ pub(super) fn add_to_stack(
         sizes,
         stack_sha256: String::new(),
     };
-    if f.right(&["guard.repairs", "guard.sizes", "storage.kind", "cluster.members"]) {
+    if f.has_no_errors_at(&["guard.repairs", "guard.sizes", "storage.kind", "cluster.members"]) {
         for (index, repair) in listed.iter().enumerate() {
             check_repair_applies(f, stack, &format!("guard.repairs[{index}]"), *repair);
         }
@@ -103,7 +103,7 @@ fn check_repair_applies(f: &mut Finder, stack: &Stack, key: &str, repair: Repair
         ),
         _ => return,
     };
-    f.contradiction(key, format!("the guard cannot perform the repair `{repair}` on this stack"))
+    f.report_conflicting_value(key, format!("the guard cannot perform the repair `{repair}` on this stack"))
         .label(why)
         .help(help);
 }
@@ -113,18 +113,18 @@ fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &
     let Some(repair) = guard.allowed().find(|repair| repair.needs_snapshot(has_data_in_pods(stack))) else {
         return;
     };
-    if guard.skip_snapshot || !f.right(&["backup", "guard.skip_snapshot", "guard.mode"]) {
+    if guard.skip_snapshot || !f.has_no_errors_at(&["backup", "guard.skip_snapshot", "guard.mode"]) {
         return;
     }
     let index = listed.iter().position(|candidate| *candidate == repair);
     let key = index.map_or("guard.sizes".to_owned(), |index| format!("guard.repairs[{index}]"));
     let Some(backup) = &stack.backup else {
-        f.contradiction(&key, format!("`{repair}` needs `backup.bucket`"))
+        f.report_conflicting_value(&key, format!("`{repair}` needs `backup.bucket`"))
             .label("the guard saves a snapshot before it deletes data")
             .help("name a bucket under `[backup]`, or set `skip_snapshot = true` under `[guard]`");
         return;
     };
-    if stack.backup_claim().is_some() || !guard.service_account_annotations.is_empty() {
+    if stack.backup_pvc_name().is_some() || !guard.service_account_annotations.is_empty() {
         return;
     }
     // If `backup.service_account` is set, a Secret does not prove that the guard has credentials. The Secret might hold
@@ -155,8 +155,8 @@ fn check_settings_match_repairs(f: &mut Finder, stack: &Stack, guard: &Guard) {
         ("guard.skip_snapshot", any(Repair::needs_snapshot), "no repair saves a snapshot"),
     ];
     for (key, is_used, why) in keys {
-        if !is_used && f.given(key) {
-            f.misplaced(key, format!("`{key}` has no effect")).label(why).help("remove it");
+        if !is_used && f.is_key_set(key) {
+            f.report_disallowed_key(key, format!("`{key}` has no effect")).label(why).help("remove it");
         }
     }
     if has_data_in_pods(stack) && stack.members >= 3 && !guard.repairs.contains(&Repair::LostPod) {

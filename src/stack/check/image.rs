@@ -16,7 +16,7 @@ pub(super) struct ResolvedImage {
 /// Determines the image and the etcd version.
 ///
 /// A tag that starts with a version also pins the version, because the flags must match the etcd binary.
-pub(super) fn image(version: Option<&str>, section: ImageSection, f: &mut Finder) -> ResolvedImage {
+pub(super) fn resolve_image(version: Option<&str>, section: ImageSection, f: &mut Finder) -> ResolvedImage {
     let ImageSection { repository, tag, digest, pull_policy, pull_secrets } = section;
     let declared = version.and_then(|text| parse_version(f, text));
     let tagged = tag.as_deref().and_then(Version::of_tag);
@@ -51,7 +51,7 @@ fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
 }
 
 fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
-    let is_supported = version.supported() || version.is_on_the_way() && f.given("inherited");
+    let is_supported = version.supported() || version.is_on_the_way() && f.is_key_set("inherited");
     if !is_supported {
         let known = Version::MINORS.map(|minor| format!("3.{minor}")).join(", ");
         f.error("stack::bad_version", key, format!("etcd {version} is not supported"))
@@ -59,7 +59,7 @@ fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
             .help(format!("supported minor versions: {known}; the default is {}", Version::DEFAULT));
     }
     if version.lacks_probes() {
-        f.unworkable(
+        f.error_unless_stored(
             "stack::bad_version",
             key,
             format!("etcd {version} is too old: members would never become ready"),
@@ -75,10 +75,22 @@ fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
 }
 
 fn check_image_syntax(f: &mut Finder, image: &Image) {
-    check_syntax(f, "image.repository", &image.repository, "a valid image name", syntax::image_repository);
-    check_syntax(f, "image.tag", &image.tag, "a valid image tag", syntax::image_tag);
-    check_optional(f, "image.digest", &image.digest, "a valid digest", syntax::image_digest);
-    check_each(f, "image.pull_secrets", &image.pull_secrets, "a valid Secret name", syntax::dns_subdomain);
+    check_syntax(
+        f,
+        "image.repository",
+        &image.repository,
+        "a valid image name",
+        syntax::validate_image_repository,
+    );
+    check_syntax(f, "image.tag", &image.tag, "a valid image tag", syntax::validate_image_tag);
+    check_optional(f, "image.digest", &image.digest, "a valid digest", syntax::validate_image_digest);
+    check_each(
+        f,
+        "image.pull_secrets",
+        &image.pull_secrets,
+        "a valid Secret name",
+        syntax::validate_dns_subdomain,
+    );
 }
 
 /// Warns about a Bitnami image. Bitnami's chart also has `image.repository` and `image.tag`, so users may copy
@@ -108,13 +120,13 @@ fn check_tag_matches_version(
 ) {
     let version_key = "cluster.version";
     let tag_key = "image.tag";
-    if !f.right(&[version_key, tag_key]) {
+    if !f.has_no_errors_at(&[version_key, tag_key]) {
         return;
     }
     let tag = &image.tag;
     match (declared, tagged) {
         (Some(declared), Some(tagged)) if declared != tagged => {
-            f.contradiction(
+            f.report_conflicting_value(
                 tag_key,
                 format!("`{tag_key}` is for etcd {tagged}, but `{version_key}` is {declared}"),
             )
@@ -124,7 +136,7 @@ fn check_tag_matches_version(
         (None, Some(tagged)) => {
             check_supported(f, tag_key, tagged);
         }
-        (_, None) if f.given(tag_key) && image.digest.is_none() => {
+        (_, None) if f.is_key_set(tag_key) && image.digest.is_none() => {
             f.warning(
                 "stack::floating_tag",
                 tag_key,
@@ -136,8 +148,8 @@ fn check_tag_matches_version(
         _ => {}
     }
     let is_version_known = declared.or(tagged).is_some();
-    if !is_version_known && (f.given("image.digest") || f.given(tag_key)) {
-        let key = if f.given("image.digest") { "image.digest" } else { tag_key };
+    if !is_version_known && (f.is_key_set("image.digest") || f.is_key_set(tag_key)) {
+        let key = if f.is_key_set("image.digest") { "image.digest" } else { tag_key };
         f.warning("stack::unknown_version", key, format!("`{key}` does not identify the etcd version"))
             .label(format!("members will be configured for etcd {}", Version::DEFAULT))
             .help(format!("set `{version_key}`"));

@@ -1,13 +1,17 @@
 //! Validates `[inherited]`, the names that a cluster had before this tool adopted it.
 
 use crate::{
-    stack::{ClientTls, Inherited, file::InheritedSection, finding::Finder, places::join, syntax},
-    value::options::holds,
+    stack::{ClientTls, Inherited, file::InheritedSection, finding::Finder, places::join_key_path, syntax},
+    value::options::directory_contains,
 };
 
 use super::{check_optional, check_syntax};
 
-pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) -> Inherited {
+pub(super) fn validate_inherited_section(
+    f: &mut Finder,
+    stack: &str,
+    section: InheritedSection,
+) -> Inherited {
     let InheritedSection { peer_service, client_service, claim, data_dir, wal_dir, labels, root_password } =
         section;
     for (key, name) in [
@@ -15,12 +19,12 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
         ("inherited.client_service", &client_service),
         ("inherited.claim", &claim),
     ] {
-        check_optional(f, key, name, "a valid name", |value| syntax::dns_label(value, 63));
+        check_optional(f, key, name, "a valid name", |value| syntax::validate_dns_label(value, 63));
     }
     check_optional(f, "inherited.data_dir", &data_dir, "a folder on the volume", require_path_in_volume);
     if let Some(folder) = &wal_dir {
         let require_separate_from_data = |value: &str| {
-            let has_data = holds(value, data_dir.as_deref().unwrap_or("data"));
+            let has_data = directory_contains(value, data_dir.as_deref().unwrap_or("data"));
             syntax::require(
                 !has_data,
                 "must not contain the data directory: etcd empties the WAL directory \
@@ -34,16 +38,16 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
     check_optional(f, "inherited.root_password", &root_password, what, require_secret_key_ref);
     let labels = labels.unwrap_or_default();
     for (name, value) in &labels {
-        let key = join("inherited.labels", name);
-        check_syntax(f, &key, name, "a label", syntax::label_key);
-        check_syntax(f, &key, value, "a valid label value", syntax::label_value);
+        let key = join_key_path("inherited.labels", name);
+        check_syntax(f, &key, name, "a label", syntax::validate_label_key);
+        check_syntax(f, &key, value, "a valid label value", syntax::validate_label_value);
     }
-    if labels.is_empty() && f.given("inherited.labels") {
+    if labels.is_empty() && f.is_key_set("inherited.labels") {
         f.error("stack::bad_text", "inherited.labels", "`inherited.labels` is empty")
             .label("must select all members' pods and no other pods");
     }
     let is_taken = peer_service.as_deref() == Some(client_service.as_deref().unwrap_or(stack));
-    if is_taken && f.right(&["inherited.peer_service", "inherited.client_service", "stack.name"]) {
+    if is_taken && f.has_no_errors_at(&["inherited.peer_service", "inherited.client_service", "stack.name"]) {
         let key = "inherited.peer_service";
         f.error("stack::duplicate", key, "the Service for clients has the same name")
             .label("already used")
@@ -58,8 +62,8 @@ pub(super) fn inherited(f: &mut Finder, stack: &str, section: InheritedSection) 
 pub(super) fn check_jobs_can_log_in(f: &mut Finder, inherited: &Inherited, clients: ClientTls) {
     let needs_password = inherited.root_password.is_some() && clients != ClientTls::Mutual;
     for key in ["backup.schedule", "maintenance.defragment"] {
-        if needs_password && f.given(key) {
-            f.misplaced(key, format!("the CronJob for `{key}` would not be able to log in"))
+        if needs_password && f.is_key_set(key) {
+            f.report_disallowed_key(key, format!("the CronJob for `{key}` would not be able to log in"))
                 .label("does not use `inherited.root_password`")
                 .help("under `[tls.client]`, set `mode = \"mutual\"`; with `accept_plain = true`, clients without TLS keep working");
         }
@@ -69,7 +73,9 @@ pub(super) fn check_jobs_can_log_in(f: &mut Finder, inherited: &Inherited, clien
 /// Accepts `SECRET/KEY`, such as `cache-etcd/etcd-root-password`.
 fn require_secret_key_ref(reference: &str) -> Result<(), String> {
     match reference.split_once('/') {
-        Some((secret, key)) if !key.is_empty() && !key.contains('/') => syntax::dns_subdomain(secret),
+        Some((secret, key)) if !key.is_empty() && !key.contains('/') => {
+            syntax::validate_dns_subdomain(secret)
+        }
         _ => Err("write it as `SECRET/KEY`".to_owned()),
     }
 }

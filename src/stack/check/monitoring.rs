@@ -1,17 +1,17 @@
 //! Validates `[monitoring]`.
 
-use crate::stack::{Monitoring, file::MonitoringSection, finding::Finder, places::join, syntax};
+use crate::stack::{Monitoring, file::MonitoringSection, finding::Finder, places::join_key_path, syntax};
 
-pub(super) fn monitoring(section: MonitoringSection, f: &mut Finder) -> Monitoring {
+pub(super) fn check_monitoring_section(section: MonitoringSection, f: &mut Finder) -> Monitoring {
     let MonitoringSection { pod_monitor, rules, labels, separate_job_labels, alert_labels, runbook_url } =
         section;
     let labels = labels.unwrap_or_default();
     let alert_labels = alert_labels.unwrap_or_default();
-    super::check_labels(f, "monitoring.labels", &labels, syntax::label_value);
+    super::check_labels(f, "monitoring.labels", &labels, syntax::validate_label_value);
     for name in alert_labels.keys() {
         super::check_syntax(
             f,
-            &join("monitoring.alert_labels", name),
+            &join_key_path("monitoring.alert_labels", name),
             name,
             "a valid Prometheus label",
             |name| {

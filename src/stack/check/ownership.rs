@@ -13,16 +13,16 @@ use crate::{
     value::field::Owned,
 };
 
-pub(super) fn ownership(section: OwnershipSection, f: &mut Finder) -> Ownership {
+pub(super) fn check_ownership_section(section: OwnershipSection, f: &mut Finder) -> Ownership {
     let OwnershipSection { take, tolerate, finalizers } = section;
     let finalizers = finalizers.unwrap_or_default();
-    check_each(f, "ownership.finalizers", &finalizers, "a valid finalizer", syntax::label_key);
+    check_each(f, "ownership.finalizers", &finalizers, "a valid finalizer", syntax::validate_label_key);
     let take = parse_fields("ownership.take", take.unwrap_or_default(), f);
     let tolerate = parse_fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
     for (index, owned) in &tolerate {
         let key = format!("ownership.tolerate[{index}].field");
         if take.iter().any(|(_, other)| other == owned) {
-            f.contradiction(&key, format!("`{}` cannot be both taken and tolerated", owned.field))
+            f.report_conflicting_value(&key, format!("`{}` cannot be both taken and tolerated", owned.field))
                 .label("also under `ownership.take`");
         }
         if let Some(why) = owned.needed() {

@@ -8,14 +8,14 @@ use crate::{
         Placement, Spread,
         file::PlacementSection,
         finding::Finder,
-        kubernetes::{LabelSelector, Toleration, TopologySpread, canonical},
-        places::join,
+        kubernetes::{LabelSelector, Toleration, TopologySpread, to_canonical_json},
+        places::join_key_path,
         syntax,
     },
     value::object::{STACK_LABEL, ZONE},
 };
 
-pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) -> Placement {
+pub(super) fn check_placement_section(stack: &str, section: PlacementSection, f: &mut Finder) -> Placement {
     let tolerations = section.tolerations.unwrap_or_default();
     let spreads = section.topology_spread.unwrap_or_default();
     let zones = section.zones.unwrap_or(Spread::Preferred);
@@ -27,7 +27,7 @@ pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) 
             "placement.priority_class",
             class,
             "a valid PriorityClass name",
-            syntax::dns_subdomain,
+            syntax::validate_dns_subdomain,
         );
     }
     for (index, toleration) in tolerations.iter().enumerate() {
@@ -44,7 +44,7 @@ pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) 
     }
     let has_affinity = section.affinity.is_some();
     if has_affinity && section.nodes.is_some_and(|nodes| nodes != Spread::Off) {
-        f.contradiction("placement.nodes", "`placement.affinity` replaces `placement.nodes`")
+        f.report_conflicting_value("placement.nodes", "`placement.affinity` replaces `placement.nodes`")
             .label("has no effect")
             .help("remove `nodes`, and add its rule to `affinity` if you need it");
     }
@@ -53,23 +53,23 @@ pub(super) fn placement(stack: &str, section: PlacementSection, f: &mut Finder) 
         zones,
         autoscaler: section.autoscaler.unwrap_or(false),
         node_selector,
-        tolerations: tolerations.iter().map(canonical).collect(),
-        affinity: section.affinity.as_ref().map(canonical),
+        tolerations: tolerations.iter().map(to_canonical_json).collect(),
+        affinity: section.affinity.as_ref().map(to_canonical_json),
         priority_class: section.priority_class,
         topology_spread: spreads
             .into_iter()
-            .map(|spread| canonical(&with_default_selector(stack, spread)))
+            .map(|spread| to_canonical_json(&with_default_selector(stack, spread)))
             .collect(),
     }
 }
 
 fn check_node_selector(f: &mut Finder, table: &str, texts: &Texts) {
     for (name, value) in texts {
-        let key = join(table, name);
-        if let Err(reason) = syntax::label_key(name) {
+        let key = join_key_path(table, name);
+        if let Err(reason) = syntax::validate_label_key(name) {
             f.key_error("stack::bad_text", &key, format!("`{name}` is not a valid label key")).label(reason);
         }
-        check_syntax(f, &key, value, "a valid label value", syntax::label_value);
+        check_syntax(f, &key, value, "a valid label value", syntax::validate_label_value);
     }
 }
 
@@ -78,12 +78,15 @@ fn check_toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     let Toleration { key, operator, value, effect, toleration_seconds } = toleration;
     let exists = operator.as_deref() == Some("Exists");
     if key.as_deref().unwrap_or_default().is_empty() && !exists {
-        f.contradiction(path, format!("`{path}` has no `key`, but its `operator` is not `Exists`"))
-            .label("tolerates nothing")
-            .help("add `key`, or `operator = \"Exists\"` to tolerate every taint");
+        f.report_conflicting_value(
+            path,
+            format!("`{path}` has no `key`, but its `operator` is not `Exists`"),
+        )
+        .label("tolerates nothing")
+        .help("add `key`, or `operator = \"Exists\"` to tolerate every taint");
     }
     if exists && value.as_deref().is_some_and(|value| !value.is_empty()) {
-        f.contradiction(
+        f.report_conflicting_value(
             &format!("{path}.value"),
             format!("`{path}` has a `value`, but its `operator` is `Exists`"),
         )
@@ -92,7 +95,7 @@ fn check_toleration(f: &mut Finder, path: &str, toleration: &Toleration) {
     }
     if toleration_seconds.is_some() && effect.as_deref() != Some("NoExecute") {
         let key = format!("{path}.tolerationSeconds");
-        f.contradiction(&key, format!("`{key}` is only valid with the effect `NoExecute`"))
+        f.report_conflicting_value(&key, format!("`{key}` is only valid with the effect `NoExecute`"))
             .label("only `NoExecute` evicts pods")
             .help("remove it, or set `effect = \"NoExecute\"`");
     }
@@ -121,8 +124,8 @@ fn check_duplicate_spread(
     let Some(zone_policy) = zones.when_unsatisfiable() else { return };
     let repeats_zone_rule = spread.topology_key.as_deref() == Some(ZONE)
         && spread.when_unsatisfiable.as_deref() == Some(zone_policy);
-    if repeats_zone_rule && f.right(&["placement.zones"]) {
-        f.contradiction(path, format!("`{path}` repeats the rule that `placement.zones` creates"))
+    if repeats_zone_rule && f.has_no_errors_at(&["placement.zones"]) {
+        f.report_conflicting_value(path, format!("`{path}` repeats the rule that `placement.zones` creates"))
             .label("two rules for zones")
             .help("set `zones = \"off\"` under `[placement]`");
     }

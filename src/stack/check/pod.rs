@@ -8,7 +8,7 @@ use crate::{
         Pod,
         file::PodSection,
         finding::Finder,
-        kubernetes::{Volume, VolumeMount, canonical},
+        kubernetes::{Volume, VolumeMount, to_canonical_json},
         syntax,
     },
     value::object::DATA_MOUNT,
@@ -23,13 +23,19 @@ const RESERVED_PATHS: [&str; 2] = [DATA_MOUNT, "/etc/etcd"];
 /// The user and group that distroless images, such as etcd's, call `nonroot`.
 const NONROOT: i64 = 65532;
 
-pub(super) fn pod(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod {
+pub(super) fn check_pod_section(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod {
     let pod_labels = section.labels.unwrap_or_default();
     let pod_annotations = section.annotations.unwrap_or_default();
-    check_labels(f, "pod.labels", &pod_labels, syntax::label_value);
+    check_labels(f, "pod.labels", &pod_labels, syntax::validate_label_value);
     check_annotations(f, "pod.annotations", &pod_annotations);
     if let Some(account) = &section.service_account {
-        check_syntax(f, "pod.service_account", account, "a valid ServiceAccount name", syntax::dns_subdomain);
+        check_syntax(
+            f,
+            "pod.service_account",
+            account,
+            "a valid ServiceAccount name",
+            syntax::validate_dns_subdomain,
+        );
     }
     let extra_volumes = section.extra_volumes.unwrap_or_default();
     let mounts = section.extra_volume_mounts.unwrap_or_default();
@@ -37,7 +43,7 @@ pub(super) fn pod(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod
     check_mounts(f, &extra_volumes, &mounts);
     let platform_ids = section.platform_ids.unwrap_or(false);
     if platform_ids {
-        report_explicit_ids(f);
+        reject_explicit_user_and_group(f);
     }
     Pod {
         labels: pod_labels,
@@ -56,15 +62,15 @@ pub(super) fn pod(section: PodSection, data_volume: &str, f: &mut Finder) -> Pod
             section.termination_grace.as_deref(),
             60,
         ),
-        extra_volumes: extra_volumes.iter().map(canonical).collect(),
-        extra_volume_mounts: mounts.iter().map(canonical).collect(),
+        extra_volumes: extra_volumes.iter().map(to_canonical_json).collect(),
+        extra_volume_mounts: mounts.iter().map(to_canonical_json).collect(),
     }
 }
 
-fn report_explicit_ids(f: &mut Finder) {
+fn reject_explicit_user_and_group(f: &mut Finder) {
     for key in ["pod.run_as_user", "pod.fs_group"] {
-        if f.given(key) {
-            f.misplaced(key, format!("`{key}` cannot be used with `pod.platform_ids`"))
+        if f.is_key_set(key) {
+            f.report_disallowed_key(key, format!("`{key}` cannot be used with `pod.platform_ids`"))
                 .label("the platform assigns it")
                 .help("remove one of them");
         }
@@ -92,7 +98,7 @@ fn check_volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], dat
         check_volume_source(f, &path, volume);
         let Some(name) = &volume.name else { continue };
         let key = format!("{path}.name");
-        check_syntax(f, &key, name, "a valid volume name", |name| syntax::dns_label(name, 63));
+        check_syntax(f, &key, name, "a valid volume name", |name| syntax::validate_dns_label(name, 63));
         if name == data_volume || RESERVED_VOLUMES.contains(&name.as_str()) {
             f.error("stack::reserved", &key, format!("the volume name `{name}` is used by the tool"))
                 .label("reserved")
@@ -103,7 +109,7 @@ fn check_volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], dat
                 .label("defined again here");
         }
         if !mounts.iter().any(|mount| mount.name.as_ref() == Some(name))
-            && f.right(&["pod.extra_volume_mounts"])
+            && f.has_no_errors_at(&["pod.extra_volume_mounts"])
         {
             f.warning("stack::unused", &key, format!("the volume `{name}` is not mounted"))
                 .label("not used in `pod.extra_volume_mounts`");
@@ -113,10 +119,10 @@ fn check_volumes(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount], dat
 
 /// Checks that a volume has exactly one source, and that any `emptyDir` size limit is valid.
 fn check_volume_source(f: &mut Finder, path: &str, volume: &Volume) {
-    let fields = canonical(volume);
+    let fields = to_canonical_json(volume);
     let count = fields.as_object().into_iter().flatten().filter(|(key, _)| *key != "name").count();
-    if count != 1 && f.right(&[path]) {
-        f.contradiction(path, format!("`{path}` has {count} sources, but needs exactly 1"))
+    if count != 1 && f.has_no_errors_at(&[path]) {
+        f.report_conflicting_value(path, format!("`{path}` has {count} sources, but needs exactly 1"))
             .label("set one of `configMap`, `secret`, `emptyDir`, `hostPath`, ...");
     }
     let limit = volume.empty_dir.as_ref().and_then(|source| source.size_limit.as_deref());
@@ -124,7 +130,7 @@ fn check_volume_source(f: &mut Finder, path: &str, volume: &Volume) {
 }
 
 /// Returns the reserved directory that equals or contains `path`, if any.
-pub fn reserved_folder(path: &str) -> Option<&'static str> {
+pub fn enclosing_reserved_directory(path: &str) -> Option<&'static str> {
     RESERVED_PATHS.into_iter().find(|reserved| path == *reserved || path.starts_with(&format!("{reserved}/")))
 }
 
@@ -137,9 +143,9 @@ fn check_mounts(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount]) {
         }
         let Some(mount_path) = &mount.mount_path else { continue };
         let key = format!("{path}.mountPath");
-        check_syntax(f, &key, mount_path, "an absolute path", syntax::absolute_path);
+        check_syntax(f, &key, mount_path, "an absolute path", syntax::validate_absolute_path);
         let trimmed = mount_path.trim_end_matches('/');
-        if let Some(reserved) = reserved_folder(trimmed) {
+        if let Some(reserved) = enclosing_reserved_directory(trimmed) {
             f.error(
                 "stack::reserved",
                 &key,
@@ -161,8 +167,8 @@ fn check_mounts(f: &mut Finder, volumes: &[Volume], mounts: &[VolumeMount]) {
 
 fn check_volume_exists(f: &mut Finder, key: &str, name: &str, volumes: &[Volume]) {
     let is_defined = volumes.iter().any(|volume| volume.name.as_deref() == Some(name));
-    if !is_defined && f.right(&["pod.extra_volumes"]) {
-        f.contradiction(key, format!("there is no volume `{name}`"))
+    if !is_defined && f.has_no_errors_at(&["pod.extra_volumes"]) {
+        f.report_conflicting_value(key, format!("there is no volume `{name}`"))
             .label("not in `pod.extra_volumes`")
             .help("add it to `pod.extra_volumes`");
     }

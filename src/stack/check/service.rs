@@ -9,7 +9,7 @@ use crate::stack::{
 
 use super::{check_annotations, check_each, check_optional};
 
-pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
+pub(super) fn check_ports_section(section: PortsSection, f: &mut Finder) -> Ports {
     let PortsSection { client, peer, metrics } = section;
     let ports = Ports {
         client: client.unwrap_or(2379),
@@ -21,9 +21,9 @@ pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
     for (index, (key, port)) in named.iter().enumerate() {
         for (other, _) in named[..index].iter().filter(|(_, earlier)| earlier == port) {
             // One of the two ports might be a default, so report the error on a key that the file sets.
-            let (blamed, conflicting) = if f.given(key) { (key, other) } else { (other, key) };
-            if f.right(&[key, other]) {
-                f.contradiction(blamed, format!("`{key}` and `{other}` are both {port}"))
+            let (blamed, conflicting) = if f.is_key_set(key) { (key, other) } else { (other, key) };
+            if f.has_no_errors_at(&[key, other]) {
+                f.report_conflicting_value(blamed, format!("`{key}` and `{other}` are both {port}"))
                     .label(format!("already used by `{conflicting}`"))
                     .help("use a different port for each");
             }
@@ -32,7 +32,7 @@ pub(super) fn ports(section: PortsSection, f: &mut Finder) -> Ports {
     ports
 }
 
-pub(super) fn service(section: ServiceSection, ports: Ports, f: &mut Finder) -> Service {
+pub(super) fn check_service_section(section: ServiceSection, ports: Ports, f: &mut Finder) -> Service {
     let kind = section.kind.unwrap_or_else(|| "ClusterIP".to_owned());
     let outside_port = if kind == "NodePort" { section.node_port } else { Some(ports.client) };
     let service = Service {
@@ -47,12 +47,24 @@ pub(super) fn service(section: ServiceSection, ports: Ports, f: &mut Finder) -> 
             .and_then(|address| parse_advertised_address(f, &address, outside_port)),
     };
     check_annotations(f, "service.annotations", &service.annotations);
-    check_service_type_allows(f, &service.kind, "service.node_port", &["NodePort", "LoadBalancer"]);
-    check_service_type_allows(f, &service.kind, "service.load_balancer_class", &["LoadBalancer"]);
-    check_service_type_allows(f, &service.kind, "service.source_ranges", &["LoadBalancer"]);
+    check_key_fits_service_type(f, &service.kind, "service.node_port", &["NodePort", "LoadBalancer"]);
+    check_key_fits_service_type(f, &service.kind, "service.load_balancer_class", &["LoadBalancer"]);
+    check_key_fits_service_type(f, &service.kind, "service.source_ranges", &["LoadBalancer"]);
     let class = &service.load_balancer_class;
-    check_optional(f, "service.load_balancer_class", class, "a valid load balancer class", syntax::label_key);
-    check_each(f, "service.source_ranges", &service.source_ranges, "a valid CIDR block", syntax::cidr);
+    check_optional(
+        f,
+        "service.load_balancer_class",
+        class,
+        "a valid load balancer class",
+        syntax::validate_label_key,
+    );
+    check_each(
+        f,
+        "service.source_ranges",
+        &service.source_ranges,
+        "a valid CIDR block",
+        syntax::validate_cidr,
+    );
     service
 }
 
@@ -65,12 +77,12 @@ fn parse_advertised_address(f: &mut Finder, address: &str, default_port: Option<
     Advertised::parse(address, default_port).map_err(report).ok()
 }
 
-fn check_service_type_allows(f: &mut Finder, kind: &str, key: &str, kinds: &[&str]) {
-    if !f.given(key) || kinds.contains(&kind) || !f.right(&["service.type"]) {
+fn check_key_fits_service_type(f: &mut Finder, kind: &str, key: &str, kinds: &[&str]) {
+    if !f.is_key_set(key) || kinds.contains(&kind) || !f.has_no_errors_at(&["service.type"]) {
         return;
     }
     let wanted = kinds.iter().map(|kind| format!("{kind:?}")).collect::<Vec<_>>().join(" or ");
-    f.misplaced(key, format!("`{key}` is not valid for a Service of type `{kind}`"))
+    f.report_disallowed_key(key, format!("`{key}` is not valid for a Service of type `{kind}`"))
         .label(format!("only with {wanted}"))
         .help(format!("set `service.type` to {wanted}, or remove `{key}`"));
 }

@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::stack::{
     Stack,
     finding::Finder,
-    places::join,
+    places::join_key_path,
     syntax::{self, Rule, require},
 };
 
@@ -38,18 +38,18 @@ pub(super) fn check_kubernetes_fields(f: &mut Finder, stack: &Stack) {
 /// Checks a table recursively. `name` is the key of the table, or of the list that contains it.
 fn check_table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
     if let Some((key, reason)) = find_conflict(name, fields) {
-        report_rejected(f, &join(path, key), reason);
+        report_invalid_kubernetes_field(f, &join_key_path(path, key), reason);
     }
     for (key, value) in fields.as_object().into_iter().flatten() {
-        let inner = join(path, key);
+        let inner = join_key_path(path, key);
         match value {
             Value::String(text) => {
                 let is_label = name == "matchLabels";
-                let checked = if is_label { syntax::label_key(key) } else { Ok(()) };
+                let checked = if is_label { syntax::validate_label_key(key) } else { Ok(()) };
                 if let Err(reason) =
                     checked.and_then(|()| syntax_rule(name, key).map_or(Ok(()), |rule| rule(text)))
                 {
-                    report_rejected(f, &inner, reason);
+                    report_invalid_kubernetes_field(f, &inner, reason);
                 }
             }
             Value::Array(items) => {
@@ -62,10 +62,10 @@ fn check_table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
     }
 }
 
-fn report_rejected(f: &mut Finder, key: &str, reason: String) {
+fn report_invalid_kubernetes_field(f: &mut Finder, key: &str, reason: String) {
     // Skip selectors that the tool added. Only an invalid `stack.name` can break them, and that is reported separately.
-    if f.right(&[key]) && (f.given(key) || !key.contains(".matchLabels.")) {
-        f.unworkable("stack::bad_text", key, format!("Kubernetes does not accept this `{key}`"))
+    if f.has_no_errors_at(&[key]) && (f.is_key_set(key) || !key.contains(".matchLabels.")) {
+        f.error_unless_stored("stack::bad_text", key, format!("Kubernetes does not accept this `{key}`"))
             .label(reason);
     }
 }
@@ -73,13 +73,13 @@ fn report_rejected(f: &mut Finder, key: &str, reason: String) {
 /// Returns the syntax rule for a key in the named table, if there is one.
 fn syntax_rule(table: &str, key: &str) -> Option<Rule> {
     Some(match (table, key) {
-        ("matchLabels", _) => syntax::label_value,
+        ("matchLabels", _) => syntax::validate_label_value,
         ("volumeAttributes", _) => return None,
-        ("matchExpressions", "key") => syntax::label_key,
+        ("matchExpressions", "key") => syntax::validate_label_key,
         ("topology_spread", "topologyKey") => |key| require(!key.is_empty(), "must not be empty"),
-        (_, "topologyKey") => syntax::label_key,
-        ("tolerations", "key") => |key| if key.is_empty() { Ok(()) } else { syntax::label_key(key) },
-        ("tolerations", "value") => syntax::label_value,
+        (_, "topologyKey") => syntax::validate_label_key,
+        ("tolerations", "key") => |key| if key.is_empty() { Ok(()) } else { syntax::validate_label_key(key) },
+        ("tolerations", "value") => syntax::validate_label_value,
         (_, "subPath") => require_relative_path,
         ("items" | "serviceAccountToken", "path") => {
             |path| require(!path.is_empty(), "must not be empty").and(require_relative_path(path))
@@ -132,7 +132,7 @@ fn find_conflict(table: &str, fields: &Value) -> Option<(&'static str, String)> 
 /// Returns whether `part` is a strictly smaller CIDR block inside `block`, or `None` if `block` is invalid.
 fn is_proper_subnet(part: &str, block: &str) -> Option<bool> {
     let parse_cidr = |text: &str| {
-        syntax::cidr(text).ok()?;
+        syntax::validate_cidr(text).ok()?;
         let (address, length) = text.split_once('/')?;
         let (is_v4, bits) = match address.parse().ok()? {
             IpAddr::V4(address) => (true, u128::from(address.to_bits()) << 96),

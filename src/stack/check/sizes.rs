@@ -9,18 +9,22 @@ use crate::{
         file::{ResourcesSection, StorageSection},
         finding::Finder,
         memory,
-        places::join,
+        places::join_key_path,
         syntax,
     },
     value::{claim_metadata::ClaimMetadata, object::DISK, quantity::Quantity},
 };
 
-pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut Finder) -> Storage {
+pub(super) fn check_storage_section(
+    section: StorageSection,
+    folder: Option<String>,
+    f: &mut Finder,
+) -> Storage {
     let StorageSection { kind, size, class, access_mode, on_scale_down, on_destroy, labels, annotations } =
         section;
     let metadata =
         ClaimMetadata { labels: labels.unwrap_or_default(), annotations: annotations.unwrap_or_default() };
-    super::check_labels(f, "storage.labels", &metadata.labels, syntax::label_value);
+    super::check_labels(f, "storage.labels", &metadata.labels, syntax::validate_label_value);
     super::check_annotations(f, "storage.annotations", &metadata.annotations);
     let kind = kind.unwrap_or_default();
     let default = Quantity::mebi(if kind == StorageKind::Memory { 1024 } else { 8 * 1024 });
@@ -39,10 +43,10 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
         );
     }
     if let Some(class) = class.as_deref().filter(|class| !class.is_empty()) {
-        check_syntax(f, "storage.class", class, "a valid StorageClass name", syntax::dns_subdomain);
+        check_syntax(f, "storage.class", class, "a valid StorageClass name", syntax::validate_dns_subdomain);
     }
     if kind != StorageKind::Volume {
-        report_pvc_keys(f);
+        reject_pvc_settings(f);
     }
     let folder = check_data_folder(f, folder);
     Storage {
@@ -59,9 +63,9 @@ pub(super) fn storage(section: StorageSection, folder: Option<String>, f: &mut F
 
 fn check_data_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
     let key = "cluster.data_folder";
-    super::check_optional(f, key, &folder, "a valid name", |name| syntax::dns_label(name, 63));
-    if folder.is_some() && f.given("inherited") {
-        f.misplaced(key, format!("`{key}` is only for a new cluster"))
+    super::check_optional(f, key, &folder, "a valid name", |name| syntax::validate_dns_label(name, 63));
+    if folder.is_some() && f.is_key_set("inherited") {
+        f.report_disallowed_key(key, format!("`{key}` is only for a new cluster"))
             .label("cannot be used with `[inherited]`")
             .help("remove it: an adopted cluster keeps its data where it is");
     }
@@ -69,11 +73,11 @@ fn check_data_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
 }
 
 /// Reports PVC settings in a stack whose members have no PVCs.
-fn report_pvc_keys(f: &mut Finder) {
+fn reject_pvc_settings(f: &mut Finder) {
     let keys = ["class", "access_mode", "on_scale_down", "on_destroy", "labels", "annotations"]
         .map(|key| format!("storage.{key}"));
-    for key in keys.iter().filter(|key| f.given(key)).collect::<Vec<_>>() {
-        f.misplaced(key, format!("`{key}` needs `storage.kind = \"volume\"`"))
+    for key in keys.iter().filter(|key| f.is_key_set(key)).collect::<Vec<_>>() {
+        f.report_disallowed_key(key, format!("`{key}` needs `storage.kind = \"volume\"`"))
             .label("has no effect")
             .help("remove it: this stack has no PVCs, so a member's data is deleted with its pod");
     }
@@ -84,8 +88,8 @@ fn report_pvc_keys(f: &mut Finder) {
 pub(super) fn check_members_without_pvcs(f: &mut Finder, kind: StorageKind, members: u8) {
     if kind != StorageKind::Volume && members < 3 {
         let key = "cluster.members";
-        let blamed = if f.given(key) { key } else { "storage.kind" };
-        f.contradiction(
+        let blamed = if f.is_key_set(key) { key } else { "storage.kind" };
+        f.report_conflicting_value(
             blamed,
             format!("`{key}` is {members}, but a cluster that keeps its data in its pods needs at least 3"),
         )
@@ -97,7 +101,7 @@ pub(super) fn check_members_without_pvcs(f: &mut Finder, kind: StorageKind, memb
     }
 }
 
-pub(super) fn resources(
+pub(super) fn check_resources_section(
     section: ResourcesSection,
     storage: &Storage,
     quota: u64,
@@ -105,7 +109,7 @@ pub(super) fn resources(
 ) -> Resources {
     let ResourcesSection { requests, limits } = section;
     let mut requests = requests.unwrap_or_default();
-    let in_memory = storage.in_memory();
+    let in_memory = storage.memory_backed_size();
     let requests_disk = storage.is_on_node() && !requests.contains_key(DISK);
     requests.retain(|name, amount| name != DISK || amount != "none");
     let mut requests = parse_resource_amounts(f, "resources.requests", requests);
@@ -115,10 +119,10 @@ pub(super) fn resources(
     let mut limits = parse_resource_amounts(f, "resources.limits", limits);
     for (name, request) in &requests {
         if let Some(limit) = limits.get(name).filter(|limit| *limit < request) {
-            let key = join("resources.requests", name);
-            f.contradiction(&key, format!("`{key}` is {request}, more than its limit of {limit}"))
+            let key = join_key_path("resources.requests", name);
+            f.report_conflicting_value(&key, format!("`{key}` is {request}, more than its limit of {limit}"))
                 .label("must not be more than the limit")
-                .help(format!("lower it to {limit}, or raise `{}`", join("resources.limits", name)));
+                .help(format!("lower it to {limit}, or raise `{}`", join_key_path("resources.limits", name)));
         }
     }
     let explicit_limit = limits.get("memory").copied();
@@ -151,13 +155,15 @@ fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quot
     let key = "resources.limits.memory";
     let suggested = memory::rounded_up_limit(quota, in_memory);
     if limit <= in_memory {
-        f.contradiction(
+        f.report_conflicting_value(
             key,
             format!("`{key}` is {limit}, but the data alone can take {in_memory} of memory"),
         )
         .label("must be more than `storage.size`")
         .help(format!("raise it to {suggested}, or lower `storage.size`"));
-    } else if limit < memory::needed(quota, in_memory) && f.right(&["etcd.quota", "storage.size"]) {
+    } else if limit < memory::min_memory_limit(quota, in_memory)
+        && f.has_no_errors_at(&["etcd.quota", "storage.size"])
+    {
         let help = match memory::largest_quota(limit, in_memory) {
             Some(quota) => format!(
                 "set `etcd.quota` to \"{quota}\" if the database stays smaller than that, or raise the limit to {suggested}"
@@ -177,10 +183,10 @@ fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quot
 fn parse_resource_amounts(f: &mut Finder, table: &str, texts: Texts) -> BTreeMap<String, Quantity> {
     let mut amounts = BTreeMap::new();
     for (name, value) in texts {
-        let key = join(table, &name);
+        let key = join_key_path(table, &name);
         let is_known = ["cpu", "memory", DISK].contains(&name.as_str())
             || name.starts_with("hugepages-")
-            || name.contains('/') && syntax::label_key(&name).is_ok();
+            || name.contains('/') && syntax::validate_label_key(&name).is_ok();
         if !is_known {
             f.key_error("stack::unknown_key", &key, format!("`{name}` is not a resource"))
                 .label("not known to Kubernetes")

@@ -19,7 +19,7 @@ use super::{
     existing::{self, reserved_secrets},
 };
 
-pub(super) fn tls(stack: &str, namespace: &str, section: TlsSection, f: &mut Finder) -> Tls {
+pub(super) fn check_tls_section(stack: &str, namespace: &str, section: TlsSection, f: &mut Finder) -> Tls {
     let TlsSection { server, peer, client, validity, users, ca, existing } = section;
     let ValiditySection { ca_days, leaf_days, renew_before_days } = validity.unwrap_or_default();
     let PeerSection { mode: peers, check_addresses, extra_dns_names, extra_ip_addresses } =
@@ -40,31 +40,35 @@ pub(super) fn tls(stack: &str, namespace: &str, section: TlsSection, f: &mut Fin
         leaf_days: leaf_days.unwrap_or(365),
         renew_before_days: renew_before_days.unwrap_or(120),
         users: parse_users(f, stack, namespace, users.unwrap_or_default()),
-        authority: existing::ca_secret(f, stack, ca.unwrap_or_default()),
-        existing: existing::existing(f, stack, existing.unwrap_or_default()),
+        authority: existing::validate_ca_section(f, stack, ca.unwrap_or_default()),
+        existing: existing::validate_existing_section(f, stack, existing.unwrap_or_default()),
     };
     let validity_key = |name: &'static str| -> String { format!("tls.validity.{name}") };
-    check_fewer_days(
+    check_days_below_limit(
         f,
         (&validity_key("renew_before_days"), tls.renew_before_days),
         (&validity_key("leaf_days"), tls.leaf_days),
     );
-    check_fewer_days(f, (&validity_key("leaf_days"), tls.leaf_days), (&validity_key("ca_days"), tls.ca_days));
+    check_days_below_limit(
+        f,
+        (&validity_key("leaf_days"), tls.leaf_days),
+        (&validity_key("ca_days"), tls.ca_days),
+    );
     if tls.clients == ClientTls::Off && tls.accept_plain {
         let key = "tls.client.accept_plain";
-        f.contradiction(key, format!("`{key}` has no effect, because `tls.client.mode` is `off`"))
+        f.report_conflicting_value(key, format!("`{key}` has no effect, because `tls.client.mode` is `off`"))
             .label("no client can use TLS")
             .help("remove it, or set `mode` to `mutual` or `server`");
     }
     tls
 }
 
-fn check_fewer_days(f: &mut Finder, (key, days): (&str, u32), (limit_key, limit): (&str, u32)) {
-    if days < limit || !f.right(&[key, limit_key]) {
+fn check_days_below_limit(f: &mut Finder, (key, days): (&str, u32), (limit_key, limit): (&str, u32)) {
+    if days < limit || !f.has_no_errors_at(&[key, limit_key]) {
         return;
     }
-    let blamed = if f.given(key) { key } else { limit_key };
-    f.contradiction(
+    let blamed = if f.is_key_set(key) { key } else { limit_key };
+    f.report_conflicting_value(
         blamed,
         format!("`{key}` is {days}, but must be less than `{limit_key}`, which is {limit}"),
     )
@@ -81,7 +85,7 @@ fn parse_extra_names(f: &mut Finder, table: &str, section: NamesSection) -> Extr
     let mut names = ExtraNames::default();
     for (index, name) in extra_dns_names.into_iter().flatten().enumerate() {
         let key = format!("{table}.extra_dns_names[{index}]");
-        check_syntax(f, &key, &name, "a valid DNS name", syntax::certificate_dns_name);
+        check_syntax(f, &key, &name, "a valid DNS name", syntax::validate_certificate_dns_name);
         names.dns_names.insert(name);
     }
     for (index, address) in extra_ip_addresses.into_iter().flatten().enumerate() {
@@ -111,11 +115,11 @@ fn parse_users(f: &mut Finder, stack: &str, stack_namespace: &str, sections: Vec
         let table = format!("tls.users[{index}]");
         check_user_name(f, &format!("{table}.name"), &name, &mut names);
         super::check_optional(f, &format!("{table}.namespace"), &namespace, "a valid namespace", |name| {
-            syntax::dns_label(name, 63)
+            syntax::validate_dns_label(name, 63)
         });
         let labels = labels.unwrap_or_default();
         let annotations = annotations.unwrap_or_default();
-        super::check_labels(f, &format!("{table}.labels"), &labels, syntax::label_value);
+        super::check_labels(f, &format!("{table}.labels"), &labels, syntax::validate_label_value);
         super::check_annotations(f, &format!("{table}.annotations"), &annotations);
         let mut secret = secret.unwrap_or_else(|| format!("{stack}-user-{name}"));
         let mounted = namespace.map(|namespace| ObjectKey::new(Kind::Secret, &namespace, &secret));
@@ -148,7 +152,7 @@ pub(super) fn derived_secret_name(stack: &str, user: &str) -> String {
 
 fn check_mounted_secret(f: &mut Finder, table: &str, copy: &ObjectKey, others: &[User]) {
     let key = format!("{table}.secret");
-    check_syntax(f, &key, &copy.name, "a valid Secret name", syntax::dns_subdomain);
+    check_syntax(f, &key, &copy.name, "a valid Secret name", syntax::validate_dns_subdomain);
     if let Some(other) = others.iter().find(|other| other.mounted.as_ref() == Some(copy)) {
         f.error("stack::duplicate", &key, format!("`{copy}` is already used by the user `{}`", other.name))
             .label("already used")
@@ -161,7 +165,7 @@ fn check_user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<S
         f.error("stack::reserved", key, "the user `root` is reserved for the operator")
             .label("always issued")
             .help("remove it, or choose another name");
-    } else if let Err(reason) = syntax::user_name(name) {
+    } else if let Err(reason) = syntax::validate_user_name(name) {
         f.error("stack::bad_text", key, format!("`{key}` is not a valid common name for a certificate"))
             .label(reason);
     } else if !names.insert(name.to_owned()) {
@@ -174,12 +178,12 @@ fn check_user_name(f: &mut Finder, key: &str, name: &str, names: &mut BTreeSet<S
 fn check_user_secret(f: &mut Finder, table: &str, user: &User, secrets: &mut BTreeMap<String, String>) {
     let key = format!("{table}.secret");
     let name_key = format!("{table}.name");
-    if !f.right(&["stack.name", &name_key]) {
+    if !f.has_no_errors_at(&["stack.name", &name_key]) {
         return;
     }
     let User { name, secret, .. } = user;
-    if let Err(reason) = syntax::dns_subdomain(secret) {
-        let given = f.given(&key);
+    if let Err(reason) = syntax::validate_dns_subdomain(secret) {
+        let given = f.is_key_set(&key);
         let finding =
             f.error("stack::bad_text", &key, format!("{secret:?} is not a valid Secret name")).label(reason);
         if !given {

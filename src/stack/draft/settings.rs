@@ -12,12 +12,12 @@ use crate::value::{
 pub type Options = BTreeMap<String, (String, String)>;
 
 /// Removes the options that have a dedicated key in `[etcd]`, and returns them as rows.
-pub fn etcd_rows(options: &mut Options) -> Vec<Row> {
+pub fn take_etcd_rows(options: &mut Options) -> Vec<Row> {
     let mode = options.get("auto-compaction-mode").map_or("", |(mode, _)| mode);
     let by_revision = mode == "revision";
     let is_known = ["", "periodic", "revision"].contains(&mode);
     // With an unknown mode, the retention could be a duration or a revision count. We leave both options for
-    // `other_options`, which lists them as not carried over.
+    // `convert_remaining_options`, which lists them as not carried over.
     let retention_option = if is_known {
         options.remove("auto-compaction-mode");
         options.remove("auto-compaction-retention")
@@ -58,13 +58,13 @@ fn auto_compaction_value(value: String, by_revision: bool) -> String {
 
 /// Converts the remaining options to rows, using their names in this etcd version. Also returns a reason for each
 /// option that cannot be imported.
-pub fn other_options(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
+pub fn convert_remaining_options(options: Options, version: Version) -> (Vec<Row>, Vec<String>) {
     let mut rows = Vec::new();
     let mut omitted = Vec::new();
     for (name, (value, from)) in options {
         let key = match flag_known(version, &name) {
             _ if value.contains('$') => Err("it contains a variable".to_owned()),
-            // `etcd_rows` has already removed both compaction options, unless the mode is unknown.
+            // `take_etcd_rows` has already removed both compaction options, unless the mode is unknown.
             _ if name.starts_with("auto-compaction-") => {
                 Err("the compaction mode must be `periodic` or `revision`".to_owned())
             }

@@ -14,13 +14,18 @@ mod left_out;
 mod tls;
 
 use crate::{
-    stack::draft::{Draft, Options, Row, etcd_rows, inline, other_options, quoted, row},
+    stack::draft::{
+        Draft, Options, Row, convert_remaining_options, quoted, row, take_etcd_rows, to_inline_toml,
+    },
     value::{
-        git_ops::is_mark,
+        git_ops::is_tracking_metadata,
         object::{MANAGED_BY, NOT_SHOWN, Object},
-        options::{LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, log_folder, option, port_of, variable},
+        options::{
+            LIMITS_ON_ACCESS, OF_GO, all_options, data_folder, option, port_of, variable,
+            wal_directory_on_volume,
+        },
         quantity::Quantity,
-        service_ports::{WITHOUT_A_PORT, other_ports},
+        service_ports::{WITHOUT_A_PORT, describe_extra_ports},
         version::Version,
     },
 };
@@ -54,12 +59,12 @@ const UNSTABLE_LABELS: [&str; 6] =
 
 /// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted.
 pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
-    from_cluster_with(theirs, false)
+    from_cluster_with_long_names(theirs, false)
 }
 
 /// Like [`from_cluster`], but sets `tls.existing.names_with_domain` if `has_long_names` is true. That is
 /// needed when the server certificate only covers pod host names that end in the cluster domain.
-pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result<String, String> {
+pub(crate) fn from_cluster_with_long_names(theirs: &Theirs, has_long_names: bool) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
     let etcd = theirs
         .stateful_set
@@ -72,16 +77,16 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
     // A value with a `$` refers to a variable, which cannot be expanded here.
     let (unexpanded, mut options): (Options, Options) =
         options.into_iter().partition(|(_, (value, _))| value.contains('$'));
-    let unread_sources = left_out::unread_sources(etcd);
+    let unread_sources = left_out::describe_unread_sources(etcd);
     pin_etcd_defaults(&mut options, |name| unread_sources.is_empty() && !unexpanded.contains_key(name));
     // The v2 API was enabled by default before etcd 3.4.
     if theirs.version.minor < 4 {
         options.entry("enable-v2".into()).or_insert_with(|| ("true".into(), "--enable-v2".into()));
     }
-    draft.add("etcd", etcd_rows(&mut options));
+    draft.add("etcd", take_etcd_rows(&mut options));
     options.extend(unexpanded);
     let lost_script_features = left_out::take_script_settings(&mut options);
-    let (mut extra, left_out_options) = other_options(options, version);
+    let (mut extra, left_out_options) = convert_remaining_options(options, version);
     draft.add("pod", files::volume_rows(etcd, &body["spec"]["template"], &mut extra));
     let as_before = |extra: Row| row(extra.key, extra.value, "as before");
     draft.add("etcd.extra_args", extra.into_iter().map(as_before));
@@ -89,7 +94,7 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
     draft.add("etcd.extra_env", OF_GO.into_iter().filter_map(go_variable_row));
     let secret = secret.into_keys().map(left_out::describe_secret_option).collect();
     draft.left = [
-        left_out::wal_on_other_volume(etcd, theirs.stateful_set.claim_template()),
+        left_out::describe_wal_on_other_volume(etcd, theirs.stateful_set.claim_template()),
         left_out_options,
         lost_script_features,
         secret,
@@ -97,10 +102,10 @@ pub(crate) fn from_cluster_with(theirs: &Theirs, has_long_names: bool) -> Result
         theirs
             .client_service
             .iter()
-            .flat_map(|service| other_ports(&service.body, client_port(etcd)))
+            .flat_map(|service| describe_extra_ports(&service.body, client_port(etcd)))
             .map(|port| format!("{port} of the Service: {WITHOUT_A_PORT}"))
             .collect(),
-        left_out::pod_settings(&body["spec"]["template"]["spec"]),
+        left_out::describe_dropped_pod_settings(&body["spec"]["template"]["spec"]),
     ]
     .concat();
     draft.finish(|table, row| match (table, row.key.as_str()) {
@@ -151,7 +156,7 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: b
         "cluster",
         [row("members", members.to_string(), ""), row("version", quoted(&version.to_string()), version_note)],
     );
-    draft.add("image", image::rows(etcd, pod, version));
+    draft.add("image", image::image_rows(etcd, pod, version));
     draft.add("storage", storage_rows(theirs));
     draft.add("resources", resource_rows(etcd));
     draft.add("ports", port_rows(etcd, theirs.peer_service.as_ref()));
@@ -161,12 +166,12 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: b
         asks_for_certificates: theirs.asks_for_certificates,
         has_long_names,
     };
-    for (name, rows) in tls::tables(etcd, pod, facts) {
+    for (name, rows) in tls::tls_tables(etcd, pod, facts) {
         draft.add(name, rows);
     }
     draft.add("placement", placement_rows(theirs, pod));
     draft.add("pod", pod_rows(theirs, pod));
-    draft.add("pod", files::owner_rows(etcd, pod));
+    draft.add("pod", files::user_and_group_rows(etcd, pod));
     draft.add("inherited", inherited_rows(theirs, etcd));
     draft
 }
@@ -200,8 +205,8 @@ fn resource_rows(etcd: &Value) -> Vec<Row> {
         });
     }
     vec![
-        row("requests", inline(&requests.into()), requests_note),
-        row("limits", inline(&limits.into()), limits_note),
+        row("requests", to_inline_toml(&requests.into()), requests_note),
+        row("limits", to_inline_toml(&limits.into()), limits_note),
     ]
 }
 
@@ -238,14 +243,16 @@ fn service_rows(service: Option<&Object>) -> Vec<Row> {
     let kind = kind.map(|kind| row("type", quoted(kind), ""));
     let node_port = spec["ports"].as_array().into_iter().flatten().find_map(|port| port["nodePort"].as_u64());
     let node_port = node_port.map(|port| row("node_port", port.to_string(), ""));
-    let ranges = spec.get("loadBalancerSourceRanges").map(|ranges| row("source_ranges", inline(ranges), ""));
-    let class = spec.get("loadBalancerClass").map(|class| row("load_balancer_class", inline(class), ""));
+    let ranges =
+        spec.get("loadBalancerSourceRanges").map(|ranges| row("source_ranges", to_inline_toml(ranges), ""));
+    let class =
+        spec.get("loadBalancerClass").map(|class| row("load_balancer_class", to_inline_toml(class), ""));
     let annotations = service.body["metadata"]["annotations"].as_object().cloned().unwrap_or_default();
-    let is_kept = |name: &str| !is_mark(name) && !name.starts_with("kubectl.kubernetes.io/");
+    let is_kept = |name: &str| !is_tracking_metadata(name) && !name.starts_with("kubectl.kubernetes.io/");
     let annotations: serde_json::Map<_, _> =
         annotations.into_iter().filter(|(name, _)| is_kept(name)).collect();
-    let annotations =
-        (!annotations.is_empty()).then(|| row("annotations", inline(&annotations.into()), "as before"));
+    let annotations = (!annotations.is_empty())
+        .then(|| row("annotations", to_inline_toml(&annotations.into()), "as before"));
     kind.into_iter().chain(node_port).chain(ranges).chain(class).chain(annotations).collect()
 }
 
@@ -256,7 +263,7 @@ fn placement_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
     let mut rows = Vec::new();
     match non_empty("affinity").filter(|affinity| affinity.as_object().is_some_and(|rules| !rules.is_empty()))
     {
-        Some(affinity) => rows.push(row("affinity", inline(affinity), "as before")),
+        Some(affinity) => rows.push(row("affinity", to_inline_toml(affinity), "as before")),
         None if theirs.share_a_node => {
             rows.push(row("nodes", quoted("preferred"), "two members are on one node"));
         }
@@ -264,16 +271,17 @@ fn placement_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
     }
     if let Some(spread) = non_empty("topologySpreadConstraints") {
         rows.push(row("zones", quoted("off"), "the pods already have topology spread constraints"));
-        rows.push(row("topology_spread", inline(spread), "as before"));
+        rows.push(row("topology_spread", to_inline_toml(spread), "as before"));
     }
     rows.extend(
-        non_empty("nodeSelector").map(|selector| row("node_selector", inline(selector), "as before")),
+        non_empty("nodeSelector").map(|selector| row("node_selector", to_inline_toml(selector), "as before")),
     );
     rows.extend(
-        non_empty("tolerations").map(|tolerations| row("tolerations", inline(tolerations), "as before")),
+        non_empty("tolerations")
+            .map(|tolerations| row("tolerations", to_inline_toml(tolerations), "as before")),
     );
     rows.extend(
-        non_empty("priorityClassName").map(|class| row("priority_class", inline(class), "as before")),
+        non_empty("priorityClassName").map(|class| row("priority_class", to_inline_toml(class), "as before")),
     );
     rows
 }
@@ -283,18 +291,21 @@ fn pod_rows(theirs: &Theirs, pod: &Value) -> Vec<Row> {
         let all = pod["metadata"][field].as_object().cloned().unwrap_or_default();
         let kept: serde_json::Map<String, Value> =
             all.into_iter().filter(|(name, _)| !is_dropped(name)).collect();
-        (!kept.is_empty()).then(|| row(field, inline(&kept.into()), "selectors may depend on these labels"))
+        (!kept.is_empty())
+            .then(|| row(field, to_inline_toml(&kept.into()), "selectors may depend on these labels"))
     };
     // Keep the chart's other labels, because its NetworkPolicy may use them to allow peer traffic.
     let is_managed_label = |name: &str| {
         theirs.selector.contains_key(name)
-            || is_mark(name)
+            || is_tracking_metadata(name)
             || ["name", "instance", "component"]
                 .iter()
                 .any(|suffix| name == format!("app.kubernetes.io/{suffix}"))
     };
     let is_transient_annotation = |name: &str| {
-        is_mark(name) || name.starts_with("checksum/") || name.starts_with("kubectl.kubernetes.io/")
+        is_tracking_metadata(name)
+            || name.starts_with("checksum/")
+            || name.starts_with("kubectl.kubernetes.io/")
     };
     let account = pod["spec"]["serviceAccountName"].as_str().filter(|account| *account != "default");
     let grace = pod["spec"]["terminationGracePeriodSeconds"].as_u64().filter(|seconds| *seconds > 60);
@@ -379,11 +390,11 @@ fn inherited_rows(theirs: &Theirs, etcd: &Value) -> Vec<Row> {
         }),
     );
     rows.extend(directory.map(|directory| row("data_dir", quoted(&directory), "on each volume")));
-    let wal_directory = claim.and_then(|claim| log_folder(etcd, claim));
+    let wal_directory = claim.and_then(|claim| wal_directory_on_volume(etcd, claim));
     rows.extend(
         wal_directory.map(|directory| row("wal_dir", quoted(&directory), "--wal-dir, on the same volume")),
     );
-    rows.push(row("labels", inline(&labels), "these identify the members' pods"));
+    rows.push(row("labels", to_inline_toml(&labels), "these identify the members' pods"));
     rows.extend(tls::root_password(etcd, &set.body["spec"]["template"]));
     rows
 }

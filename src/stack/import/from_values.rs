@@ -30,7 +30,7 @@ pub(in crate::stack) mod yaml;
 
 use std::borrow::Cow;
 
-pub(crate) use not_values::refusal as not_values;
+pub(crate) use not_values::wrong_file_type_error as not_values;
 use transfer::Transfer;
 use typed::Convert;
 use values::Values;
@@ -71,7 +71,7 @@ impl Chart {
     }
 
     fn default_values(&self) -> Values {
-        Values::new(yaml::table(self.defaults).expect("tested for each chart"))
+        Values::new(yaml::parse_merged_table(self.defaults).expect("tested for each chart"))
     }
 }
 
@@ -158,11 +158,11 @@ pub fn from_values_files(
     choice: &ValuesChoice,
     names: StackNames,
 ) -> Result<FromValues, UnusableValues> {
-    if let Some(error) = files.iter().find_map(not_values::refusal) {
+    if let Some(error) = files.iter().find_map(not_values::wrong_file_type_error) {
         return Err(error);
     }
     let source::EtcdValues { values, place, is_obvious, has_parent, mut notes } =
-        source::find(chart, files, choice)?;
+        source::find_etcd_values(chart, files, choice)?;
     let mut transfer = Transfer::new(chart, values);
     let StackNames { name, namespace, default_name } = names;
     for (key, value, flag) in [("stack.name", name, "--name"), ("stack.namespace", namespace, "--namespace")]
@@ -172,11 +172,11 @@ pub fn from_values_files(
         }
     }
     for (path, key, convert) in chart.keys {
-        transfer.carry(path, key, *convert);
+        transfer.carry_over(path, key, *convert);
     }
-    transfer.set_missing("stack.name", default_name, "");
-    transfer.set_missing("stack.namespace", format!("etcd-{}", transfer.name()), "");
-    transfer.set_missing("cluster.members", 3, "");
+    transfer.set_if_missing("stack.name", default_name, "");
+    transfer.set_if_missing("stack.namespace", format!("etcd-{}", transfer.name()), "");
+    transfer.set_if_missing("cluster.members", 3, "");
     chart.converters.iter().for_each(|carry| carry(&mut transfer));
     notes.append(&mut transfer.notes);
     notes.insert(0, place);

@@ -32,7 +32,7 @@ pub(super) const OS_ERROR_MESSAGES: &[(&str, Hindrance)] = &[
 
 impl Hindrance {
     /// Finds an operating system error in `text`, and returns the matched message along with it.
-    pub(super) fn in_text(text: &str) -> Option<(&'static str, Hindrance)> {
+    pub(super) fn find_in_text(text: &str) -> Option<(&'static str, Hindrance)> {
         // etcd's own auth errors also say "permission denied".
         let text = text.replace("auth: permission denied", "").replace("etcdserver: permission denied", "");
         OS_ERROR_MESSAGES.iter().copied().find(|(message, _)| text.contains(message))
@@ -40,19 +40,19 @@ impl Hindrance {
 
     /// Finds an operating system error in a running member's log line. Ignores file permission errors, because etcd
     /// would no longer be running if it could not open its files.
-    pub(crate) fn lasting(line: &str) -> Option<Hindrance> {
-        let (_, hindrance) = Hindrance::in_text(line)?;
+    pub(crate) fn find_non_fatal(line: &str) -> Option<Hindrance> {
+        let (_, hindrance) = Hindrance::find_in_text(line)?;
         let is_fatal = matches!(hindrance, Hindrance::CertificatesUnreadable | Hindrance::VolumeUnwritable);
         (!is_fatal).then_some(hindrance)
     }
 
     /// Returns true if the error leaves the member's data intact, so that there is no reason to discard the data.
-    pub(crate) fn spares_data(self) -> bool {
+    pub(crate) fn leaves_data_intact(self) -> bool {
         self != Hindrance::DiskErrors
     }
 
     /// Returns an explanation of the error for the user.
-    pub(crate) fn meaning(self) -> &'static str {
+    pub(crate) fn explanation_text(self) -> &'static str {
         match self {
             Hindrance::DiskFull => "the disk is full",
             Hindrance::ReadOnly => "its volume is read-only",

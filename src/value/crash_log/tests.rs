@@ -155,7 +155,7 @@ fn a_log_with_an_os_error_never_proves_data_loss() {
         for (message, ..) in CRASH_PATTERNS.iter().filter(|row| row.2.is_some()) {
             let earlier = format!(r#"{{"level":"warn","msg":"failed to repair","error":"{refusal}"}}"#);
             for log in [fatal(message, refusal), format!("{earlier}\n{}", fatal(message, "unexpected EOF"))] {
-                assert_eq!((loss(&log), meaning(&log)), (None, Some(hindrance.meaning())), "{log}");
+                assert_eq!((loss(&log), meaning(&log)), (None, Some(hindrance.explanation_text())), "{log}");
             }
         }
     }

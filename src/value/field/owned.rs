@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::is_in;
 use crate::value::{
     object::{Kind, ObjectKey, STACK_LABEL},
-    shell::in_quotes,
+    shell::always_quoted,
 };
 
 /// A field of an object and a manager that owns it, as users write them:
@@ -75,7 +75,7 @@ impl Owned {
 
     /// Returns the shell-quoted `--take` flag for this field.
     pub(crate) fn take_flag(&self) -> String {
-        format!("--take {}", in_quotes(&self.to_string()))
+        format!("--take {}", always_quoted(&self.to_string()))
     }
 
     /// Returns true if the field belongs to the object `key`.

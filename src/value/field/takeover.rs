@@ -32,7 +32,7 @@ pub struct Predecessor {
 }
 
 impl Predecessor {
-    fn of(owner: &Owner) -> Self {
+    fn from_owner(owner: &Owner) -> Self {
         Predecessor {
             manager: owner.manager.clone(),
             operation: owner.operation.clone(),
@@ -60,7 +60,7 @@ impl Predecessor {
 pub fn others(body: &Value) -> Vec<Predecessor> {
     let owners = owners(body).into_iter();
     let is_other = |owner: &Owner| owner.manager != OURS && owner.subresource.as_deref() != Some("status");
-    owners.filter(is_other).map(|owner| Predecessor::of(&owner)).collect()
+    owners.filter(is_other).map(|owner| Predecessor::from_owner(&owner)).collect()
 }
 
 /// Returns the predecessors of `live`. These are the other managers that own a field that `wanted` also sets.
@@ -75,7 +75,7 @@ pub fn predecessors(live: &Value, wanted: &Value) -> Vec<Predecessor> {
         let sets = owner.fields.iter().any(|path| is_set_by_apply(path, wanted));
         !owner.is_us() && owner.subresource.is_none() && sets
     };
-    owners.iter().filter(is_predecessor).map(Predecessor::of).collect()
+    owners.iter().filter(is_predecessor).map(Predecessor::from_owner).collect()
 }
 
 /// Returns true if applying `wanted` sets the field at `path`.
@@ -166,11 +166,11 @@ pub fn release_annotations(body: &Value) -> Vec<String> {
 mod tests {
     use super::*;
 
-    fn entry(manager: &str, operation: &str, fields: Value) -> Value {
+    fn managed_fields_entry(manager: &str, operation: &str, fields: Value) -> Value {
         json!({ "manager": manager, "operation": operation, "apiVersion": "v1", "fieldsV1": fields })
     }
 
-    fn live() -> Value {
+    fn live_object() -> Value {
         let port = |number: u16| format!("k:{{\"port\":{number},\"protocol\":\"TCP\"}}");
         json!({
             "apiVersion": "v1",
@@ -178,7 +178,7 @@ mod tests {
                 "labels": { "app": "etcd", "chart": "etcd-1" },
                 "annotations": { "meta.helm.sh/release-name": "orders", "note": "by ann" },
                 "managedFields": [
-                    entry("helm", "Update", json!({
+                    managed_fields_entry("helm", "Update", json!({
                         "f:metadata": {
                             "f:labels": { ".": {}, "f:app": {}, "f:chart": {} },
                             "f:annotations": { ".": {}, "f:meta.helm.sh/release-name": {} },
@@ -189,7 +189,7 @@ mod tests {
                             port(9999): { ".": {}, "f:port": {} },
                         } },
                     })),
-                    entry("kubectl", "Update", json!({ "f:metadata": { "f:annotations": { "f:note": {} } } })),
+                    managed_fields_entry("kubectl", "Update", json!({ "f:metadata": { "f:annotations": { "f:note": {} } } })),
                 ],
             },
             "spec": {
@@ -199,7 +199,7 @@ mod tests {
         })
     }
 
-    fn wanted() -> Value {
+    fn desired_object() -> Value {
         json!({
             "metadata": { "labels": { "app": "etcd", "ours": "1" } },
             "spec": { "ports": [{ "name": "c", "port": 2379, "protocol": "TCP" }] },
@@ -207,10 +207,10 @@ mod tests {
     }
 
     /// The live object with our fields, as the server would return it.
-    fn forced() -> Value {
-        let mut body = live();
+    fn force_applied_object() -> Value {
+        let mut body = live_object();
         body["metadata"]["labels"]["ours"] = json!("1");
-        let ours = entry(
+        let ours = managed_fields_entry(
             OURS,
             "Apply",
             json!({
@@ -225,10 +225,10 @@ mod tests {
     #[test]
     fn only_managers_that_set_our_fields_are_predecessors() {
         let named = |live: &Value| -> Vec<String> {
-            predecessors(live, &wanted()).into_iter().map(|predecessor| predecessor.manager).collect()
+            predecessors(live, &desired_object()).into_iter().map(|predecessor| predecessor.manager).collect()
         };
-        assert_eq!(named(&live()), ["helm"]);
-        let mut scaled = live();
+        assert_eq!(named(&live_object()), ["helm"]);
+        let mut scaled = live_object();
         scaled["metadata"]["managedFields"][0]["subresource"] = json!("scale");
         assert_eq!(named(&scaled), Vec::<String>::new());
         assert_eq!(named(&json!({ "metadata": {} })), [NOBODY]);
@@ -236,7 +236,7 @@ mod tests {
 
     #[test]
     fn fields_that_only_predecessors_set_are_removed_and_others_are_kept() {
-        let after = succeeded(&forced(), &predecessors(&live(), &wanted()));
+        let after = succeeded(&force_applied_object(), &predecessors(&live_object(), &desired_object()));
         assert_eq!(after["metadata"]["labels"], json!({ "app": "etcd", "ours": "1" }));
         assert_eq!(after["metadata"]["annotations"], json!({ "note": "by ann" }));
         assert_eq!(after["spec"], json!({ "ports": [{ "name": "c", "port": 2379, "protocol": "TCP" }] }));
@@ -244,20 +244,20 @@ mod tests {
 
     #[test]
     fn fields_of_predecessors_are_merged_into_our_entry() {
-        let mut body = live();
-        let ours = entry(
+        let mut body = live_object();
+        let ours = managed_fields_entry(
             OURS,
             "Apply",
             json!({ "f:metadata": { "f:labels": {} }, "f:spec": { "f:selector": { "f:a": {} } } }),
         );
         body["metadata"]["managedFields"].as_array_mut().unwrap().push(ours);
-        let entries = handed_over(&body, &predecessors(&live(), &wanted()));
+        let entries = handed_over(&body, &predecessors(&live_object(), &desired_object()));
         let names: Vec<&str> =
             entries.as_array().unwrap().iter().filter_map(|entry| entry["manager"].as_str()).collect();
         assert_eq!(names, [OURS, "kubectl"]);
         let fields = &entries[0]["fieldsV1"];
         assert_eq!(fields["f:metadata"]["f:labels"], json!({ ".": {}, "f:app": {}, "f:chart": {} }));
         assert_eq!(fields["f:spec"]["f:selector"], json!({ ".": {}, "f:a": {} }));
-        assert_eq!(predecessors(&json!({ "metadata": { "managedFields": entries } }), &wanted()), []);
+        assert_eq!(predecessors(&json!({ "metadata": { "managedFields": entries } }), &desired_object()), []);
     }
 }

@@ -49,7 +49,7 @@ impl Ailment {
     ///
     /// `id` is the member's ID in the member list, and `due` is the Raft index that it must have applied. `leader` is
     /// the leader that a quorum follows, or zero if there is none.
-    pub(crate) fn in_answer(
+    pub(crate) fn from_status(
         status: &Status,
         membership: &Membership,
         id: Id,

@@ -107,7 +107,7 @@ impl Kind {
     }
 
     /// Returns true for the kinds of a guard's objects, except ConfigMap. The streamer's Deployment matches too.
-    pub(crate) fn is_of_guards(self) -> bool {
+    pub(crate) fn is_guard_kind(self) -> bool {
         matches!(self, Kind::Deployment | Kind::ServiceAccount | Kind::RbacRole | Kind::RoleBinding)
     }
 

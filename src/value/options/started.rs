@@ -9,7 +9,7 @@ use std::{collections::BTreeMap, mem::discriminant};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{LIMITS_ON_ACCESS, NEVER_SECRET, is_below, option_of_variable, variable_name};
+use super::{LIMITS_ON_ACCESS, NEVER_SECRET, is_under_mount, option_of_variable, variable_for_option};
 use crate::value::object::{NOT_SHOWN, Object, etcd_container, items};
 
 /// Each member's startup options, or the reason why they are unknown, by pod name.
@@ -38,7 +38,7 @@ impl Started {
     /// Returns a rewritten copy of the container `declared`. The copy runs etcd directly, and sets each option through
     /// an environment variable.
     pub fn container(&self, declared: &Value) -> Value {
-        let options = self.options.iter().map(|(name, value)| (variable_name(name), value.clone()));
+        let options = self.options.iter().map(|(name, value)| (variable_for_option(name), value.clone()));
         let known: BTreeMap<String, String> = options.chain(self.variables.clone()).collect();
         let is_other = |name: &str| !known.contains_key(name) && option_of_variable(name).is_none();
         let others = items(&declared["env"]).filter(|entry| entry["name"].as_str().is_some_and(is_other));
@@ -48,7 +48,7 @@ impl Started {
         container.insert("command".to_owned(), json!(["etcd"]));
         container.insert("env".to_owned(), others.cloned().chain(known).collect());
         if let Some((path, mounts)) = self.options.get("data-dir").zip(self.data_mounts.as_ref()) {
-            let others = items(&declared["volumeMounts"]).filter(|mount| !is_below(path, mount));
+            let others = items(&declared["volumeMounts"]).filter(|mount| !is_under_mount(path, mount));
             container.insert("volumeMounts".to_owned(), mounts.iter().chain(others).cloned().collect());
         }
         if let Some(user) = self.user {
@@ -147,7 +147,7 @@ fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refu
             help: format!(
                 "the tool needs the permissions in deploy/adopt.yaml, and a shell that can see etcd's process. \
                  To add a shell without a restart, run {}",
-                with_a_shell(namespace, container, pods)
+                debug_shell_commands(namespace, container, pods)
             ),
         }),
         Unseen::Changed { object } => Some(Refusal {
@@ -164,7 +164,7 @@ fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refu
 }
 
 /// Returns `kubectl debug` commands that add a container to each pod, with a shell that can see the etcd process.
-pub(crate) fn with_a_shell(namespace: &str, container: &str, pods: &[impl AsRef<str>]) -> String {
+pub(crate) fn debug_shell_commands(namespace: &str, container: &str, pods: &[impl AsRef<str>]) -> String {
     let debug = |pod: &str| {
         format!("debug {pod} --target={container} --profile=general --image=busybox -- sleep 86400")
     };

@@ -68,14 +68,14 @@ pub struct Recent {
 impl Performance {
     /// Parses a member's `/metrics` page.
     pub(super) fn of_metrics(page: &str) -> Self {
-        let latency = |name: &str| Latency::of(series(page, name));
+        let latency = |name: &str| Latency::from_histogram(series(page, name));
         let trips = || series(page, "etcd_network_peer_round_trip_time_seconds_bucket");
         let peers = trips()
             .filter(|(labels, _)| labels.contains("+Inf"))
             .filter_map(|(labels, _)| label(labels, "To"));
         let round_trip_to = |peer: &str| {
             let buckets = trips().filter(|(labels, _)| label(labels, "To") == Some(peer));
-            Some((peer.parse().ok()?, Latency::of(buckets)?))
+            Some((peer.parse().ok()?, Latency::from_histogram(buckets)?))
         };
         let count = |name: &str| metric_value(page, name).map_or(0, |value| value as u64);
         Performance {
@@ -112,7 +112,7 @@ impl Recent {
 
 impl Latency {
     /// Finds the 99th percentile in a histogram's buckets, given in ascending order. Returns `None` without samples.
-    fn of<'a>(buckets: impl Iterator<Item = (&'a str, f64)>) -> Option<Self> {
+    fn from_histogram<'a>(buckets: impl Iterator<Item = (&'a str, f64)>) -> Option<Self> {
         let bucket =
             |(labels, count): (&str, f64)| Some((label(labels, "le")?.parse::<f64>().ok()?, count as u64));
         let buckets: Vec<(f64, u64)> = buckets.filter_map(bucket).collect();

@@ -41,9 +41,11 @@ impl Journal {
 
     /// Points `--restore previous` at the data directory that last served clients, if that directory is now
     /// dormant.
-    pub(crate) fn return_to_served(&mut self, served: &Served) {
+    pub(crate) fn point_previous_at_last_served(&mut self, served: &Served) {
         let active = self.folder.as_deref().unwrap_or_default();
-        if let Some(folder) = served.other_than(active).find(|folder| self.set_aside.contains_key(*folder)) {
+        if let Some(folder) =
+            served.directories_other_than(active).find(|folder| self.set_aside.contains_key(*folder))
+        {
             self.before = Some(folder.to_owned());
         }
     }
@@ -68,7 +70,7 @@ impl Journal {
     }
 
     /// Whether a move has stopped its source and then lost the volume that holds the copied data.
-    pub(crate) fn has_lost_copy(&self, claims: &[Claim]) -> bool {
+    pub(crate) fn has_lost_moved_data(&self, claims: &[Claim]) -> bool {
         let is_stopped = self.moving.as_ref().is_some_and(|moving| moving.phase == Phase::Stopped);
         let mut bootstraps =
             self.set_aside.values().flat_map(|cluster| &cluster.founding).chain(&self.founding);
@@ -80,7 +82,7 @@ impl Journal {
 
     /// Forgets the data that a move has copied, so that no member ever starts on it. The fence (the CORRUPT alarm
     /// that blocks writes to the source) stays recorded, so that it can be lifted or reused.
-    pub(crate) fn give_up_copy(&mut self) {
+    pub(crate) fn forget_moved_data(&mut self) {
         let Some(moving) = self.moving.as_mut().filter(|moving| moving.phase > Phase::Open) else { return };
         moving.phase = Phase::Fenced;
         moving.copied = None;
@@ -124,7 +126,7 @@ impl Journal {
     }
 
     /// The data directory of the cluster with this ID, if the journal names it.
-    pub(crate) fn folder_of(&self, id: Id) -> Option<&str> {
+    pub(crate) fn data_directory_of(&self, id: Id) -> Option<&str> {
         if self.cluster_id == Some(id) {
             return self.folder.as_deref();
         }
@@ -134,7 +136,7 @@ impl Journal {
 
     /// Whether this is the ID of a dormant cluster.
     pub fn is_dormant(&self, id: Id) -> bool {
-        self.cluster_id != Some(id) && self.folder_of(id).is_some()
+        self.cluster_id != Some(id) && self.data_directory_of(id).is_some()
     }
 }
 
@@ -200,7 +202,7 @@ mod tests {
                 ..Journal::default()
             };
             journal.use_folder("second");
-            journal.return_to_served(&Served::only(last_served));
+            journal.point_previous_at_last_served(&Served::seen_serving_from(last_served));
             assert_eq!(journal.before.as_deref(), Some(expected));
         }
     }

@@ -5,7 +5,7 @@ use std::fmt;
 use jiff::Timestamp;
 
 use super::Pod;
-use crate::value::{object::ObjectKey, shell::inert};
+use crate::value::{object::ObjectKey, shell::sanitize_untrusted};
 
 /// An Event about a pod, its StatefulSet or its PVC.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub struct Event {
 impl Event {
     /// Whether the Event is obsolete: the pod has since become Ready, or the Secret or ConfigMap that the kubelet
     /// could not find now exists.
-    pub(crate) fn is_answered(&self, pod: &Pod, existing: &[&ObjectKey]) -> bool {
+    pub(crate) fn is_obsolete(&self, pod: &Pod, existing: &[&ObjectKey]) -> bool {
         let is_ready_since = pod.ready
             && self.claim.is_none()
             && self.at.zip(pod.readiness_changed).is_some_and(|(at, ready)| at <= ready);
@@ -65,7 +65,7 @@ impl fmt::Display for Event {
         if let Some(claim) = &self.claim {
             write!(f, "PVC {claim}: ")?;
         }
-        write!(f, "{}: {}", inert(&self.reason), inert(&self.message))
+        write!(f, "{}: {}", sanitize_untrusted(&self.reason), sanitize_untrusted(&self.message))
     }
 }
 

@@ -75,7 +75,7 @@ impl Evidence {
             .iter()
             .flatten()
             .take(MAX_LOG_LINES)
-            .map(|line| clue("log", line.to_string(), line.kind()));
+            .map(|line| clue("log", line.to_string(), line.deduplication_key()));
         let log_end = self.log_ends.map(|at| {
             text_clue(
                 "log",
@@ -86,8 +86,8 @@ impl Evidence {
             )
         });
         let reports = self.reports.iter().take(MAX_PEER_LOG_LINES);
-        let reports =
-            reports.map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.kind()));
+        let reports = reports
+            .map(|(peer, line)| clue(&format!("log of {peer}"), line.to_string(), line.deduplication_key()));
         let unread = self.unread.iter().map(|text| clue("not read", text.clone(), text.clone()));
         let pod = self.pod.iter().map(|text| text_clue("pod", text.clone()));
         events.chain(pod).chain(log_end).chain(log).chain(reports).chain(unread).collect()
@@ -97,7 +97,7 @@ impl Evidence {
 impl Clue {
     /// Formats one line per clue and adds the clue to `shown`. Skips clues that were already shown, for example
     /// for another member.
-    pub(crate) fn lines(clues: &[Clue], shown: &mut BTreeSet<String>) -> Vec<String> {
+    pub(crate) fn format_new_clues(clues: &[Clue], shown: &mut BTreeSet<String>) -> Vec<String> {
         let new = clues.iter().filter(|clue| shown.insert(clue.kind.clone()));
         let lines: Vec<String> = new.map(|clue| format!("{}: {}", clue.source, clue.text)).collect();
         if lines.is_empty() && !clues.is_empty() {

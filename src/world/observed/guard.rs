@@ -140,12 +140,16 @@ impl GuardRecord {
     }
 
     /// Returns the repairs that started within the given duration before `now`.
-    pub(crate) fn within(&self, window: SignedDuration, now: Timestamp) -> impl Iterator<Item = &Counted> {
+    pub(crate) fn repairs_within(
+        &self,
+        window: SignedDuration,
+        now: Timestamp,
+    ) -> impl Iterator<Item = &Counted> {
         self.counted.iter().filter(move |counted| now.duration_since(counted.at) < window)
     }
 
     /// Records a failed run. Repeated failures open the repair's circuit breaker, if it has one.
-    pub(crate) fn fail(&mut self, repair: Repair, reason: &str, now: Timestamp) {
+    pub(crate) fn record_failure(&mut self, repair: Repair, reason: &str, now: Timestamp) {
         let count = self.failures.get(&repair).map_or(0, |earlier| earlier.count).saturating_add(1);
         self.failures.insert(repair, Failures { count, at: now });
         if count >= CONSECUTIVE_FAILURE_LIMIT && repair.has_breaker() {

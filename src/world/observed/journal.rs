@@ -139,7 +139,7 @@ impl Journal {
             |run: &Run| !run.intended.read.is_empty() || !run.intended.reissue.is_empty();
         let restores_point_or_keys =
             |run: &Run| match run.intended.restore.as_ref().map(|restored| &restored.source) {
-                Some(Source::Snapshot { path, .. }) => point::in_address(path).is_some(),
+                Some(Source::Snapshot { path, .. }) => point::split_url_and_revision(path).is_some(),
                 _ => run.intended.put_back.is_some(),
             };
         let moves_or_uses_pvc = |run: &Run| match run.intended.restore.as_ref().map(|restore| &restore.source)
@@ -174,7 +174,7 @@ impl Journal {
     fn has_guard_state(&self) -> bool {
         let deleted = self.run.iter().flat_map(|run| run.intended.delete.keys());
         !self.guard.is_empty()
-            || self.inventory.keys().chain(deleted).any(|key| key.kind.is_of_guards())
+            || self.inventory.keys().chain(deleted).any(|key| key.kind.is_guard_kind())
             || self.run.as_ref().is_some_and(Run::is_repair)
             || self.history.iter().any(|run| !run.repairs.is_empty())
     }
@@ -201,7 +201,7 @@ impl Journal {
     }
 
     /// Whether the unfinished run is a `--restore previous`.
-    pub(crate) fn is_returning(&self) -> bool {
+    pub(crate) fn is_restoring_previous(&self) -> bool {
         self.unfinished_restore().is_some_and(|restore| matches!(restore.source, Source::Folder(_)))
     }
 

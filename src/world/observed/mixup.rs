@@ -28,7 +28,7 @@ impl Mixup {
     ///
     /// An unrecorded member ID is accepted, because a joining member is not recorded yet. A dormant cluster's ID is
     /// also accepted, because a restore leaves the old cluster on the same volumes.
-    pub(crate) fn of(name: &str, status: &Status, journal: &Journal) -> Option<Self> {
+    pub(crate) fn detect(name: &str, status: &Status, journal: &Journal) -> Option<Self> {
         if status.cluster_id != journal.cluster_id? {
             return (!journal.is_dormant(status.cluster_id)).then_some(Mixup::Foreign(status.cluster_id));
         }
@@ -41,7 +41,7 @@ impl Mixup {
     ///
     /// Setting this image on the pod terminates etcd and its client connections. The pod remains, so the
     /// StatefulSet does not start another, and the tag tells anyone who inspects the pod why it was stopped.
-    pub(crate) fn stopping(&self, image: &str) -> Option<String> {
+    pub(crate) fn image_to_stop_pod(&self, image: &str) -> Option<String> {
         let image = image.split('@').next().unwrap_or(image);
         match self {
             Mixup::Foreign(cluster) => Some(format!("{image}{WRONG_CLUSTER_SUFFIX}{cluster}")),
@@ -50,8 +50,8 @@ impl Mixup {
         }
     }
 
-    /// Parses an image name produced by [`Self::stopping`].
-    pub(crate) fn stopped_by(image: &str) -> Option<Self> {
+    /// Parses an image name produced by [`Self::image_to_stop_pod`].
+    pub(crate) fn from_stop_image(image: &str) -> Option<Self> {
         let foreign =
             image.split_once(WRONG_CLUSTER_SUFFIX).and_then(|(_, id)| id.parse().ok().map(Mixup::Foreign));
         foreign.or_else(|| Some(Mixup::Sibling(image.split_once(WRONG_MEMBER_SUFFIX)?.1.to_owned())))

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::Lookup;
-use crate::value::shell::inert;
+use crate::value::shell::sanitize_untrusted;
 
 /// The observed state of the network path. Each field is `Absent` or empty unless it was requested.
 #[derive(Clone, Debug, PartialEq)]
@@ -78,7 +78,7 @@ impl Rejection {
                     .filter(|name| is_host_name(name))
                     .unwrap_or_default()
                     .to_owned(),
-                error: inert(&redact(error)),
+                error: sanitize_untrusted(&redact(error)),
             })
         };
         let lines = log.lines().filter(|line| line.contains("rejected connection on client endpoint"));

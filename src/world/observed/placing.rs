@@ -67,13 +67,13 @@ pub struct Volume {
     pub nodes: Value,
 }
 
-/// If the node affinity only uses unrecognized labels, `only_node` is `None` and `reaches_new_nodes` is false.
+/// If the node affinity only uses unrecognized labels, `pinned_node` is `None` and `is_mountable_on_new_nodes` is false.
 impl Volume {
     /// If exactly one node can use the volume, returns the name or label value that selects that node.
     ///
     /// If the node affinity lists several nodes, the driver replicates the volume or serves it over the network. The
     /// data can then outlive all of those nodes.
-    pub(crate) fn only_node(&self) -> Option<&str> {
+    pub(crate) fn pinned_node(&self) -> Option<&str> {
         let mut nodes = items(&self.nodes["nodeSelectorTerms"]).map(single_node_of_term);
         let first = nodes.next()??;
         nodes.all(|other| other == Some(first)).then_some(first)
@@ -81,7 +81,7 @@ impl Volume {
 
     /// Whether a newly added node could mount the volume. That is true if the volume is unrestricted or only tied to an
     /// area such as a zone.
-    pub(crate) fn reaches_new_nodes(&self) -> bool {
+    pub(crate) fn is_mountable_on_new_nodes(&self) -> bool {
         let is_area = |expression: &Value| {
             unprefixed_label_key(expression).split(['-', '_', '.']).any(|word| AREA_WORDS.contains(&word))
         };
@@ -122,7 +122,7 @@ mod tests {
         let nodes = if terms.is_null() { terms } else { json!({ "nodeSelectorTerms": terms }) };
         let body = json!({ "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "", "nodes": nodes });
         let volume: Volume = serde_json::from_value(body).expect("a volume");
-        (volume.only_node().map(str::to_owned), volume.reaches_new_nodes())
+        (volume.pinned_node().map(str::to_owned), volume.is_mountable_on_new_nodes())
     }
 
     fn term(keys: &[&str], values: &[&str]) -> Value {

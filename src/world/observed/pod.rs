@@ -96,17 +96,17 @@ pub struct Pod {
 
 impl Pod {
     /// Whether etcd is running and the pod is not being deleted.
-    pub(crate) fn runs(&self) -> bool {
+    pub(crate) fn is_running(&self) -> bool {
         self.phase == "Running" && self.trouble.is_none() && !self.terminating
     }
 
     /// Whether the pod has been unready for longer than a start or restart usually takes.
-    pub(crate) fn stays_unready(&self, now: Timestamp) -> bool {
+    pub(crate) fn is_unready_too_long(&self, now: Timestamp) -> bool {
         self.unready_since.is_some_and(|since| now.duration_since(since).as_secs() >= SETTLE_SECONDS)
     }
 
     /// Whether the pod's readiness has been stable long enough for EndpointSlices and the guard to reflect it.
-    pub(crate) fn is_settled(&self, now: Timestamp) -> bool {
+    pub(crate) fn has_stable_readiness(&self, now: Timestamp) -> bool {
         let changed = self.readiness_changed.or(self.unready_since);
         !self.terminating
             && changed.map_or(self.ready, |at| now.duration_since(at).as_secs() >= SETTLE_SECONDS)

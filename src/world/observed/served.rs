@@ -28,7 +28,7 @@ pub(crate) struct Served {
 
 impl Served {
     /// Returns the state after members were seen serving clients from `folder`.
-    pub fn only(folder: &str) -> Self {
+    pub fn seen_serving_from(folder: &str) -> Self {
         Served { last: Some(folder.to_owned()), since: BTreeSet::new() }
     }
 
@@ -43,7 +43,7 @@ impl Served {
         {
             may_have_started(rollback.instead_of.as_deref())
         } else if journal.cluster_id.is_some() {
-            Served::only(folder)
+            Served::seen_serving_from(folder)
         } else if journal.founding.is_some() {
             may_have_started(journal.previous().map(|(before, _)| before))
         } else {
@@ -52,14 +52,14 @@ impl Served {
     }
 
     /// Records that members may have served clients from `folder` since `last`.
-    pub fn may_include(&mut self, folder: &str) {
+    pub fn mark_possibly_served(&mut self, folder: &str) {
         if self.last.as_deref() != Some(folder) {
             self.since.insert(folder.to_owned());
         }
     }
 
     /// Whether clients were last served from another directory, and no run has started members on `folder` since.
-    pub fn excludes(&self, folder: &str) -> bool {
+    pub fn has_last_served_elsewhere(&self, folder: &str) -> bool {
         self.last.as_deref().is_some_and(|last| last != folder) && !self.since.contains(folder)
     }
 
@@ -69,7 +69,7 @@ impl Served {
     }
 
     /// Returns the directories that may have writes that `folder` lacks, starting with `last`.
-    pub fn other_than<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = &'a str> {
+    pub fn directories_other_than<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = &'a str> {
         self.last.iter().chain(&self.since).map(String::as_str).filter(move |other| *other != folder)
     }
 }

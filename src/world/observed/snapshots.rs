@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::{Ancestry, Live, Lookup};
-use crate::value::{member::Id, point::to_the_second};
+use crate::value::{member::Id, point::format_utc_seconds};
 
 /// The revision of a database that nothing was ever written to.
 pub const EMPTY_REVISION: i64 = 1;
@@ -88,20 +88,20 @@ impl KnownSnapshot {
     }
 
     /// Whether this entry is the end of a change log rather than a snapshot.
-    pub(crate) fn is_log(&self) -> bool {
+    pub(crate) fn is_change_log_end(&self) -> bool {
         self.path.ends_with("@end")
     }
 
     /// Returns the phrase that messages use for this backup when it is the newest.
     pub(crate) fn describe_as_newest(&self) -> &'static str {
-        if self.is_log() { "the end of the change log" } else { "the newest snapshot" }
+        if self.is_change_log_end() { "the end of the change log" } else { "the newest snapshot" }
     }
 }
 
 impl std::fmt::Display for KnownSnapshot {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if self.is_log() {
-            return write!(f, "revision {}, streamed {}", self.revision, to_the_second(self.saved_at));
+        if self.is_change_log_end() {
+            return write!(f, "revision {}, streamed {}", self.revision, format_utc_seconds(self.saved_at));
         }
         write!(f, "revision {}, saved {}", self.revision, self.saved_at.strftime("%Y-%m-%d %H:%M UTC"))
     }

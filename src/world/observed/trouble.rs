@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::value::{
     crash_log::{self, Hindrance},
-    shell::inert,
+    shell::sanitize_untrusted,
 };
 
 /// The exit code of a process that got SIGKILL.
@@ -33,7 +33,7 @@ impl Trouble {
     }
 
     /// Whether the crash log shows that the member's data is lost.
-    pub(crate) fn shows_loss(&self) -> bool {
+    pub(crate) fn shows_data_loss(&self) -> bool {
         let loss = self.last_words.as_deref().and_then(crash_log::loss);
         // If the process was killed, its last log lines may be unrelated to its exit.
         let was_killed = self.is_out_of_memory_kill() || self.exit_code == Some(SIGKILL_EXIT_CODE);
@@ -67,8 +67,8 @@ impl Trouble {
 
     /// Returns the operating system error in the crash log, if any. The log of an OOM-killed process is ignored,
     /// because the process could not log why it exited.
-    pub(crate) fn hindrance(&self) -> Option<Hindrance> {
-        let hindrance = crash_log::hindrance(self.last_words.as_deref()?);
+    pub(crate) fn logged_os_error(&self) -> Option<Hindrance> {
+        let hindrance = crash_log::find_os_error(self.last_words.as_deref()?);
         if self.is_out_of_memory_kill() { None } else { hindrance }
     }
 
@@ -87,7 +87,7 @@ impl Trouble {
         // The process was killed, so its last log lines may be unrelated to its exit.
         if self.exit_code == Some(SIGKILL_EXIT_CODE) {
             let killed = "it was killed (SIGKILL), by a failing probe or by something on its node";
-            return self.last_words.as_deref().and_then(crash_log::fault).or(Some(killed));
+            return self.last_words.as_deref().and_then(crash_log::explain_fault).or(Some(killed));
         }
         crash_log::meaning(self.last_words.as_deref()?)
     }
@@ -107,7 +107,7 @@ impl Trouble {
             (None, Some(cause)) => format!("{}: {cause}", self.reason),
             (Some(code), None) => format!("{}, exit code {code}", self.reason),
             (None, None) if self.is_of_image() => self.describe_pull_failure(),
-            (None, None) => format!("{}: {}", self.reason, inert(self.essence())),
+            (None, None) => format!("{}: {}", self.reason, sanitize_untrusted(self.essence())),
         }
     }
 
@@ -135,8 +135,8 @@ impl Trouble {
         let other = other.map(|other| format!("; the other official `image.repository` is \"{other}\""));
         format!(
             "{} cannot be pulled{}{}",
-            inert(image),
-            inert(&reason.unwrap_or_default()),
+            sanitize_untrusted(image),
+            sanitize_untrusted(&reason.unwrap_or_default()),
             other.unwrap_or_default()
         )
     }

@@ -7,7 +7,7 @@
 //!
 //! Every PVC gets the same record, so that it survives the loss of a volume. Earlier releases update only the first
 //! PVC's record, or none at all; `reconcile` decides how far a record can be trusted. Most stacks never need a
-//! record: see `is_due`.
+//! record: see `should_be_written`.
 
 use std::collections::BTreeMap;
 
@@ -59,10 +59,10 @@ impl VolumeRecord {
     ///
     /// Normally each PVC's cluster ID and folder annotations are enough. The record is needed during a restore or a
     /// move, and until the members have been seen serving from `folder`. Once a record exists, it is kept up to date.
-    pub fn is_due(&self, journal: &Journal, folder: &str, claims: &[Claim]) -> bool {
+    pub fn should_be_written(&self, journal: &Journal, folder: &str, claims: &[Claim]) -> bool {
         let is_needed = journal.unfinished_restore().is_some()
             || journal.moving.is_some()
-            || self.served != Served::only(folder);
+            || self.served != Served::seen_serving_from(folder);
         Self::is_kept_for(journal) && (is_needed || claims.iter().any(|claim| claim.record.is_some()))
     }
 

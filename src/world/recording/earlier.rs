@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::value::certificate::{Authority, Facts};
 
 /// Converts the `secrets` of a recording. Entries already in the current layout are unchanged.
-pub fn translate(recording: &mut Value) {
+pub fn upgrade_secrets_layout(recording: &mut Value) {
     let Some(secrets) = recording.get_mut("secrets").and_then(Value::as_object_mut) else { return };
     let certificates: Vec<Facts> =
         secrets.values().filter_map(|secret| Facts::deserialize(&secret["certificate"]["Ok"]).ok()).collect();

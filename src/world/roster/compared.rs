@@ -16,7 +16,7 @@ impl Roster<'_> {
     }
 
     /// Whether the member is sending a snapshot to a client right now.
-    pub(crate) fn sends_snapshot(&self, known: &Known<'_>) -> bool {
+    pub(crate) fn is_sending_snapshot(&self, known: &Known<'_>) -> bool {
         self.vitals(known).is_some_and(|vitals| vitals.snapshots > 0)
     }
 
@@ -36,7 +36,7 @@ impl Roster<'_> {
 
     /// Returns the members whose database is over 50% and over 16 MiB larger than the smallest among healthy
     /// voters. Each name maps to `(size, smallest size)` in bytes.
-    pub(crate) fn grown(&self) -> BTreeMap<&str, (u64, u64)> {
+    pub(crate) fn oversized_databases(&self) -> BTreeMap<&str, (u64, u64)> {
         self.outliers(16 << 20, |known| Some(known.answer()?.db_size.unsigned_abs()))
     }
 }

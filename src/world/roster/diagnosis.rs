@@ -27,7 +27,7 @@ use crate::{
             claims::{Doubt, doubt},
             finalizers::Hold,
             links::{self, Gap},
-            placement::{may_grow, without_its_node},
+            placement::{may_allow_expansion, volume_on_deleted_node},
         },
     },
 };
@@ -75,25 +75,30 @@ impl<'a> Diagnosis<'a> {
     ) -> Self {
         let Known { pod, claim, record, .. } = *known;
         let cluster = live.journal.found().and_then(|journal| journal.cluster_id);
-        let volume = without_its_node(live, &names.claim(known.ordinal));
+        let volume = volume_on_deleted_node(live, &names.claim(known.ordinal));
         let evidence = current_evidence(known, live);
         let cause = evidence.as_ref().and_then(|evidence| {
             let pods = Vec::from_iter(live.pods.found().into_iter().flatten());
-            causes::shown(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
+            causes::find_in_evidence(&known.name, evidence, &pods, &names.peer_url(known.ordinal))
         });
-        let cut = reading.into_iter().flat_map(links::cuts).find(|cut| cut.touches(&known.name));
+        let cut = reading
+            .into_iter()
+            .flat_map(links::confirmed_failures)
+            .find(|cut| cut.involves_member(&known.name));
         // Search the whole log: the termination message may be too short to say why etcd could not read its data.
         let mut log = evidence.iter().flat_map(|evidence| evidence.log.iter().flatten());
-        let has_os_error = log.any(|line| crash_log::refusal(&line.text).is_some());
-        let loss = if has_os_error { None } else { known.last_words().and_then(crash_log::loss) };
+        let has_os_error = log.any(|line| crash_log::find_os_error_message(&line.text).is_some());
+        let loss = if has_os_error { None } else { known.crash_output().and_then(crash_log::loss) };
         // If each member's data directory has a different name, another member's volume looks empty to etcd. So
         // missing data counts as a mixup whenever the volume could belong to someone else.
         let is_suspected_mixup =
             names.own_folder.is_some() && loss == Some(Loss::VolumeEmpty) && known.may_have_wrong_volume();
-        let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.stopped_for());
+        let mixup = live.mixups.get(&known.name).cloned().or_else(|| known.mixup_that_caused_stop());
         Diagnosis {
             evidence,
-            is_heard: reading.zip(known.id()).is_some_and(|(reading, id)| links::is_heard(reading, id)),
+            is_heard: reading
+                .zip(known.id())
+                .is_some_and(|(reading, id)| links::is_heard_by_peers(reading, id)),
             mixup: mixup.or(is_suspected_mixup.then_some(Mixup::Unseen)),
             cause,
             doubt: doubt(claim, record, cluster),
@@ -101,7 +106,7 @@ impl<'a> Diagnosis<'a> {
             is_annotated: claim
                 .and_then(|claim| claim.cluster_id)
                 .is_some_and(|id| cluster.unwrap_or(id) == id),
-            cannot_grow: claim.is_some_and(|claim| !may_grow(live, claim)),
+            cannot_grow: claim.is_some_and(|claim| !may_allow_expansion(live, claim)),
             volume_without_node: if names.data_in_pods {
                 None
             } else {
@@ -122,7 +127,7 @@ fn current_evidence(known: &Known<'_>, live: &Live) -> Option<Evidence> {
     if let Some(pod) = known.pod {
         let existing: Vec<_> =
             live.objects.values().filter_map(Lookup::found).map(|object| &object.key).collect();
-        evidence.events.retain(|event| !event.is_answered(pod, &existing));
+        evidence.events.retain(|event| !event.is_obsolete(pod, &existing));
     }
     Some(evidence)
 }
@@ -161,9 +166,9 @@ impl Known<'_> {
 
     /// Returns the volume mixup that caused the member to stop, if any. There are two cases. The user stopped the
     /// member with an image tag that describes the mixup, or etcd exited because it found none of its own data.
-    pub(crate) fn stopped_for(&self) -> Option<Mixup> {
+    pub(crate) fn mixup_that_caused_stop(&self) -> Option<Mixup> {
         let detected_by_etcd = self.mixup().filter(|mixup| **mixup == Mixup::Unseen).cloned();
-        detected_by_etcd.or_else(|| Mixup::stopped_by(self.pod?.image.as_deref()?))
+        detected_by_etcd.or_else(|| Mixup::from_stop_image(self.pod?.image.as_deref()?))
     }
 
     /// Whether a recorded member is down and might have the volume of another member or cluster. Returns `false` for a
@@ -177,20 +182,22 @@ impl Known<'_> {
     }
 
     /// Whether the pod has the data of another cluster.
-    pub(crate) fn is_foreign(&self) -> bool {
+    pub(crate) fn has_other_cluster_data(&self) -> bool {
         matches!(self.mixup(), Some(Mixup::Foreign(_)))
     }
 
     /// Whether the member appears to serve clients, because its pod is Ready. Returns `false` if the member was stopped
     /// for having the wrong volume, or never opened its client port.
     pub(crate) fn seems_to_serve(&self) -> bool {
-        self.pod.is_some_and(|pod| pod.ready) && self.stopped_for().is_none() && !self.is_only_ready()
+        self.pod.is_some_and(|pod| pod.ready)
+            && self.mixup_that_caused_stop().is_none()
+            && !self.is_ready_without_client_port()
     }
 
     /// Whether the pod's Ready status is misleading. The member is unresponsive, and its log shows that it has not
     /// opened its client port.
-    pub(crate) fn is_only_ready(&self) -> bool {
-        self.answer().is_none() && self.shown_cause() == Some(&Cause::Unpublished)
+    pub(crate) fn is_ready_without_client_port(&self) -> bool {
+        self.answer().is_none() && self.cause_from_evidence() == Some(&Cause::Unpublished)
     }
 
     /// If the member has the wrong volume, describes that as a phrase to put after its name.
@@ -200,13 +207,13 @@ impl Known<'_> {
             format!(" on PVC {}{}", claim.name, volume.unwrap_or_default())
         });
         let data = format!("{}{}", self.mixup()?, volume.unwrap_or_default());
-        Some(match self.stopped_for() {
+        Some(match self.mixup_that_caused_stop() {
             Some(Mixup::Unseen) => {
                 format!("finds {data}, which is empty or belongs to another member or cluster")
             }
-            Some(_) if self.pod?.runs() => format!("is being stopped, because it has {data}"),
+            Some(_) if self.pod?.is_running() => format!("is being stopped, because it has {data}"),
             Some(_) => format!("was stopped, because it has {data}"),
-            None if self.is_foreign() && self.seems_to_serve() => {
+            None if self.has_other_cluster_data() && self.seems_to_serve() => {
                 format!("lets clients read and write {data}")
             }
             None => format!("runs on {data}"),
@@ -225,7 +232,7 @@ impl Known<'_> {
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
             Some(Proof::NewPod)
-        } else if self.trouble().is_some_and(Trouble::shows_loss) {
+        } else if self.trouble().is_some_and(Trouble::shows_data_loss) {
             self.logged_loss().map(Proof::Exit)
         } else if pod.phase == "Pending" && pod.node.is_none() {
             self.diagnosis.volume_without_node.map(Proof::NodeDeleted)
@@ -238,7 +245,7 @@ impl Known<'_> {
     /// process was then killed or now responds again. Removal from the cluster does not count as lost data.
     pub(crate) fn logged_loss(&self) -> Option<&'static str> {
         self.diagnosis.loss.filter(|loss| *loss != Loss::RemovedFromCluster)?;
-        crash_log::meaning(self.last_words()?)
+        crash_log::meaning(self.crash_output()?)
     }
 
     /// Whether the member is down and can never start again: its PVC or volume is gone, its crash message reports a
@@ -252,28 +259,32 @@ impl Known<'_> {
             Some(Doubt::Recreated | Doubt::Unrecorded) | None => false,
         };
         self.answer().is_none()
-            && (is_pvc_lost || self.diagnosis.loss.is_some() || self.volume_is_gone() || self.is_foreign())
+            && (is_pvc_lost
+                || self.diagnosis.loss.is_some()
+                || self.volume_is_gone()
+                || self.has_other_cluster_data())
     }
 
     /// Whether the member cannot help to regain a quorum. That is the case if it cannot start again, its volume is
     /// full and cannot be expanded, or its data has peer URLs in another namespace.
     pub(crate) fn cannot_serve_again(&self) -> bool {
         self.cannot_start_again()
-            || self.is_full_for_good()
-            || matches!(self.shown_cause(), Some(Cause::LooksIn(_)))
+            || self.is_full_and_unexpandable()
+            || matches!(self.cause_from_evidence(), Some(Cause::LooksIn(_)))
     }
 
     /// Whether to advise the user to replace the member. This needs less evidence than `proof_of_loss`, because the
     /// user makes the final decision.
     pub(crate) fn should_be_replaced(&self) -> bool {
-        let is_stuck = self.is_stranded() || self.is_full_for_good();
-        self.cannot_start_again() || self.lost_claim().is_some() || is_stuck || self.is_corrupt()
+        let is_stuck = self.is_stranded() || self.is_full_and_unexpandable();
+        self.cannot_start_again() || self.recorded_pvc_problem().is_some() || is_stuck || self.is_corrupt()
     }
 
     /// Whether the member's PVC is bound and may hold this cluster's data, because it is recorded in the journal or
     /// annotated with the cluster ID. Only reading the volume can confirm that.
     pub(crate) fn may_hold_data(&self) -> bool {
-        let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound" && !self.is_foreign()) else {
+        let Some(claim) = self.claim.filter(|claim| claim.phase == "Bound" && !self.has_other_cluster_data())
+        else {
             return false;
         };
         self.diagnosis.is_annotated || self.record.is_some_and(|record| record.claim_uid == claim.uid)
@@ -303,26 +314,26 @@ impl Known<'_> {
     ///
     /// Returns `None` if the PVC is fine, PVCs could not be read, or the journal has no record with this member's
     /// ID. A PVC that is being deleted is always reported.
-    pub(crate) fn lost_claim(&self) -> Option<Doubt> {
+    pub(crate) fn recorded_pvc_problem(&self) -> Option<Doubt> {
         let is_recorded = self.record.is_some_and(|record| self.id().is_none_or(|id| id == record.id));
         let is_known = is_recorded && self.diagnosis.are_claims_read;
         self.diagnosis.doubt.filter(|doubt| is_known || *doubt == Doubt::Terminating)
     }
 
     /// Returns a PVC problem that could keep the member from starting again. `destroy` checks this before it restarts
-    /// the pod to disconnect clients. Unlike `lost_claim`, this also reports a PVC that is unreadable or was recorded
+    /// the pod to disconnect clients. Unlike `recorded_pvc_problem`, this also reports a PVC that is unreadable or was recorded
     /// for a former member.
-    pub(crate) fn doubt_before_last_restart(&self) -> Option<Doubt> {
+    pub(crate) fn pvc_problem_before_destroy(&self) -> Option<Doubt> {
         self.diagnosis.doubt.filter(|doubt| self.pod.is_some() && *doubt != Doubt::Unrecorded)
     }
 
     /// Whether the recorded PVC was replaced by a new PVC that is not annotated with the cluster ID.
-    pub(crate) fn has_another_claim(&self) -> bool {
+    pub(crate) fn has_new_unannotated_pvc(&self) -> bool {
         self.diagnosis.doubt == Some(Doubt::Another)
     }
 
     /// Whether the member's PVC is being deleted.
-    pub(crate) fn claim_is_terminating(&self) -> bool {
+    pub(crate) fn is_pvc_terminating(&self) -> bool {
         self.diagnosis.doubt == Some(Doubt::Terminating)
     }
 
@@ -371,7 +382,7 @@ impl Known<'_> {
 
     /// Returns the name of the member's node if the member is unresponsive and the node is NotReady. The member may
     /// still be running there.
-    pub(crate) fn unseen_on(&self) -> Option<&str> {
+    pub(crate) fn not_ready_node_if_unresponsive(&self) -> Option<&str> {
         if self.answer().is_none() { self.silent_node() } else { None }
     }
 
@@ -392,61 +403,63 @@ impl Known<'_> {
     }
 
     /// Whether the member is unresponsive because its volume is full, and the volume cannot be expanded.
-    pub(crate) fn is_full_for_good(&self) -> bool {
+    pub(crate) fn is_full_and_unexpandable(&self) -> bool {
         self.is_out_of_disk() && self.diagnosis.cannot_grow
     }
 
     /// Whether the member hit an operating system error that leaves its data intact, such as a full disk.
-    pub(crate) fn is_hindered(&self) -> bool {
-        self.os_errors().any(Hindrance::spares_data)
+    pub(crate) fn has_recoverable_os_error(&self) -> bool {
+        self.os_errors().any(Hindrance::leaves_data_intact)
     }
 
     /// Whether the member is unresponsive because it lacks permission to write to its volume.
-    pub(crate) fn may_not_write(&self) -> bool {
+    pub(crate) fn lacks_write_permission(&self) -> bool {
         self.answer().is_none() && self.os_errors().any(|hindrance| hindrance == Hindrance::VolumeUnwritable)
     }
 
     /// Returns the operating system errors found in the member's log and termination message.
     fn os_errors(&self) -> impl Iterator<Item = Hindrance> {
-        let logged = match self.shown_cause() {
+        let logged = match self.cause_from_evidence() {
             Some(Cause::Hindered(hindrance)) => Some(*hindrance),
             _ => None,
         };
-        logged.into_iter().chain(self.trouble().and_then(Trouble::hindrance))
+        logged.into_iter().chain(self.trouble().and_then(Trouble::logged_os_error))
     }
 
     /// Whether the API server rejects the member's pod. Always `false` while its PVC is being deleted.
-    pub(crate) fn is_refused(&self) -> bool {
-        self.refusal.is_some() && !self.claim_is_terminating()
+    pub(crate) fn is_pod_rejected(&self) -> bool {
+        self.refusal.is_some() && !self.is_pvc_terminating()
     }
 
     /// Returns the finalizers that we advise the user to remove. They block the deletion of an unresponsive member's
     /// pod, or of a removed member's PVC. A member only counts as removed if a quorum confirmed the member list.
-    pub(crate) fn hold_to_lift(&self, has_quorum: bool) -> Option<Hold> {
+    pub(crate) fn finalizers_to_remove(&self, has_quorum: bool) -> Option<Hold> {
         let pod = if self.answer().is_none() { self.pod } else { None };
         let claim = if has_quorum && self.listed.is_none() { self.claim } else { None };
-        Hold::on_deletion(pod, claim).next()
+        Hold::blocking_deletion(pod, claim).next()
     }
 
     /// Describes a finalizer that blocks the deletion of the member's pod or PVC. If there is no such finalizer,
     /// describes why the API server rejects the member's pod.
-    pub(crate) fn held_up(&self) -> Option<String> {
-        let hold = Hold::on_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
+    pub(crate) fn describe_finalizer_or_rejection(&self) -> Option<String> {
+        let hold = Hold::blocking_deletion(self.pod, self.claim).next().map(|hold| hold.to_string());
         hold.or_else(|| Some(format!("the StatefulSet could not create its pod: {}", self.refusal?)))
     }
 
     /// Describes a cause of failure that the pod's status does not show. In order of preference: a finalizer or a
     /// rejected pod, a broken peer connection, or a cause found in Events and logs.
-    pub(crate) fn outside_cause(&self) -> Option<String> {
+    pub(crate) fn describe_cause_beyond_pod_status(&self) -> Option<String> {
         let cut = || self.diagnosis.cut.as_ref().map(Gap::to_string);
-        self.held_up().or_else(cut).or_else(|| self.shown_cause().map(Cause::describe))
+        self.describe_finalizer_or_rejection()
+            .or_else(cut)
+            .or_else(|| self.cause_from_evidence().map(Cause::describe))
     }
 
     /// Describes why the member is down, if known. In order of preference: a finalizer or a rejected pod, the pod's
     /// status, or a cause found in Events and logs.
-    pub(crate) fn why_down(&self) -> Option<String> {
-        let shown = || self.shown_cause().map(Cause::describe);
-        self.held_up().or_else(|| Some(self.trouble()?.describe())).or_else(shown)
+    pub(crate) fn describe_why_down(&self) -> Option<String> {
+        let shown = || self.cause_from_evidence().map(Cause::describe);
+        self.describe_finalizer_or_rejection().or_else(|| Some(self.trouble()?.describe())).or_else(shown)
     }
 }
 
@@ -463,18 +476,18 @@ impl Known<'_> {
     }
 
     /// Returns the cause of failure found in the member's Events and logs, if any.
-    pub(crate) fn shown_cause(&self) -> Option<&Cause> {
+    pub(crate) fn cause_from_evidence(&self) -> Option<&Cause> {
         self.diagnosis.cause.as_ref()
     }
 
     /// Returns the cause of failure if it is only inferred from symptoms.
-    pub(crate) fn likely(&self) -> Option<&Cause> {
-        self.shown_cause().filter(|cause| cause.is_only_likely())
+    pub(crate) fn likely_cause(&self) -> Option<&Cause> {
+        self.cause_from_evidence().filter(|cause| cause.is_only_likely())
     }
 
     /// Returns the cause of failure if etcd or the kubelet reported it directly.
     pub(crate) fn certain_cause(&self) -> Option<&Cause> {
-        self.shown_cause().filter(|cause| !cause.is_only_likely())
+        self.cause_from_evidence().filter(|cause| !cause.is_only_likely())
     }
 
     /// Returns the cause of failure to show to the user, if it is certain and not already part of the pod's
@@ -483,11 +496,12 @@ impl Known<'_> {
     /// If Events and logs were read but nothing explains the failure, the text says that the cause is unknown. That
     /// text is omitted if the member responds (it may just be waiting for its peers), its pod is being deleted, or
     /// its node is NotReady.
-    pub(crate) fn verdict(&self) -> Option<String> {
-        let is_unexplained = self.outside_cause().or_else(|| self.why_down()).is_none()
-            && self.answer().is_none()
-            && self.pod.is_none_or(|pod| !pod.terminating)
-            && self.unseen_on().is_none();
+    pub(crate) fn cause_to_display(&self) -> Option<String> {
+        let is_unexplained =
+            self.describe_cause_beyond_pod_status().or_else(|| self.describe_why_down()).is_none()
+                && self.answer().is_none()
+                && self.pod.is_none_or(|pod| !pod.terminating)
+                && self.not_ready_node_if_unresponsive().is_none();
         let unknown = || {
             if is_unexplained && self.evidence().is_some() {
                 Some("not known to this tool".to_owned())

@@ -61,7 +61,7 @@ impl Endpoint<'_> {
     }
 
     /// Whether Kubernetes generated this endpoint from the Service's selector.
-    pub fn is_selected(&self) -> bool {
+    pub fn is_from_service_selector(&self) -> bool {
         self.slice.is_none_or(|slice| {
             slice["metadata"]["labels"]["endpointslice.kubernetes.io/managed-by"]
                 == "endpointslice-controller.k8s.io"
@@ -87,7 +87,7 @@ impl<'a> Roster<'a> {
         };
         let belongs_to_member = |endpoint: &Endpoint<'_>| {
             self.members().any(|known| {
-                let may_lag = known.pod.is_none_or(|pod| !pod.is_settled(now));
+                let may_lag = known.pod.is_none_or(|pod| !pod.has_stable_readiness(now));
                 known.pod.is_some_and(|pod| endpoint.points_to_client_port(pod))
                     || may_lag && endpoint.pod == Some(&known.name)
             })
@@ -97,13 +97,13 @@ impl<'a> Roster<'a> {
             if !pod.missing_labels.is_empty() {
                 return Some(Mismatch::Unlabelled(pod));
             }
-            if pod.is_settled(now)
+            if pod.has_stable_readiness(now)
                 && !pod.ready
                 && client_endpoints.iter().any(|endpoint| endpoint.points_to(pod))
             {
                 return Some(Mismatch::Unfit(pod));
             }
-            if !pod.is_settled(now) || !pod.runs() {
+            if !pod.has_stable_readiness(now) || !pod.is_running() {
                 return None;
             }
             let is_healthy = known.is_voter() && self.ailment(known).is_none() && known.mixup().is_none();

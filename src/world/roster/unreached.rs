@@ -21,12 +21,12 @@ use crate::{
 impl Known<'_> {
     /// Returns the error from querying the member, provided that it otherwise looks healthy: its pod is Ready, its
     /// node is not reported as NotReady, and its log shows no fault.
-    pub(crate) fn only_unreached(&self) -> Option<&str> {
+    pub(crate) fn query_error_if_otherwise_healthy(&self) -> Option<&str> {
         let looks_healthy = self.seems_to_serve()
-            && self.pod?.runs()
+            && self.pod?.is_running()
             && self.silent_node().is_none()
             && self.mixup().is_none()
-            && self.shown_cause().is_none();
+            && self.cause_from_evidence().is_none();
         if looks_healthy { self.status?.as_ref().err().map(String::as_str) } else { None }
     }
 }
@@ -35,13 +35,13 @@ impl Roster<'_> {
     /// Whether too few voters respond to assess the cluster, although all voters otherwise look healthy. If the
     /// unresponsive voters were really down, the responding voters would report having no leader after an election
     /// timeout.
-    pub(crate) fn is_out_of_reach(&self) -> bool {
+    pub(crate) fn seems_healthy_but_unreachable(&self) -> bool {
         let Some(reading) = self.reading else { return false };
         let mut unresponsive = self.members().filter(|known| known.is_voter() && known.answer().is_none());
-        links::answering(reading).count() < quorum(self.voters())
-            && links::answering(reading).all(|(_, status)| status.leader.0 != 0)
+        links::responding_voters(reading).count() < quorum(self.voters())
+            && links::responding_voters(reading).all(|(_, status)| status.leader.0 != 0)
             && self.unknown().next().is_none()
-            && unresponsive.all(|known| known.only_unreached().is_some())
+            && unresponsive.all(|known| known.query_error_if_otherwise_healthy().is_some())
     }
 
     /// Returns the members that this tool can reach but the guard cannot. Skips pods that changed recently, because
@@ -52,7 +52,7 @@ impl Roster<'_> {
                 let is_same_pod = known.pod.is_some_and(|pod| pod.ip == Some(unreached.address.ip()));
                 known.answer().is_some()
                     && is_same_pod
-                    && known.pod.is_some_and(|pod| pod.ready && pod.is_settled(now))
+                    && known.pod.is_some_and(|pod| pod.ready && pod.has_stable_readiness(now))
             })
         };
         let obstacles = live.guard_obstacles.found().into_iter().flatten();

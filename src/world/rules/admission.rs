@@ -25,7 +25,7 @@ pub type Amounts = BTreeMap<String, Quantity>;
 
 /// Interprets the dry run of a replacement pod. `freed` is the current pod's quota usage, which is released when
 /// that pod is deleted.
-pub fn of_successor<'a>(dry_run: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
+pub fn of_replacement_pod<'a>(dry_run: &'a Proposal, freed: Option<&Amounts>) -> Admission<'a> {
     match dry_run {
         // The API server checks for name conflicts after admission, so a conflict means that admission passed.
         Proposal::Accepted { .. } | Proposal::Exists | Proposal::Conflict { .. } => Admission::Admitted,
@@ -72,7 +72,8 @@ mod tests {
              limited: cpu=1,pods=3"
         );
         let freed = [("requests.cpu".to_owned(), Quantity::milli(100))].into();
-        of_successor(&Proposal::Rejected { message, fields: Vec::new() }, Some(&freed)) == Admission::Admitted
+        of_replacement_pod(&Proposal::Rejected { message, fields: Vec::new() }, Some(&freed))
+            == Admission::Admitted
     }
 
     #[test]

@@ -63,7 +63,7 @@ impl fmt::Display for Cause {
             Cause::LooksIn(namespace) => {
                 return write!(f, "it looks for the other members in namespace `{namespace}`, because its data was created there");
             }
-            Cause::Hindered(hindrance) => hindrance.meaning(),
+            Cause::Hindered(hindrance) => hindrance.explanation_text(),
             Cause::Exited(meaning) => meaning,
             Cause::OtherCluster => crash_log::OTHER_CLUSTER,
             Cause::SlowDisk => {
@@ -85,27 +85,27 @@ const EXPECTED_STARTUP_RESTARTS: i32 = 2;
 
 impl Cause {
     /// Whether this is a network problem between members, which would also affect a replacement member.
-    pub(crate) fn is_of_network(&self) -> bool {
+    pub(crate) fn is_network_failure(&self) -> bool {
         matches!(self, Cause::Link(..) | Cause::Unanswered)
     }
 
     /// Whether the cause is inferred from symptoms, rather than reported by etcd or the kubelet.
     pub(crate) fn is_only_likely(&self) -> bool {
-        self.is_of_network() || *self == Cause::SlowDisk
+        self.is_network_failure() || *self == Cause::SlowDisk
     }
 
     /// Describes the cause, prefixed with "likely:" if it is uncertain.
     pub(crate) fn describe(&self) -> String {
-        if self.is_only_likely() { self.as_line() } else { self.to_string() }
+        if self.is_only_likely() { self.describe_with_prefix() } else { self.to_string() }
     }
 
     /// Describes the cause, prefixed with "likely:" or "cause:".
-    pub(crate) fn as_line(&self) -> String {
+    pub(crate) fn describe_with_prefix(&self) -> String {
         format!("{}: {self}", if self.is_only_likely() { "likely" } else { "cause" })
     }
 
     /// Tells the user how to fix the member called `name`.
-    pub fn cure(&self, name: &str) -> String {
+    pub fn suggest_fix(&self, name: &str) -> String {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
             Cause::Locked => format!(
@@ -141,8 +141,8 @@ impl Cause {
 
 /// Searches a member's Events and logs for the cause of its failure. `pods` are all of the stack's pods. If several
 /// causes match, the first one checked wins.
-pub fn shown(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
-    let running = || pods.iter().filter(|pod| pod.runs()).map(|pod| pod.name.as_str());
+pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url: &str) -> Option<Cause> {
+    let running = || pods.iter().filter(|pod| pod.is_running()).map(|pod| pod.name.as_str());
     let own_log = || evidence.log.iter().flatten().map(|line| line.text.as_str());
     // Search the whole log, because the pod's termination message is often too short to include the fault.
     let logged_fault = || own_log().find_map(persistent_fault);
@@ -192,11 +192,13 @@ fn failed_connection_stage(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Optio
         |pod: &&Pod| pod.created.is_none_or(|created| at.duration_since(created) >= NEW_POD_GRACE_PERIOD);
     let pods: &[&Pod] = &Vec::from_iter(pods.iter().copied().filter(is_established));
     // A persistent fault in the member can cause network errors as a side effect.
-    if text.contains("client endpoint") || crash_log::is_lasting_fault(text) {
+    if text.contains("client endpoint") || crash_log::is_root_cause(text) {
         return None;
     }
-    Link::stopped_at(text).filter(|link| match link {
-        Link::Name => pods.iter().any(|pod| pod.runs() && text.contains(&format!("lookup {}.", pod.name))),
+    Link::failed_stage(text).filter(|link| match link {
+        Link::Name => {
+            pods.iter().any(|pod| pod.is_running() && text.contains(&format!("lookup {}.", pod.name)))
+        }
         Link::Connection => is_dropped_by_network(text, pods) || is_stalled_handshake(text),
         Link::Tls => text.contains("x509: ") || text.contains("certificate"),
         _ => false,
@@ -211,7 +213,7 @@ fn is_stalled_handshake(text: &str) -> bool {
 /// Recognises a persistent fault in a log line: a disk error, a resource limit, or a cluster ID mismatch.
 fn persistent_fault(line: &str) -> Option<Cause> {
     let id_mismatch = line.contains(crash_log::ID_MISMATCH).then_some(Cause::OtherCluster);
-    Hindrance::lasting(line).map(Cause::Hindered).or(id_mismatch)
+    Hindrance::find_non_fatal(line).map(Cause::Hindered).or(id_mismatch)
 }
 
 /// If this is a fatal log line that we recognise, returns why the member exited.
@@ -220,7 +222,9 @@ fn exit_cause(line: &Line) -> Option<Cause> {
         return None;
     }
     let text = &line.text;
-    crash_log::hindrance(text).map(Cause::Hindered).or_else(|| crash_log::fault(text).map(Cause::Exited))
+    crash_log::find_os_error(text)
+        .map(Cause::Hindered)
+        .or_else(|| crash_log::explain_fault(text).map(Cause::Exited))
 }
 
 /// Returns why a crash-looping member cannot join the cluster. Returns `None` unless it has restarted often enough,
@@ -242,8 +246,8 @@ fn is_dropped_by_network(text: &str, pods: &[&Pod]) -> bool {
     let Some((_, dialled)) = text.split_once("dial tcp ") else { return false };
     let address =
         dialled.split(' ').next().and_then(|word| word.trim_end_matches(':').parse::<SocketAddr>().ok());
-    let is_running =
-        address.is_some_and(|address| pods.iter().any(|pod| pod.runs() && pod.ip == Some(address.ip())));
+    let is_running = address
+        .is_some_and(|address| pods.iter().any(|pod| pod.is_running() && pod.ip == Some(address.ip())));
     is_running
         && ["i/o timeout", "no route to host", "network is unreachable"]
             .iter()

@@ -27,13 +27,13 @@ pub enum Flaw {
 /// Returns the certificate in a Secret, or the reason why etcd could not use it now. Pass `None` if the Secret does
 /// not exist.
 pub fn usable(secret: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Flaw> {
-    let facts = whole(secret.ok_or(Flaw::Missing)?)?;
+    let facts = require_complete(secret.ok_or(Flaw::Missing)?)?;
     if facts.not_after < now { Err(Flaw::Expired) } else { Ok(facts) }
 }
 
-/// The certificate in a Secret, if the Secret also has the matching key and the CA that signed it. Unlike `usable`,
+/// The certificate in a Secret, if the Secret also has the matching key and the CA that signed it. Unlike `require_usable`,
 /// this accepts a certificate that has expired.
-pub fn whole(secret: &SecretFacts) -> Result<&Facts, Flaw> {
+pub fn require_complete(secret: &SecretFacts) -> Result<&Facts, Flaw> {
     let unusable = |why: &str| Err(Flaw::Unusable(why.to_owned()));
     match &secret.certificate {
         None => unusable("it holds no certificate"),
@@ -71,7 +71,7 @@ pub struct Misfit {
 
 /// Looks for a trust mismatch between this tool and the members. The server certificate is always checked. The
 /// operator certificate is only checked if `is_mutual`, which means that members verify client certificates.
-pub fn misfit(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
+pub fn find_trust_mismatch(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
     let trusts = |secret: &SecretFacts, key: &String| secret.trusts.iter().any(|ca| ca.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
         leaf(presented).and_then(|leaf| leaf.signed_by.as_ref()).is_some_and(|key| !trusts(trusting, key))

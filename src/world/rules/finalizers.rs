@@ -28,18 +28,18 @@ impl Hold {
     }
 
     /// Returns the PVC's third-party finalizers, if any, whether or not it is being deleted.
-    pub fn of_claim(claim: &Claim) -> Option<Self> {
+    pub fn of_pvc(claim: &Claim) -> Option<Self> {
         Hold { kind: "pvc", name: claim.name.clone(), finalizers: claim.finalizers.clone() }.non_empty()
     }
 
     /// Returns the finalizers that are blocking a deletion in progress, first for the pod and then for the PVC.
-    pub fn on_deletion(pod: Option<&Pod>, claim: Option<&Claim>) -> impl Iterator<Item = Self> {
+    pub fn blocking_deletion(pod: Option<&Pod>, claim: Option<&Claim>) -> impl Iterator<Item = Self> {
         let pod = pod.filter(|pod| pod.terminating).and_then(Hold::of_pod);
-        pod.into_iter().chain(claim.filter(|claim| claim.terminating).and_then(Hold::of_claim))
+        pod.into_iter().chain(claim.filter(|claim| claim.terminating).and_then(Hold::of_pvc))
     }
 
     /// Keeps only the finalizers that match the predicate. Returns `None` if none are left.
-    pub fn only(mut self, keep: impl Fn(&String) -> bool) -> Option<Self> {
+    pub fn filter_finalizers(mut self, keep: impl Fn(&String) -> bool) -> Option<Self> {
         self.finalizers.retain(keep);
         self.non_empty()
     }
@@ -49,14 +49,14 @@ impl Hold {
     }
 
     /// Returns the kubectl arguments that remove exactly these finalizers.
-    pub fn removal(&self, namespace: &str) -> Vec<String> {
+    pub fn removal_arguments(&self, namespace: &str) -> Vec<String> {
         let patch = json!({ "metadata": { "$deleteFromPrimitiveList/finalizers": self.finalizers } });
         ["-n", namespace, "patch", self.kind, &self.name, "-p", &patch.to_string()].map(str::to_owned).into()
     }
 
     /// The kubectl command that removes these finalizers, quoted for a shell.
-    pub fn command(&self, namespace: &str) -> String {
-        let words: Vec<String> = self.removal(namespace).iter().map(|word| quoted(word)).collect();
+    pub fn removal_command(&self, namespace: &str) -> String {
+        let words: Vec<String> = self.removal_arguments(namespace).iter().map(|word| quoted(word)).collect();
         format!("kubectl {}", words.join(" "))
     }
 }

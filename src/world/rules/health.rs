@@ -26,7 +26,7 @@ pub(crate) fn ailment(reading: &EtcdReading, member: &Member, name: &str) -> Opt
         Some(Err(reason)) => Some(Ailment::Silent(reason.clone())),
         Some(Ok(status)) => {
             let leader = reading.leader().unwrap_or(Id(0));
-            Ailment::in_answer(status, &reading.membership, member.id, leader, reading.due)
+            Ailment::from_status(status, &reading.membership, member.id, leader, reading.due)
                 .or_else(|| reading.is_corrupt(member.id).then_some(Ailment::Corrupt))
         }
     }
@@ -100,7 +100,7 @@ impl Voter {
 
     /// Whether the voter counts towards the quorum. A voter whose only problem is corrupt data counts, because it
     /// still takes part in raft.
-    pub(crate) fn votes(&self) -> bool {
+    pub(crate) fn counts_towards_quorum(&self) -> bool {
         self.is_healthy() || self.ailment == Some(Ailment::Corrupt)
     }
 
@@ -152,8 +152,8 @@ impl Health {
     /// afterwards. At least one voter must be healthy, so that an uncorrupted copy of the data remains.
     fn is_unhealthy_and_removable(&self, target: &Voter) -> bool {
         let voters = self.voters.len();
-        let voting = self.voters.iter().filter(|voter| voter.votes()).count();
-        let staying = voting - usize::from(target.votes());
+        let voting = self.voters.iter().filter(|voter| voter.counts_towards_quorum()).count();
+        let staying = voting - usize::from(target.counts_towards_quorum());
         !target.is_healthy()
             && self.healthy() > 0
             && voting >= quorum(voters)
@@ -199,7 +199,11 @@ impl Health {
             }
             Precondition::MayRestart { ordinal, unreachable, .. } => {
                 let target = self.voters.iter().find(|voter| voter.ordinal == Some(*ordinal))?;
-                let others = self.voters.iter().filter(|voter| *voter != target && voter.votes()).count();
+                let others = self
+                    .voters
+                    .iter()
+                    .filter(|voter| *voter != target && voter.counts_towards_quorum())
+                    .count();
                 let is_dispensable = target.is_done_without || (*unreachable && !target.is_healthy());
                 (!is_dispensable || others < quorum(self.voters.len())).then_some(target)
             }

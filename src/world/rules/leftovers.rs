@@ -26,6 +26,6 @@ pub fn abandons_restore(journal: &Journal, steps: &[Step]) -> bool {
 /// A complete downgrade can still be enabled for two reasons. It was restored from a snapshot, or it was waiting for a
 /// member that has since been removed. In the second case, etcd finishes the downgrade a few seconds later. But a
 /// member added in those seconds cannot start, and stalls the downgrade again.
-pub fn hides_downgrade(status: &Status) -> bool {
+pub fn cannot_report_downgrade(status: &Status) -> bool {
     minor_of(&status.version) == "3.5"
 }

@@ -36,7 +36,7 @@ pub struct Gap {
 
 impl Gap {
     /// Whether the named member is one of the two voters.
-    pub fn touches(&self, name: &str) -> bool {
+    pub fn involves_member(&self, name: &str) -> bool {
         self.ends.iter().any(|end| end == name)
     }
 }
@@ -60,23 +60,23 @@ impl fmt::Display for Gap {
 
 /// Returns the connection failures reported between responding voters. Reports about a follower and its leader are
 /// ignored, because those two are evidently connected. The exception is when either voter cannot dial any peer.
-pub fn gaps(reading: &EtcdReading) -> Vec<Gap> {
-    let voters: Vec<(&String, &Status)> = answering(reading).collect();
+pub fn reported_failures(reading: &EtcdReading) -> Vec<Gap> {
+    let voters: Vec<(&String, &Status)> = responding_voters(reading).collect();
     let pairs = voters
         .iter()
         .enumerate()
         .flat_map(|(index, voter)| voters[..index].iter().map(move |earlier| [*earlier, *voter]));
-    pairs.filter_map(|pair| gap(reading, pair)).collect()
+    pairs.filter_map(|pair| failure_between(reading, pair)).collect()
 }
 
 /// Returns the confirmed connection failures between voters.
-pub fn cuts(reading: &EtcdReading) -> Vec<Gap> {
-    gaps(reading).into_iter().filter(|gap| gap.is_cut).collect()
+pub fn confirmed_failures(reading: &EtcdReading) -> Vec<Gap> {
+    reported_failures(reading).into_iter().filter(|gap| gap.is_cut).collect()
 }
 
 /// Returns the members whose logs could confirm or explain a reported connection failure.
-pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
-    let mut names: Vec<String> = gaps(reading)
+pub fn members_with_relevant_logs(reading: &EtcdReading) -> Vec<String> {
+    let mut names: Vec<String> = reported_failures(reading)
         .into_iter()
         .map(|Gap { ends: [first, second], is_one_way, .. }| if is_one_way { first } else { second })
         .collect();
@@ -87,14 +87,15 @@ pub fn witnesses(reading: &EtcdReading) -> Vec<String> {
 
 /// Whether the other members show that a voter is active, even if this tool cannot reach it. The cluster must have
 /// a quorum, and the voter must be the leader or be heard by a responding voter.
-pub fn is_heard(reading: &EtcdReading, id: Id) -> bool {
+pub fn is_heard_by_peers(reading: &EtcdReading, id: Id) -> bool {
     let hears =
         |name: &String| matches!(reading.vitals.get(name), Some(Ok(vitals)) if vitals.heard.contains(&id));
-    reading.linearizable && (reading.leader() == Some(id) || answering(reading).any(|(name, _)| hears(name)))
+    reading.linearizable
+        && (reading.leader() == Some(id) || responding_voters(reading).any(|(name, _)| hears(name)))
 }
 
 /// Returns the name and status of each responding voter.
-pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
+pub fn responding_voters(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Status)> {
     let answers = reading.statuses.iter().filter_map(|(name, status)| Some((name, status.as_ref().ok()?)));
     answers.filter(|(_, status)| {
         reading
@@ -107,7 +108,7 @@ pub fn answering(reading: &EtcdReading) -> impl Iterator<Item = (&String, &Statu
 
 /// Returns the connection failure between two voters. The reporting voter comes first in `ends`. Returns `None` if
 /// neither voter reports a failure. Also returns `None` for a leader and its follower, if both can dial.
-fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
+fn failure_between(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Option<Gap> {
     let follows = |follower: &Status, leader: &Status| follower.leader == leader.member_id;
     let vitals = |name: &String| reading.vitals.get(name)?.as_ref().ok();
     // A member that cannot dial still has a leader, because the others dial it. This is still a fault, because two
@@ -121,7 +122,7 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
         return None;
     }
     let reports_disconnected = |from: (&String, &Status), to: (&String, &Status)| {
-        vitals(from.0).is_some_and(|vitals| vitals.lacks(to.1.member_id))
+        vitals(from.0).is_some_and(|vitals| vitals.cannot_reach(to.1.member_id))
     };
     let [first, second] = if reports_disconnected(first, second) { [first, second] } else { [second, first] };
     // A voter without a leader confirms the failure in two cases: the peer is the leader, or the peer has no leader
@@ -147,7 +148,7 @@ fn gap(reading: &EtcdReading, [first, second]: [(&String, &Status); 2]) -> Optio
 /// voter can reach a quorum, and so become leader. `voters` includes the unhealthy voters.
 pub fn can_lose(healthy: &[&str], voters: usize, cuts: &[Gap]) -> usize {
     let reaches = |voter: &str, peer: &str| {
-        voter == peer || !cuts.iter().any(|cut| cut.touches(voter) && cut.touches(peer))
+        voter == peer || !cuts.iter().any(|cut| cut.involves_member(voter) && cut.involves_member(peer))
     };
     let can_lead = |rest: &[&str]| {
         rest.iter().any(|voter| rest.iter().filter(|peer| reaches(voter, peer)).count() >= quorum(voters))

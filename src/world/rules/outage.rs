@@ -20,7 +20,7 @@ pub enum Outage {
 ///
 /// The first `done` steps have finished. `acted` counts the finished actions of the next step, and is `None` if no
 /// action of that step has started. `replaces` is true if the plan restores data over an existing cluster.
-pub fn outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool) -> Option<Outage> {
+pub fn infer_outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool) -> Option<Outage> {
     let stops = |step: &Step| step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. }));
     let starts = |step: &Step| {
         step.after
@@ -65,11 +65,11 @@ mod tests {
         let possible = Some(Outage::Possible);
         let certain = Some(Outage::Certain);
         assert_eq!(
-            interruptions.map(|(done, acted)| outage(&steps, done, acted, true)),
+            interruptions.map(|(done, acted)| infer_outage(&steps, done, acted, true)),
             [None, None, possible, certain, certain, None]
         );
-        assert_eq!(outage(&steps[2..], 0, None, true), certain, "resumed");
-        assert_eq!(outage(&steps[2..], 0, None, false), possible, "abandoned");
-        assert_eq!(outage(&steps[..2], 1, Some(1), false), None, "hibernating");
+        assert_eq!(infer_outage(&steps[2..], 0, None, true), certain, "resumed");
+        assert_eq!(infer_outage(&steps[2..], 0, None, false), possible, "abandoned");
+        assert_eq!(infer_outage(&steps[..2], 1, Some(1), false), None, "hibernating");
     }
 }

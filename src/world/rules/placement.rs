@@ -12,17 +12,17 @@ use crate::{
 };
 
 /// Returns the volume bound to a PVC. Skips Released volumes, which still refer to their former PVC.
-pub fn bound<'a>(volumes: &'a [Volume], claim: &ObjectKey) -> Option<&'a Volume> {
+pub fn volume_bound_to<'a>(volumes: &'a [Volume], claim: &ObjectKey) -> Option<&'a Volume> {
     let claim = format!("{}/{}", claim.namespace.as_ref()?, claim.name);
     volumes.iter().find(|volume| !volume.released && volume.claim.as_ref() == Some(&claim))
 }
 
 /// Returns the PVC's volume if it is pinned to a node that no longer exists. The result can lead to deleting the
 /// PVC, so it is `None` whenever we are unsure, for example if nodes or volumes could not be read.
-pub fn without_its_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Volume> {
+pub fn volume_on_deleted_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Volume> {
     let nodes = live.nodes.found()?;
-    let volume = bound(live.volumes.found()?, claim)?;
-    let name = volume.only_node()?;
+    let volume = volume_bound_to(live.volumes.found()?, claim)?;
+    let name = volume.pinned_node()?;
     // A newly registered node lacks its storage driver's labels, so also match by name. A node whose labels are
     // unknown counts as a possible match.
     let may_be_its_node =
@@ -32,7 +32,7 @@ pub fn without_its_node<'a>(live: &'a Live, claim: &ObjectKey) -> Option<&'a Vol
 
 /// Whether the PVC's StorageClass allows volume expansion. Returns `true` if StorageClasses could not be listed,
 /// since the API server will reject an unsupported expansion anyway.
-pub fn may_grow(live: &Live, claim: &Claim) -> bool {
+pub fn may_allow_expansion(live: &Live, claim: &Claim) -> bool {
     let Lookup::Found(classes) = &live.storage_classes else { return true };
     classes.iter().any(|class| claim.class.as_ref() == Some(&class.name) && class.expandable)
 }

@@ -38,7 +38,7 @@ pub fn isolates(policy: &Value, direction: &str, labels: &Value) -> bool {
 }
 
 /// Whether `policies` definitely block the client from the client port. Pass only policies that select the members.
-pub fn keep_out(policies: &[&Value], port: u16, client: Client<'_>) -> bool {
+pub fn is_client_blocked(policies: &[&Value], port: u16, client: Client<'_>) -> bool {
     let may_admit = |policy: &&Value| {
         items(&policy["spec"]["ingress"]).any(|rule| {
             let is_local = policy["metadata"]["namespace"] == client.namespace;
@@ -122,11 +122,11 @@ mod tests {
         ] {
             let policy = json!({ "metadata": { "namespace": "etcd" }, "spec": { "ingress": ingress } });
             assert_eq!(
-                [anyone, known].map(|client| keep_out(&[&policy], 2379, client)),
+                [anyone, known].map(|client| is_client_blocked(&[&policy], 2379, client)),
                 keeps_out,
                 "{ingress}"
             );
         }
-        assert!(!keep_out(&[], 2379, known));
+        assert!(!is_client_blocked(&[], 2379, known));
     }
 }

@@ -147,7 +147,8 @@ pub fn is_of_use(left: &Object, wanted: &Object, label: &str) -> bool {
 /// errors may be transient, or caused by the pod or its node.
 fn proves_no_database(why: &str) -> bool {
     let known = ["snap/db: no such file or directory", "checksum error", "file size too small"];
-    let is_known = known.iter().any(|message| why.contains(message)) && crash_log::refusal(why).is_none();
+    let is_known =
+        known.iter().any(|message| why.contains(message)) && crash_log::find_os_error_message(why).is_none();
     crash_log::loss(why).is_some() || is_known
 }
 
@@ -157,7 +158,7 @@ pub fn result(pod: &Object) -> Option<&str> {
 }
 
 /// Returns the termination message of the `fetch` container, if it has one yet.
-pub(crate) fn fetched(pod: &Object) -> Option<&str> {
+pub(crate) fn fetch_termination_message(pod: &Object) -> Option<&str> {
     termination_message(container_statuses(pod).find(|container| container["name"] == "fetch")?)
 }
 
@@ -285,7 +286,7 @@ fn pending_progress(pod: &Object) -> Progress {
 /// without it the line could be mistaken for a sign of a damaged database.
 fn summarize_error(output: &str) -> String {
     let said = crash_log::said(output);
-    match crash_log::refusal(output).filter(|refusal| !said.contains(refusal)) {
+    match crash_log::find_os_error_message(output).filter(|refusal| !said.contains(refusal)) {
         _ if said.is_empty() => "it did not say why".to_owned(),
         Some(refusal) => format!("{said} ({refusal})"),
         None => said,

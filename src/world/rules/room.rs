@@ -11,7 +11,7 @@ pub(crate) const NEW_LOG: u64 = 128_000_000;
 
 /// Returns `(problem, advice)` if `free` bytes are not enough to defragment the member. The problem is a phrase to
 /// put after the member's name.
-pub fn against_defragmenting(status: &Status, free: u64) -> Option<(String, String)> {
+pub fn check_space_to_defragment(status: &Status, free: u64) -> Option<(String, String)> {
     let needs = status.db_size_in_use.unsigned_abs();
     if free >= needs {
         return None;

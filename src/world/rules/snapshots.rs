@@ -21,7 +21,7 @@ pub(crate) struct Candidate {
 ///
 /// `cluster` is `None` when running in a pod, where the cluster ID is unknown. All voters with a leader must then
 /// report the same ID, or the snapshot could come from the wrong cluster.
-pub(crate) fn senders(
+pub(crate) fn rank_snapshot_sources(
     voters: &[Candidate],
     cluster: Option<Id>,
     alarms: &[Alarm],
@@ -71,7 +71,7 @@ pub enum Wanting {
 
 /// Returns why a recovery must not use the members' data, or `None` if the data can be used. `best` is the highest
 /// revision found on any member or volume, and `snapshot` is the revision of the cluster's newest snapshot.
-pub fn wanting(best: Option<i64>, snapshot: Option<i64>) -> Option<Wanting> {
+pub fn reason_to_refuse_recovery(best: Option<i64>, snapshot: Option<i64>) -> Option<Wanting> {
     match best {
         None => Some(Wanting::Nothing),
         Some(best) => (snapshot > Some(best)).then_some(Wanting::Older(best)),
@@ -99,7 +99,11 @@ mod tests {
         let senders_for = |voters: [(u64, u64); 3], cluster: Option<u64>, corrupt: &[u64]| {
             let alarm = |id: &u64| Alarm { member_id: Id(*id), name: "CORRUPT".to_owned() };
             let alarms: Vec<Alarm> = corrupt.iter().map(alarm).collect();
-            senders(&[0, 1, 2].map(|ordinal| voter(ordinal, voters[ordinal])), cluster.map(Id), &alarms)
+            rank_snapshot_sources(
+                &[0, 1, 2].map(|ordinal| voter(ordinal, voters[ordinal])),
+                cluster.map(Id),
+                &alarms,
+            )
         };
         assert_eq!(senders_for([(1, 7); 3], Some(7), &[]), Ok(vec![1, 2, 0]));
         assert_eq!(senders_for([(1, 7); 3], None, &[]), Ok(vec![1, 2, 0]));

@@ -41,7 +41,7 @@ fn source_problem(reason: impl Into<String>, help: impl Into<String>) -> Unfit {
 ///
 /// Once a move has started, `fence` identifies the alarm that it raises to block writes. That alarm is then
 /// ignored, and the source must still have the same cluster ID.
-pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
+pub fn find_move_blocker(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     // Check for learners first. They reject most requests, and would otherwise be reported as broken endpoints.
     if let Some((id, name)) = source.members.iter().find(|(id, _)| source.learners.contains(id)) {
         return Some(source_problem(
@@ -68,7 +68,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
     let is_too_old = source
         .statuses()
         .any(|status| status.version.parse().is_ok_and(|version: Version| version.minor < 4));
-    Some(if let Some(reason) = misnamed(source, cluster) {
+    Some(if let Some(reason) = find_endpoint_mismatch(source, cluster) {
         reason
     } else if is_too_old || minors.len() > 1 {
         let minors = Vec::from_iter(minors).join(" and ");
@@ -107,7 +107,7 @@ pub fn unfit(source: &SourceReading, fence: Option<Fence>) -> Option<Unfit> {
 
 /// Returns a problem if the endpoints do not reach each member of `cluster` exactly once. An unresponsive endpoint
 /// could be any member, so we assume that it reaches the right member.
-pub(crate) fn misnamed(source: &SourceReading, cluster: Id) -> Option<Unfit> {
+pub(crate) fn find_endpoint_mismatch(source: &SourceReading, cluster: Id) -> Option<Unfit> {
     let responds = |id: &Id| source.statuses().any(|status| status.member_id == *id);
     let unresponsive = source.endpoints.len() - source.statuses().count();
     let unreached_members: Vec<_> = source.members.iter().filter(|(id, _)| !responds(id)).collect();
@@ -160,7 +160,11 @@ fn missing_endpoint_help(source: &SourceReading) -> String {
 ///
 /// If the response has no cluster ID, we look for its member ID in `read`. That is the source's status, which this run
 /// read before the source stopped.
-pub(crate) fn is_old_member(answerer: &Answerer, cluster: Id, read: Option<&SourceReading>) -> Option<bool> {
+pub(crate) fn is_source_member(
+    answerer: &Answerer,
+    cluster: Id,
+    read: Option<&SourceReading>,
+) -> Option<bool> {
     if let Some(id) = answerer.cluster_id {
         return Some(id == cluster);
     }

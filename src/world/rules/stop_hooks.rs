@@ -18,7 +18,7 @@ pub enum Armed<'a> {
 }
 
 /// Returns how to disable the pod's `preStop` hook, or `None` if it has no hook or the hook only waits.
-pub fn armed(pod: &Pod) -> Option<Armed<'_>> {
+pub fn how_to_disarm(pod: &Pod) -> Option<Armed<'_>> {
     let StopHook { container, command, needs } = pod.stop_hook.as_ref()?;
     Some(match needs {
         Some(needs) => Armed::Disarm { container, script: needs.taken_away() },
@@ -26,8 +26,12 @@ pub fn armed(pod: &Pod) -> Option<Armed<'_>> {
     })
 }
 
-/// Like `armed`, but returns `None` if the pod is not running or is already terminating, because stopping such a
+/// Like `how_to_disarm`, but returns `None` if the pod is not running or is already terminating, because stopping such a
 /// pod does not trigger its `preStop` hook.
-pub fn armed_now(pod: &Pod) -> Option<Armed<'_>> {
-    if !pod.terminating && pod.phase == "Running" && pod.trouble.is_none() { armed(pod) } else { None }
+pub fn how_to_disarm_if_running(pod: &Pod) -> Option<Armed<'_>> {
+    if !pod.terminating && pod.phase == "Running" && pod.trouble.is_none() {
+        how_to_disarm(pod)
+    } else {
+        None
+    }
 }

@@ -74,16 +74,17 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
     if stop.others_serve
         && let Some(reading) = evidence.reading
     {
-        let cuts = links::cuts(reading).into_iter();
-        obstacles.extend(cuts.filter(|cut| !cut.touches(&stop.name)).map(Obstacle::Cut));
+        let cuts = links::confirmed_failures(reading).into_iter();
+        obstacles.extend(cuts.filter(|cut| !cut.involves_member(&stop.name)).map(Obstacle::Cut));
     }
     let pod = if stop.deletes_pod { evidence.pod.and_then(Hold::of_pod) } else { None };
-    let claim = if stop.deletes_claim { evidence.claim.and_then(Hold::of_claim) } else { None };
-    let untrusted = |hold: Hold| hold.only(|finalizer| !evidence.trusted_finalizers.contains(finalizer));
+    let claim = if stop.deletes_claim { evidence.claim.and_then(Hold::of_pvc) } else { None };
+    let untrusted =
+        |hold: Hold| hold.filter_finalizers(|finalizer| !evidence.trusted_finalizers.contains(finalizer));
     obstacles.extend(pod.into_iter().chain(claim).filter_map(untrusted).map(Obstacle::Held));
     if stop.needs_a_pod() {
         let freed = evidence.pod.map(|pod| &pod.counted);
-        let verdict = evidence.admission.map(|dry_run| admission::of_successor(dry_run, freed));
+        let verdict = evidence.admission.map(|dry_run| admission::of_replacement_pod(dry_run, freed));
         if let Some(Admission::Refused(message)) = verdict {
             obstacles.push(Obstacle::Refused(message.to_owned()));
         }
@@ -99,7 +100,7 @@ pub fn obstacles(stop: &Stop, evidence: &Evidence<'_>) -> Vec<Obstacle> {
 impl Stop {
     /// Whether obstacles block this stop. Returns `false` if the whole cluster is hibernating or shutting down
     /// permanently.
-    pub fn is_binding(&self) -> bool {
+    pub fn is_blocked_by_obstacles(&self) -> bool {
         self.returns || self.others_serve
     }
 
@@ -120,7 +121,7 @@ impl Evidence<'_> {
         };
         match reading.statuses.get(&pod.name) {
             Some(Ok(_)) => {
-                links::answering(reading).any(|(name, _)| *name == pod.name)
+                links::responding_voters(reading).any(|(name, _)| *name == pod.name)
                     && health::complaint(reading, member, &pod.name).is_none()
             }
             _ => pod.ready,
@@ -130,7 +131,7 @@ impl Evidence<'_> {
 
 impl Obstacle {
     /// Describes what would go wrong if the member `name` were stopped.
-    pub fn consequence(&self, name: &str) -> String {
+    pub fn describe_consequence(&self, name: &str) -> String {
         match self {
             Obstacle::Cut(_) => format!("the other members may lose quorum without {name}"),
             Obstacle::Held(_) => format!("{name} would stop, but its deletion would not finish"),
@@ -160,7 +161,7 @@ impl Obstacle {
     /// The command that removes the obstacle, if there is one.
     pub fn command(&self, namespace: &str) -> Option<String> {
         let Obstacle::Held(hold) = self else { return None };
-        Some(hold.command(namespace))
+        Some(hold.removal_command(namespace))
     }
 }
 

@@ -33,13 +33,13 @@ use std::cmp::Reverse;
 use jiff::Timestamp;
 
 use crate::{
-    value::{member::Id, point::to_the_second},
+    value::{member::Id, point::format_utc_seconds},
     world::observed::{
         EMPTY_REVISION, KnownSnapshot, Snapshots,
         ancestry::{Choice, Origin},
     },
 };
-pub use lineage::{Lineage, name_of};
+pub use lineage::{Lineage, snapshot_base_name};
 
 /// A restore raises the revision by a multiple of this number, so that no revision is used twice.
 pub const JUMP: i64 = 1_000_000_000;
@@ -72,14 +72,18 @@ pub struct Judge<'a> {
 impl<'a> Judge<'a> {
     /// Assesses the backups without using the stack's journal.
     pub fn of(backups: &'a Snapshots) -> Self {
-        Judge::knowing(backups, None, None)
+        Judge::with_journal_facts(backups, None, None)
     }
 
     /// Assesses the backups, using two facts from the stack's journal.
     ///
     /// `cluster` is the recorded cluster ID. If a restore is unfinished, `rescued` is the time at which it started
     /// saving the members' data.
-    pub fn knowing(backups: &'a Snapshots, cluster: Option<Id>, rescued: Option<Timestamp>) -> Self {
+    pub fn with_journal_facts(
+        backups: &'a Snapshots,
+        cluster: Option<Id>,
+        rescued: Option<Timestamp>,
+    ) -> Self {
         let lineage = Lineage::of(backups, rescued);
         let copies = &lineage.copies;
         // Only the user's most recent choice matters.
@@ -93,8 +97,9 @@ impl<'a> Judge<'a> {
                 .any(|copy| Some(copy.cluster_id) == cluster && choice.left.contains_key(copy.name));
             is_abandoned && Some(choice.cluster_id) != cluster
         });
-        let abandoned =
-            choice.as_ref().map_or(vec![false; copies.len()], |choice| abandoned(&lineage, choice));
+        let abandoned = choice
+            .as_ref()
+            .map_or(vec![false; copies.len()], |choice| mark_abandoned_copies(&lineage, choice));
         let mut judge = Judge {
             lineage,
             abandoned,
@@ -140,7 +145,7 @@ impl<'a> Judge<'a> {
         self.choices.extend(self.source.clone());
         if self.source.is_none() {
             self.choices = self.heads(|_, _| true);
-            let at = to_the_second(choice.at);
+            let at = format_utc_seconds(choice.at);
             self.reason_to_ask.get_or_insert(format!(
                 "no backup is known to contain the data that you chose to continue \
                     with on {at}"
@@ -161,11 +166,11 @@ impl<'a> Judge<'a> {
     /// Returns the backup that can be restored without asking, because it has every write that was not abandoned.
     /// Returns `None` if there is no backup or the user must choose.
     pub fn chosen(&self) -> Option<&KnownSnapshot> {
-        if self.question().is_none() { self.choices.first() } else { None }
+        if self.why_user_must_choose().is_none() { self.choices.first() } else { None }
     }
 
     /// If the user must choose a backup, returns the reason as a clause to put after "because".
-    pub fn question(&self) -> Option<String> {
+    pub fn why_user_must_choose(&self) -> Option<String> {
         let several = (self.choices.len() > 1).then(|| "no backup has every write".to_owned());
         several
             .into_iter()
@@ -175,17 +180,17 @@ impl<'a> Judge<'a> {
 
     /// Returns the candidates with this cluster ID that are not abandoned. There can be several, because a
     /// cluster's history can branch without its ID changing.
-    pub fn of_cluster(&self, cluster: Id) -> Vec<&KnownSnapshot> {
+    pub fn candidates_of_cluster(&self, cluster: Id) -> Vec<&KnownSnapshot> {
         self.choices
             .iter()
-            .filter(|backup| backup.cluster_id == cluster && !self.is_given_up(backup))
+            .filter(|backup| backup.cluster_id == cluster && !self.is_backup_abandoned(backup))
             .collect()
     }
 
     /// Returns the candidates that might have writes that the members lack. The members belong to `cluster` and are at
     /// `revision`. Continuing with the members' data would lose those writes.
-    pub fn beyond(&self, cluster: Id, revision: i64) -> Vec<&KnownSnapshot> {
-        let of_cluster = self.of_cluster(cluster);
+    pub fn candidates_ahead_of(&self, cluster: Id, revision: i64) -> Vec<&KnownSnapshot> {
+        let of_cluster = self.candidates_of_cluster(cluster);
         // Comparing revisions only works if the cluster has a single history. With several, we cannot tell which
         // history the members are on.
         let contained =
@@ -193,19 +198,21 @@ impl<'a> Judge<'a> {
         // A restored cluster contains the snapshot that it was restored from.
         let source = if self.restored_cluster == Some(cluster) { self.source.as_ref() } else { None };
         self.non_empty_candidates()
-            .filter(|backup| ![contained, source].contains(&Some(*backup)) && !self.is_given_up(backup))
+            .filter(|backup| {
+                ![contained, source].contains(&Some(*backup)) && !self.is_backup_abandoned(backup)
+            })
             .collect()
     }
 
     /// Returns the candidates whose writes may be lost by restoring `path`. A candidate is included unless `path`
     /// is known to contain it, so an unknown `path` returns every candidate that has writes.
-    pub fn left_out_by(&self, path: &str) -> Vec<&KnownSnapshot> {
+    pub fn candidates_not_contained_in(&self, path: &str) -> Vec<&KnownSnapshot> {
         let located = self.locate(path);
         let contains = |backup: &KnownSnapshot| {
             let (index, point) = located.as_ref()?;
             Some(
                 backup.revision <= point.revision
-                    && self.lineage.agree(*index, self.locate(&backup.path)?.0, backup.revision),
+                    && self.lineage.have_same_data_at(*index, self.locate(&backup.path)?.0, backup.revision),
             )
         };
         self.non_empty_candidates().filter(|backup| contains(backup) != Some(true)).collect()
@@ -218,7 +225,7 @@ impl<'a> Judge<'a> {
 
     /// Whether the user has abandoned this backup. The last restored backup (`source`) never counts as abandoned,
     /// even though the `Choice` lists it among the old cluster's backups.
-    pub fn is_given_up(&self, choice: &KnownSnapshot) -> bool {
+    pub fn is_backup_abandoned(&self, choice: &KnownSnapshot) -> bool {
         self.source.as_ref() != Some(choice)
             && self.locate(&choice.path).is_some_and(|(index, _)| self.abandoned[index])
     }
@@ -231,16 +238,19 @@ impl<'a> Judge<'a> {
         } else {
             backup.describe_as_newest()
         };
-        let whose = self.question().map(|_| format!(" of cluster {}", backup.cluster_id)).unwrap_or_default();
-        let lacks =
-            only_in(&self.left_out_by(&backup.path)).map(|writes| format!(". It leaves out {writes}"));
+        let whose = self
+            .why_user_must_choose()
+            .map(|_| format!(" of cluster {}", backup.cluster_id))
+            .unwrap_or_default();
+        let lacks = describe_writes_in(&self.candidates_not_contained_in(&backup.path))
+            .map(|writes| format!(". It leaves out {writes}"));
         let caution = if backup.is_from_move_source() { MOVE_SNAPSHOT_WARNING } else { "" };
         format!("{what}{whose}: {backup}{}{caution}", lacks.unwrap_or_default())
     }
 
     /// Returns a warning for each timeline that lacks a base snapshot, and so cannot be restored. Skips timelines that
     /// are abandoned or contained in another backup.
-    pub fn gaps(&self) -> Vec<String> {
+    pub fn describe_unrestorable_timelines(&self) -> Vec<String> {
         let heads = self
             .lineage
             .heads(|index, _| !self.abandoned[index])
@@ -254,7 +264,7 @@ impl<'a> Judge<'a> {
                 copy.cluster_id,
                 copy.start.revision,
                 copy.end.revision,
-                to_the_second(copy.end.time)
+                format_utc_seconds(copy.end.time)
             )
         })
         .collect()
@@ -267,18 +277,18 @@ impl<'a> Judge<'a> {
     /// from a restore point.
     pub fn locate(&self, path: &str) -> Option<(usize, KnownSnapshot)> {
         let copies = &self.lineage.copies;
-        let name = name_of(path);
+        let name = snapshot_base_name(path);
         let restorable =
             self.lineage.copies.iter().enumerate().filter_map(|(index, copy)| Some((index, copy.known?)));
         if let Some((index, known)) = restorable
-            .filter(|(_, backup)| name_of(&backup.path) == name)
+            .filter(|(_, backup)| snapshot_base_name(&backup.path) == name)
             .max_by_key(|(_, backup)| backup.revision)
         {
             return Some((index, known.clone()));
         }
         // No backup has this name, so try to parse it as `SNAPSHOT@REVISION`.
         let (base, revision) = name.rsplit_once('@')?;
-        let base = self.lineage.named(name_of(base))?;
+        let base = self.lineage.named(snapshot_base_name(base))?;
         let revision = revision.parse().ok()?;
         // The copy must reach the requested revision. A timeline must also still have every revision since the
         // snapshot.
@@ -297,7 +307,7 @@ impl<'a> Judge<'a> {
     ///
     /// Among the chosen cluster's backups, we keep those that end at the chosen revision or closest below it. We also
     /// keep every backup that they contain. Every other backup is abandoned up to its current last revision.
-    pub fn settle(&self, mut choice: Choice) -> Choice {
+    pub fn fill_in_abandoned_backups(&self, mut choice: Choice) -> Choice {
         let copies = &self.lineage.copies;
         // Restoring keys into a running cluster does not change the cluster ID. Earlier snapshots then have the chosen
         // ID, but hold the values that the restore overwrote. So after a restore, a snapshot must end exactly at the
@@ -309,7 +319,8 @@ impl<'a> Judge<'a> {
         });
         let closest = candidates.clone().map(|(_, copy)| copy.end.revision).max();
         let kept = candidates.filter(|(_, copy)| Some(copy.end.revision) == closest);
-        let kept: Vec<Vec<bool>> = kept.map(|(index, _)| self.lineage.within(index, i64::MAX)).collect();
+        let kept: Vec<Vec<bool>> =
+            kept.map(|(index, _)| self.lineage.copies_contained_in(index, i64::MAX)).collect();
         // List every abandoned backup, even if a later backup contains it. The later backup might be pruned, or might
         // exist only on one machine.
         let left = copies.iter().enumerate().filter(|(index, _)| !kept.iter().any(|within| within[*index]));
@@ -319,7 +330,7 @@ impl<'a> Judge<'a> {
 }
 
 /// Formats these backups as "writes of cluster … up to …". Returns `None` if the list is empty.
-pub fn only_in(backups: &[&KnownSnapshot]) -> Option<String> {
+pub fn describe_writes_in(backups: &[&KnownSnapshot]) -> Option<String> {
     let each = backups.iter().map(|backup| format!("of cluster {} up to {backup}", backup.cluster_id));
     Some(format!("writes {}", each.reduce(|list, next| format!("{list}, and {next}"))?))
 }
@@ -327,9 +338,10 @@ pub fn only_in(backups: &[&KnownSnapshot]) -> Option<String> {
 /// Returns, for each copy, whether `choice` abandoned it. A copy is abandoned if `choice.left` lists it, or if a listed
 /// copy contains it. The entry for a copy that has since grown is ignored, because the user made no decision about the
 /// later writes.
-fn abandoned(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
+fn mark_abandoned_copies(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.revision));
-    let left: Vec<Vec<bool>> = named.into_iter().map(|index| lineage.within(index, i64::MAX)).collect();
+    let left: Vec<Vec<bool>> =
+        named.into_iter().map(|index| lineage.copies_contained_in(index, i64::MAX)).collect();
     let is_abandoned = lineage.copies.iter().enumerate().map(|(index, copy)| {
         // After a rollback, the abandoned timeline contains the new timeline until a client writes. The new timeline
         // must not count as abandoned, because it holds the data that the user chose.

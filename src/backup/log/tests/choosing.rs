@@ -7,10 +7,10 @@ use crate::{
     backup::{
         log::{
             catalog::Catalog,
-            names::{SegmentName, TimelineName, hour},
+            names::{SegmentName, TimelineName, hour_folder_name},
             notes::Note,
             retention::Retention,
-            timeline::{Listed, Timeline, chain},
+            timeline::{Listed, Timeline, select_segment_chain},
             upkeep::outdated_hours,
         },
         snapshot::Kept,
@@ -50,7 +50,7 @@ pub fn snapshot(cluster: u64, hours: i64) -> Kept {
 fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     let name = TimelineName::new(Id(cluster), 100 * from, at(from));
     let (hours, newest) =
-        ((from..=to).map(|hours| hour(at(hours))).collect(), segment(100 * to, 100 * to, to));
+        ((from..=to).map(|hours| hour_folder_name(at(hours))).collect(), segment(100 * to, 100 * to, to));
     Timeline { name, hours, first: 100 * from + 1, newest, notes: Vec::new(), bases: Vec::new() }
 }
 
@@ -58,8 +58,8 @@ fn catalog(snapshots: &[Kept], timelines: &[Timeline]) -> Catalog {
     Catalog::new(snapshots.to_vec(), timelines.to_vec(), None)
 }
 
-fn chosen(all: &Catalog, point: Point) -> Result<u64, String> {
-    let one = all.choose(&Vec::from_iter(&all.timelines), point, at(100));
+fn chosen_cluster_id(all: &Catalog, point: Point) -> Result<u64, String> {
+    let one = all.choose_timeline(&Vec::from_iter(&all.timelines), point, at(100));
     one.map(|one| one.name.cluster_id.0).map_err(|error| format!("{error:?}"))
 }
 
@@ -70,10 +70,10 @@ fn choices(all: &Catalog) -> Vec<(String, i64)> {
 #[test]
 fn restore_point_selects_its_timeline_or_fails_with_the_nearest_points() {
     let all = catalog(&[snapshot(2, 8), snapshot(1, 2)], &[timeline(2, 8, 9), timeline(1, 1, 5)]);
-    assert_eq!(chosen(&all, Point::Revision(500)), Ok(1));
-    assert_eq!(chosen(&all, Point::Time(at(8))), Ok(2));
+    assert_eq!(chosen_cluster_id(&all, Point::Revision(500)), Ok(1));
+    assert_eq!(chosen_cluster_id(&all, Point::Time(at(8))), Ok(2));
     let refused = |point, words: &[&str]| {
-        let why = chosen(&all, point).expect_err("no timeline has it");
+        let why = chosen_cluster_id(&all, point).expect_err("no timeline has it");
         assert!(words.iter().all(|word| why.contains(word)), "{why}");
     };
     refused(Point::Revision(501), &["`@500`", "`@800`"]);
@@ -88,10 +88,13 @@ fn overlapping_timelines_are_ambiguous_unless_their_segments_match() {
     let (snapshots, mut both) = ([snapshot(1, 3), snapshot(1, 1)], [timeline(1, 3, 6), timeline(1, 1, 5)]);
     let all = catalog(&snapshots, &both);
     assert_eq!(choices(&all), [("1-3@end".into(), 600), ("1-1@end".into(), 500)]);
-    assert!(all.end().is_err() && chosen(&all, Point::Revision(400)).is_err());
+    assert!(all.end().is_err() && chosen_cluster_id(&all, Point::Revision(400)).is_err());
     both[1].notes.push(Note::Same(both[0].name.to_string(), 500));
     let all = catalog(&snapshots, &both);
-    assert_eq!((choices(&all), chosen(&all, Point::Revision(400))), (vec![("@end".into(), 600)], Ok(1)));
+    assert_eq!(
+        (choices(&all), chosen_cluster_id(&all, Point::Revision(400))),
+        (vec![("@end".into(), 600)], Ok(1))
+    );
 }
 
 #[test]
@@ -110,7 +113,7 @@ fn writes_after_a_log_gap_without_a_snapshot_are_reported() {
     let notes = vec![Note::Began(Origin::Gap(timeline(1, 1, 5).name.to_string()))];
     let all = catalog(&[snapshot(1, 2)], &[Timeline { notes, ..timeline(1, 6, 7) }, timeline(1, 1, 5)]);
     assert_eq!(choices(&all), [("@end".into(), 500)]);
-    let gaps = Judge::of(&all.known).gaps().concat();
+    let gaps = Judge::of(&all.known).describe_unrestorable_timelines().concat();
     assert!(gaps.contains("a gap at revision 600") && gaps.contains("up to revision 700"), "{gaps}");
 }
 
@@ -121,7 +124,7 @@ fn change_log_is_proven_only_up_to_the_first_failed_or_missing_proof() {
             &[4, 3, 2, 1].map(|hours| snapshot(1, hours)),
             &[Timeline { notes: notes.to_vec(), ..timeline(1, 1, 5) }],
         );
-        (all.timelines[0].proven().map(|(revision, _)| revision), all.timelines[0].broken())
+        (all.timelines[0].proven_up_to().map(|(revision, _)| revision), all.timelines[0].failed_ranges())
     };
     assert_eq!(proven(&[Note::Proven(200, 400), Note::Proven(100, 200)]), (Some(400), vec![]));
     assert_eq!(
@@ -133,7 +136,8 @@ fn change_log_is_proven_only_up_to_the_first_failed_or_missing_proof() {
 
 #[test]
 fn latest_selects_the_proven_snapshot_whose_history_includes_all_others() {
-    let latest = |all: &[Kept]| catalog(all, &[]).latest().map(|one| one.map(|one| one.path)).map_err(drop);
+    let latest =
+        |all: &[Kept]| catalog(all, &[]).resolve_latest().map(|one| one.map(|one| one.path)).map_err(drop);
     let unproven = Kept { proven_at: None, ..snapshot(1, 3) };
     assert_eq!(latest(&[unproven.clone(), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
     assert_eq!(latest(&[Kept { revision: 1, ..snapshot(2, 3) }, snapshot(1, 2)]), Ok(Some("1-2".into())));
@@ -160,7 +164,8 @@ fn log_replay_prefers_a_proven_base_snapshot_to_a_newer_unproven_one() {
 fn overlapping_segments_form_one_chain_and_a_missing_revision_is_an_error() {
     let all = [(1, 4), (5, 9), (3, 7), (8, 12), (10, 11), (13, 12), (15, 20)];
     let ranges = |from, to| {
-        let chain = chain(all.map(|(first, last)| segment(first, last, last)).to_vec(), from, to);
+        let chain =
+            select_segment_chain(all.map(|(first, last)| segment(first, last, last)).to_vec(), from, to);
         chain
             .map(|chain| chain.iter().map(|one| one.name.last).collect::<Vec<_>>())
             .map_err(|it| it.to_string())
@@ -186,24 +191,24 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
         outdated_hours(&all, &all.timelines[0], at(since)).to_vec()
     };
     // The base was saved exactly on the hour. The preceding hour is kept too, to allow for clock skew.
-    assert_eq!(hours(1, 9, 6), [hour(at(0)), hour(at(1))]);
+    assert_eq!(hours(1, 9, 6), [hour_folder_name(at(0)), hour_folder_name(at(1))]);
     assert_eq!(hours(2, 2, 6), [""; 0]);
     assert_eq!([2, 6].map(|since| hours(3, 2, since).len()), [0, 3]);
 }
 
 /// Returns the `Choice` recorded by restoring snapshot `1-2` as cluster 2 at hour 6.
-fn restored(snapshots: &[Kept], timelines: &[Timeline]) -> Option<Choice> {
+fn choice_after_restore(snapshots: &[Kept], timelines: &[Timeline]) -> Option<Choice> {
     let choice =
         Choice { at: at(6), cluster_id: Id(2), revision: 600, source: Some("1-2".into()), left: [].into() };
-    Some(Judge::of(&catalog(snapshots, timelines).known).settle(choice))
+    Some(Judge::of(&catalog(snapshots, timelines).known).fill_in_abandoned_backups(choice))
 }
 
 #[test]
 fn restore_choice_applies_even_if_a_local_only_snapshot_is_missing() {
-    let choice = restored(&[5, 3, 2].map(|hours| snapshot(1, hours)), &[]);
+    let choice = choice_after_restore(&[5, 3, 2].map(|hours| snapshot(1, hours)), &[]);
     let before_a_backup = Catalog::new(vec![snapshot(1, 3), snapshot(1, 2)], Vec::new(), choice.clone());
     assert_eq!(choices(&before_a_backup), [("1-2".into(), 200)]);
-    assert!(before_a_backup.latest().is_err());
+    assert!(before_a_backup.resolve_latest().is_err());
     assert_eq!(
         choices(&Catalog::new(vec![snapshot(2, 7), snapshot(1, 3)], Vec::new(), choice)),
         [("2-7".into(), 700)]
@@ -214,7 +219,7 @@ fn restore_choice_applies_even_if_a_local_only_snapshot_is_missing() {
 fn cluster_that_keeps_running_after_a_drill_remains_a_restore_candidate() {
     let offered = |until| {
         let idle = Timeline { newest: segment(501, 500, until), ..timeline(1, 1, 5) };
-        let choice = restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
+        let choice = choice_after_restore(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
         choices(&Catalog::new(vec![snapshot(2, 7), snapshot(1, 2)], vec![idle], choice)).len()
     };
     assert_eq!([5, 8].map(offered), [1, 2]);
@@ -223,11 +228,11 @@ fn cluster_that_keeps_running_after_a_drill_remains_a_restore_candidate() {
 #[test]
 fn old_drill_makes_a_restore_ambiguous_only_if_it_has_its_own_writes() {
     let offered = |drill: Option<i64>, stack: Option<u64>| {
-        let choice = restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
+        let choice = choice_after_restore(&[snapshot(1, 2)], &[timeline(1, 1, 5)]);
         let drill = drill.map(|writes| Kept { revision: 200 + JUMP + writes, ..snapshot(2, 7) });
         let snapshots = drill.into_iter().chain([snapshot(1, 2)]).collect();
         let all = Catalog::new(snapshots, vec![timeline(1, 1, 9)], choice);
-        let judge = Judge::knowing(&all.known, stack.map(Id), None);
+        let judge = Judge::with_journal_facts(&all.known, stack.map(Id), None);
         judge.chosen().map(|one| one.revision)
     };
     assert_eq!([offered(None, None), offered(Some(0), None), offered(Some(3), Some(1))], [Some(900); 3]);
@@ -239,8 +244,9 @@ fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
     let replacement = Timeline { name: TimelineName::new(Id(2), 100, at(7)), ..timeline(2, 1, 9) };
     let snapshots = vec![Kept { revision: 100, ..snapshot(2, 7) }, snapshot(1, 2)];
     let timelines = vec![replacement, timeline(1, 1, 5)];
-    let only_of =
-        |all: &Catalog, revision| all.only_of(Id(2), revision).map_err(|error| format!("{error:?}"));
+    let only_of = |all: &Catalog, revision| {
+        all.require_unambiguous_revision(Id(2), revision).map_err(|error| format!("{error:?}"))
+    };
     let all = catalog(&snapshots, &timelines);
     assert_eq!(only_of(&all, 600), Ok(None));
     let why = only_of(&all, 400).expect_err("both have it");
@@ -248,7 +254,8 @@ fn revision_is_rejected_as_ambiguous_if_another_cluster_also_has_it() {
     // The replacement cluster's streamer has stored nothing yet.
     let why = only_of(&catalog(&snapshots[1..], &timelines[1..]), 400).expect_err("etcd has it too");
     assert!(why.contains("1-2@400") && why.contains("SNAPSHOT@400"), "{why}");
-    let settled = Catalog::new(snapshots, timelines, restored(&[snapshot(1, 2)], &[timeline(1, 1, 5)]));
+    let settled =
+        Catalog::new(snapshots, timelines, choice_after_restore(&[snapshot(1, 2)], &[timeline(1, 1, 5)]));
     let remark = only_of(&settled, 400).expect("the other one was given up").expect("a remark");
     assert!(remark.contains("1-2@400"), "{remark}");
 }

@@ -18,7 +18,7 @@ use crate::{
     backup::{
         log::{
             catalog::{Catalog, name},
-            names::{SegmentName, TimelineName, hour},
+            names::{SegmentName, TimelineName, hour_folder_name},
             notes::Note,
             retention::Retention,
             timeline::Timeline,
@@ -82,7 +82,7 @@ struct History {
 impl History {
     fn step(&mut self, below: &mut dyn FnMut(usize) -> usize) {
         self.now += SignedDuration::from_secs([2, 40, 4000, 9000][below(4)]);
-        self.store();
+        self.store_segments();
         let (event, one) = (
             if self.running.is_empty() { 18 + below(2) } else { below(20) },
             below(self.running.len().max(1)),
@@ -98,22 +98,22 @@ impl History {
                 self.folder.insert(0, saved);
             }
             11 => drop(self.running[one].streamers.pop()),
-            12 | 13 => self.stream(one, below(2) == 0, below(4) > 0),
+            12 | 13 => self.start_streamer(one, below(2) == 0, below(4) > 0),
             14 => {
                 // A revision that is too large for the streamer leaves a gap in the log.
                 let Some(before) = std::mem::take(&mut self.running[one].streamers).pop() else { return };
                 self.write(one, 1);
-                self.begin(one, Origin::Gap(before.to_string()), below(4) > 0);
+                self.begin_timeline(one, Origin::Gap(before.to_string()), below(4) > 0);
             }
             15 => self.roll_back(one, below),
             16 if !self.running[one].streamers.is_empty() && !self.running[one].data.is_empty() => {
                 self.choose(one, None)
             }
             16 | 17 => drop(self.running.remove(one)),
-            18 => self.found(Data::new()),
+            18 => self.bootstrap_cluster(Data::new()),
             _ => self.restore(below),
         }
-        self.store();
+        self.store_segments();
     }
 
     fn write(&mut self, one: usize, ahead: i64) {
@@ -122,22 +122,22 @@ impl History {
         data.insert(revision(data) + ahead, if ahead > 1 { -self.count } else { self.count });
     }
 
-    fn found(&mut self, data: Data) {
+    fn bootstrap_cluster(&mut self, data: Data) {
         self.count += 1;
         self.running.insert(0, Cluster { id: Id(self.count.unsigned_abs()), data, streamers: Vec::new() });
     }
 
     /// Each streamer stores a segment.
-    fn store(&mut self) {
+    fn store_segments(&mut self) {
         for timeline in &mut self.timelines {
             let Some(cluster) = self.running.iter().find(|one| one.streamers.contains(&timeline.name)) else {
                 continue;
             };
             let first = timeline.end().0 + 1;
             timeline.newest.name = SegmentName::new(first, revision(&cluster.data), self.now);
-            timeline.hours.push(hour(self.now));
+            timeline.hours.push(hour_folder_name(self.now));
             timeline.hours.dedup();
-            self.firsts.entry((timeline.name, hour(self.now))).or_insert(first);
+            self.firsts.entry((timeline.name, hour_folder_name(self.now))).or_insert(first);
             self.record.insert(timeline.name.to_string(), cluster.data.clone());
         }
     }
@@ -149,7 +149,7 @@ impl History {
         Kept { path: path.into(), saved_at: self.now, revision: revision(data), ..snapshot(id.0, 0) }
     }
 
-    fn begin(&mut self, one: usize, origin: Origin, saves: bool) {
+    fn begin_timeline(&mut self, one: usize, origin: Origin, saves: bool) {
         let start = revision(&self.running[one].data);
         let (timeline, mut notes) =
             (TimelineName::new(self.running[one].id, start, self.now), vec![Note::Began(origin)]);
@@ -168,15 +168,15 @@ impl History {
             bases: Vec::new(),
         });
         self.running[one].streamers.push(timeline);
-        self.store();
+        self.store_segments();
     }
 
     /// Starts a streamer. If the cluster already has a streamer, the new streamer starts a separate timeline.
-    fn stream(&mut self, one: usize, is_compacted: bool, saves: bool) {
+    fn start_streamer(&mut self, one: usize, is_compacted: bool, saves: bool) {
         let (Cluster { id, data, streamers }, catalog) = (self.running[one].clone(), self.catalog());
         if let Some(first) = self.timelines.iter().find(|it| streamers.contains(&it.name)) {
             let Note::Began(origin) = first.notes[0].clone() else { panic!("its origin comes first") };
-            return self.begin(one, origin, true);
+            return self.begin_timeline(one, origin, true);
         }
         let judge = Judge::of(&catalog.known);
         let (open, mut parents) = (judge.lineage.open_timelines(id), Vec::new());
@@ -195,7 +195,7 @@ impl History {
             _ => Origin::Branch,
         };
         self.is_obscure |= self.copied.contains(&id);
-        self.begin(one, origin, saves);
+        self.begin_timeline(one, origin, saves);
     }
 
     /// Starts a clone of a cluster from an earlier, possibly empty state. The original either stops or keeps running.
@@ -211,28 +211,28 @@ impl History {
         self.is_obscure |= !self.copied.insert(id) || !is_logged;
         self.running.drain(one..one + below(2));
         self.running.insert(0, Cluster { id, data, streamers: Vec::new() });
-        self.begin(0, Origin::Branch, true);
+        self.begin_timeline(0, Origin::Branch, true);
     }
 
     fn restore(&mut self, below: &mut dyn FnMut(usize) -> usize) {
-        let (catalog, all) = (self.catalog(), self.everything(&self.catalog()));
+        let (catalog, all) = (self.catalog(), self.all_known_backups(&self.catalog()));
         let Some(source) = all.found.get(below(all.found.len() + 1)) else { return };
-        let (path, data) = self.restored(&catalog, &source.path);
+        let (path, data) = self.resolve_restore_argument(&catalog, &source.path);
         self.running.truncate(usize::from(below(4) == 0));
-        self.found(data);
+        self.bootstrap_cluster(data);
         self.write(0, JUMP * i64::try_from(self.story.len()).expect("few"));
         if below(3) > 0 {
-            self.begin(0, Origin::First, true);
+            self.begin_timeline(0, Origin::First, true);
         }
         self.choose(0, Some(path));
     }
 
     /// Simulates a user who chooses one cluster's data and abandons all other writes in the backups.
     fn choose(&mut self, one: usize, source: Option<String>) {
-        let (Cluster { id, data, .. }, all) = (&self.running[one], self.everything(&self.catalog()));
+        let (Cluster { id, data, .. }, all) = (&self.running[one], self.all_known_backups(&self.catalog()));
         let choice =
             Choice { at: self.now, cluster_id: *id, revision: revision(data), source, left: [].into() };
-        self.choice = Some(Judge::of(&all).settle(choice));
+        self.choice = Some(Judge::of(&all).fill_in_abandoned_backups(choice));
         // A `Choice` identifies data by its revision number, which two branches can share.
         self.is_obscure |= self.copied.contains(id)
             && self.record.values().any(|it| revision(it) == revision(data) && it != data);
@@ -246,7 +246,7 @@ impl History {
         let (saved, since) = (self.save(one), self.now - SignedDuration::from_hours(2));
         self.bucket.insert(0, saved.clone());
         let catalog = self.catalog();
-        let before = writes(&self.copies(&catalog));
+        let before = writes(&self.restorable_data(&catalog));
         let keep_daily = self.story.len().is_multiple_of(2).then_some(2);
         let retention = Retention { keep: Some(1), keep_daily, since: Some(since) };
         let gone = retention.outdated(&catalog, name(&saved));
@@ -263,7 +263,7 @@ impl History {
                 .is_some()
         });
         assert_eq!(
-            writes(&self.copies(&self.catalog())),
+            writes(&self.restorable_data(&self.catalog())),
             before,
             "pruning has lost writes: {:#?}",
             self.story
@@ -274,7 +274,7 @@ impl History {
     fn catalog(&self) -> Catalog {
         let mut timelines = self.timelines.clone();
         for one in &mut timelines {
-            let (own, telling) = (one.name, one.telling_revisions());
+            let (own, telling) = (one.name, one.revisions_to_compare());
             for other in
                 self.timelines.iter().filter(|it| it.name != own && it.name.cluster_id == own.cluster_id)
             {
@@ -287,14 +287,14 @@ impl History {
         Catalog::new(self.bucket.clone(), timelines, self.choice.clone())
     }
 
-    fn everything(&self, bucket: &Catalog) -> Snapshots {
+    fn all_known_backups(&self, bucket: &Catalog) -> Snapshots {
         let mut all = Catalog::new(self.folder.clone(), Vec::new(), None).known;
         all.add(bucket.known.clone());
         all
     }
 
     /// Returns the data of every restorable backup: each snapshot, and each timeline that has a base.
-    fn copies(&self, catalog: &Catalog) -> Vec<Data> {
+    fn restorable_data(&self, catalog: &Catalog) -> Vec<Data> {
         let has_base = |timeline: &&Timeline| {
             let is_own = |kept: &Kept| {
                 timeline.first - 1 <= kept.revision
@@ -308,7 +308,7 @@ impl History {
     }
 
     /// Resolves the `--restore` argument `typed`. Returns the resolved argument and the data that it restores.
-    fn restored(&self, catalog: &Catalog, typed: &str) -> (String, Data) {
+    fn resolve_restore_argument(&self, catalog: &Catalog, typed: &str) -> (String, Data) {
         let (base, last) = match typed.split_once('@') {
             None => return (typed.to_owned(), self.record[typed].clone()),
             Some(("", _)) => {
@@ -316,14 +316,22 @@ impl History {
             }
             Some((base, "end")) => (
                 base,
-                catalog.choose(&catalog.continuing(base), Point::End, self.now).expect("it is clear").end().0,
+                catalog
+                    .choose_timeline(&catalog.timelines_with_base(base), Point::End, self.now)
+                    .expect("it is clear")
+                    .end()
+                    .0,
             ),
             Some((base, last)) => (base, last.parse().expect("a revision")),
         };
         let mut data = self.record[base].clone();
         if revision(&data) < last {
-            let timeline =
-                catalog.continuing(base).into_iter().filter(|it| it.end().0 >= last).map(|it| it.name).min();
+            let timeline = catalog
+                .timelines_with_base(base)
+                .into_iter()
+                .filter(|it| it.end().0 >= last)
+                .map(|it| it.name)
+                .min();
             let logged = &self.record[&timeline.expect("a log leads there").to_string()];
             assert_eq!(up_to(logged, revision(&data)), data, "{typed} mixes two histories");
             data = up_to(logged, last);
@@ -334,14 +342,14 @@ impl History {
     /// Checks `Judge` against the oracle, and returns whether it chose a backup automatically.
     fn check(&self) -> Result<bool, String> {
         let catalog = self.catalog();
-        let (all, copies) = (self.everything(&catalog), self.copies(&catalog));
+        let (all, copies) = (self.all_known_backups(&catalog), self.restorable_data(&catalog));
         let (judge, wanted) = (Judge::of(&all), &writes(&copies) - &self.abandoned);
         let holds = |is_true: bool, what: &str| {
             is_true.then_some(()).ok_or_else(|| format!("{what}: {:?}", judge.choices))
         };
         let has_all = |has: BTreeSet<i64>| wanted.difference(&has).all(|write| *write < 0);
         let offered: Vec<Data> =
-            judge.choices.iter().map(|one| self.restored(&catalog, &one.path).1).collect();
+            judge.choices.iter().map(|one| self.resolve_restore_argument(&catalog, &one.path).1).collect();
         holds(has_all(writes(&offered)), "a write is in none of the choices")?;
         for (one, data) in judge.choices.iter().zip(&offered) {
             holds(revision(data) == one.revision, "a choice restores another revision than it says")?;
@@ -368,8 +376,8 @@ fn automatically_chosen_backup_has_every_write_that_was_not_abandoned() {
     for seed in 0..std::env::var("CASES").map_or(100_u32, |cases| cases.parse().expect("a number")) {
         let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(8));
         let mut history = History { now: at(0), ..History::default() };
-        history.found(Data::new());
-        history.begin(0, Origin::First, true);
+        history.bootstrap_cluster(Data::new());
+        history.begin_timeline(0, Origin::First, true);
         for _ in 0..30 {
             history.step(&mut |limit| random.next_u32() as usize % limit);
             let is_chosen = history.check().unwrap_or_else(|why| {

@@ -68,7 +68,7 @@ impl Stored {
     }
 
     /// Returns a callback that yields every segment, then `None`, and then starts again.
-    fn log(&self) -> impl FnMut() -> Option<Result<Segment, Error>> {
+    fn segment_reader(&self) -> impl FnMut() -> Option<Result<Segment, Error>> {
         let mut all = self.segments.iter().map(Some).chain([None]).cycle();
         move || {
             all.next()?
@@ -77,7 +77,7 @@ impl Stored {
     }
 
     fn hash(&self, compacted: i64) -> Result<u32, Error> {
-        build::hash(&self.base, &mut self.log(), LAST, compacted).map(|hash| hash.hash)
+        build::hash(&self.base, &mut self.segment_reader(), LAST, compacted).map(|hash| hash.hash)
     }
 }
 
@@ -92,7 +92,7 @@ fn damaged(bytes: &[u8], random: &mut TestRng) -> Vec<u8> {
     bytes
 }
 
-fn seeded() -> TestRng {
+fn seeded_rng() -> TestRng {
     TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32])
 }
 
@@ -101,7 +101,7 @@ fn replaying_a_format_1_change_log_reproduces_the_etcd_hash() {
     let (stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
     assert_eq!((stored.hash(-1).expect("a hash"), stored.hash(LAST).expect("a hash")), HASHES);
     let built = folder.path().join("built.db");
-    build::snapshot(&stored.base, &mut stored.log(), LAST, &built).expect("it is built");
+    build::snapshot(&stored.base, &mut stored.segment_reader(), LAST, &built).expect("it is built");
     snapshot::sha256(&built).expect("a whole snapshot");
     assert_eq!(build::hash(&built, &mut || None, LAST, LAST).expect("a hash").hash, HASHES.1);
 }
@@ -117,14 +117,15 @@ fn replaying_the_change_log_of_each_release_reproduces_the_etcd_hash() {
         let [revision, compacted, hash] =
             ["revision", "compact_revision", "hash"].map(|field| said[field].as_i64().expect("a number"));
         let stored = Stored::at(&release.join("log"));
-        let built = build::hash(&stored.base, &mut stored.log(), revision, compacted).expect("a hash");
+        let built =
+            build::hash(&stored.base, &mut stored.segment_reader(), revision, compacted).expect("a hash");
         assert_eq!(i64::from(built.hash), hash, "{release:?}");
     }
 }
 
 #[test]
 fn corrupted_or_misnamed_log_segment_is_rejected() {
-    let (Stored { cluster, segments, .. }, mut random) = (Stored::new(), seeded());
+    let (Stored { cluster, segments, .. }, mut random) = (Stored::new(), seeded_rng());
     for (name, packed) in &segments {
         let whole = Segment::decode(packed, cluster, name).expect("a segment");
         let mut records = Vec::new();
@@ -165,7 +166,8 @@ fn missing_or_damaged_segment_error_names_the_last_restorable_revision() {
 
 #[test]
 fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
-    let (mut stored, folder, mut random) = (Stored::new(), tempfile::tempdir().expect("a folder"), seeded());
+    let (mut stored, folder, mut random) =
+        (Stored::new(), tempfile::tempdir().expect("a folder"), seeded_rng());
     let whole = fs::read(&stored.base).expect("a snapshot");
     // Pages are mostly empty, so start the damage at a non-zero byte.
     let used: Vec<usize> = (0..whole.len()).filter(|at| whole[*at] != 0).collect();
@@ -181,7 +183,7 @@ fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
         if round % 10 == 0 {
             let _either = build::snapshot(
                 &stored.base,
-                &mut stored.log(),
+                &mut stored.segment_reader(),
                 LAST,
                 &folder.path().join(round.to_string()),
             );

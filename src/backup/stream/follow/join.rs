@@ -13,7 +13,7 @@ use crate::{
         bucket,
         log::{
             self,
-            names::{TimelineName, hour},
+            names::{TimelineName, hour_folder_name},
             notes::Note,
             recipe,
             segment::{End, fingerprint},
@@ -63,7 +63,7 @@ struct Candidate {
 impl Streamer<'_> {
     /// Starts a watch that continues the spool's timeline. If the spool has no timeline for this cluster, tries the
     /// timelines in the bucket. If no timeline can be continued, starts a new timeline.
-    pub(super) async fn join(
+    pub(super) async fn join_or_start_timeline(
         &self,
         client: &Client,
         pending_break: &mut Option<Break>,
@@ -128,7 +128,7 @@ impl Streamer<'_> {
             in_use,
             ..End::default()
         };
-        self.spool.borrow().note(&timeline, &Note::Began(origin))?;
+        self.spool.borrow().queue_note(&timeline, &Note::Began(origin))?;
         self.spool.borrow_mut().resume(Position { timeline, end });
         self.close_segment(&[])?;
         *pending_break = None;
@@ -140,8 +140,9 @@ impl Streamer<'_> {
     /// Returns the cluster's timelines in the bucket, except those that already have a successor.
     async fn candidates_in_bucket(&self, cluster_id: Id) -> Result<Vec<Candidate>, Interruption> {
         let retry_later = |error: &dyn ToString| Interruption::Member(error.to_string());
-        let catalog =
-            self.track_bucket_failures(self.log.outline().await).map_err(|error| retry_later(&error))?;
+        let catalog = self
+            .track_bucket_failures(self.log.catalog_without_proofs().await)
+            .map_err(|error| retry_later(&error))?;
         let judge = Judge::of(&catalog.known);
         let mut candidates = Vec::new();
         for index in judge.lineage.open_timelines(cluster_id) {
@@ -169,7 +170,8 @@ impl Streamer<'_> {
     pub(super) async fn wait_for_divergence(&self, client: &Client) -> Break {
         let find_divergence = async || {
             let timeline = self.spool.borrow().timeline()?;
-            let listed = self.log.hour(&timeline, &hour(self.clock.now())).await.ok()?;
+            let listed =
+                self.log.list_segments_in_hour(&timeline, &hour_folder_name(self.clock.now())).await.ok()?;
             let newest = listed.into_iter().max_by_key(|segment| segment.name)?;
             let last = newest.name.last;
             let own = self.spool.borrow().position.clone()?.end;
@@ -218,7 +220,7 @@ impl Candidate {
 async fn start_watch(client: &Client, revision: i64) -> Result<Begun, Interruption> {
     let begun = async {
         let mut watch = client.watch(&Key::default(), revision, ETCD_KEYS).await?;
-        let mut changes = match watch.soon().await? {
+        let mut changes = match watch.next_or_progress().await? {
             Watched::Changes(changes) => changes,
             Watched::Reached(_) => Vec::new(),
         };

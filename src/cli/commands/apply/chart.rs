@@ -36,7 +36,7 @@ use crate::{
 mod expect;
 
 /// Returns the Helm release in `file`, or `None` if this process is not one of the chart's Jobs.
-pub fn release_in(file: &Path) -> Option<Release> {
+pub fn read_helm_release(file: &Path) -> Option<Release> {
     if file != Path::new(IN_JOBS) {
         return None;
     }
@@ -51,38 +51,40 @@ pub async fn apply(
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let cluster = global.cluster().await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
     let (release, last) = release::complete_from_cluster(rendered, &cluster)
         .await
         .map_err(|reason| output.error(&reason, None))?;
     // Require the upload, because a local snapshot would be deleted with the Job's pod.
     arguments.how.strict_snapshot = true;
     let settings = release.settings.clone().unwrap_or_default();
-    settings.granted.iter().for_each(|granted| release::allow(&mut arguments.intents, granted));
-    let (exit, reason) = match stacks::checked(IN_JOBS, &release.text(), &mut Reported::default(), output) {
-        Err(findings) => {
-            let errors = findings.iter().filter(|finding| finding["severity"] == "error");
-            let messages = errors
-                .flat_map(|error| [&error["summary"], &error["detail"]])
-                .filter_map(|text| text.as_str());
-            (Exit::Error, Some(Vec::from_iter(messages).join("; ")))
-        }
-        Ok(loaded) => match Box::pin(expect::apply(&loaded, &mut arguments, &cluster, global, output))
-            .await
-            .unwrap_or_else(|exit| exit)
-        {
-            Exit::Success => (Exit::Success, None),
-            exit @ (Exit::Signal(_) | Exit::Locked) => return Ok(exit),
-            // Without `tool.expect`, the Job's next attempt applies the changed plan.
-            Exit::Mismatch if arguments.how.expect.is_none() => return Ok(Exit::Mismatch),
-            exit => {
-                let reason = explain_failure(&loaded, &arguments, &settings.values, &cluster, global).await;
-                // Report a mismatch as `Blocked`, because Kubernetes does not retry the Job after that exit code.
-                (if exit == Exit::Mismatch { Exit::Blocked } else { exit }, Some(reason))
+    settings.granted.iter().for_each(|granted| release::add_allowances(&mut arguments.intents, granted));
+    let (exit, reason) =
+        match stacks::parse_and_report(IN_JOBS, &release.text(), &mut Reported::default(), output) {
+            Err(findings) => {
+                let errors = findings.iter().filter(|finding| finding["severity"] == "error");
+                let messages = errors
+                    .flat_map(|error| [&error["summary"], &error["detail"]])
+                    .filter_map(|text| text.as_str());
+                (Exit::Error, Some(Vec::from_iter(messages).join("; ")))
             }
-        },
-    };
-    let Some((namespace, stack)) = release.stack() else { return Ok(exit) };
+            Ok(loaded) => match Box::pin(expect::apply(&loaded, &mut arguments, &cluster, global, output))
+                .await
+                .unwrap_or_else(|exit| exit)
+            {
+                Exit::Success => (Exit::Success, None),
+                exit @ (Exit::Signal(_) | Exit::Locked) => return Ok(exit),
+                // Without `tool.expect`, the Job's next attempt applies the changed plan.
+                Exit::Mismatch if arguments.how.expect.is_none() => return Ok(Exit::Mismatch),
+                exit => {
+                    let reason =
+                        explain_failure(&loaded, &arguments, &settings.values, &cluster, global).await;
+                    // Report a mismatch as `Blocked`, because Kubernetes does not retry the Job after that exit code.
+                    (if exit == Exit::Mismatch { Exit::Blocked } else { exit }, Some(reason))
+                }
+            },
+        };
+    let Some((namespace, stack)) = release.stack_namespace_and_name() else { return Ok(exit) };
     let writer = cluster.writer();
     let hash = release.hash();
     let written = match reason {
@@ -101,7 +103,9 @@ pub async fn apply(
             // A rollback after a failure applies the previous values again. Keep the recorded failure in that case,
             // because the user has not had a chance to read it.
             let has_new_values = last.as_deref().and_then(Release::of).is_none_or(|last| last.hash() != hash);
-            writer.forget_refusal(&namespace, &stack, |refused| has_new_values || refused == hash).await
+            writer
+                .delete_obsolete_refusal(&namespace, &stack, |refused| has_new_values || refused == hash)
+                .await
         }
     };
     if let Err(error) = written {
@@ -124,10 +128,10 @@ async fn explain_failure(
     };
     let commands = Commands::of(loaded, global);
     if planned.plan.is_applicable() && planned.plan.needs().rollback {
-        let reason = helm::refused_rollback(&planned.desired, &planned.observed);
-        return commands.in_text(&reason, Some(Found(&planned, cluster.now())));
+        let reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
+        return commands.complete_in_text(&reason, Some(Found(&planned, cluster.now())));
     }
-    commands.in_planned(&mut planned, cluster.now());
+    commands.complete_in_plan(&mut planned, cluster.now());
     let Planned { plan, observed, desired } = planned;
     let given = arguments.intents.allowances();
     let live = &observed.live;
@@ -138,7 +142,7 @@ async fn explain_failure(
             .flat_map(|blocked| [Some(blocked.reason.clone()), blocked.help.clone()])
             .flatten(),
     );
-    if let Some((what, _)) = consent::explain_unneeded(
+    if let Some((what, _)) = consent::explain_unneeded_allowance(
         &given,
         &plan,
         &desired.names,
@@ -153,7 +157,7 @@ async fn explain_failure(
         );
     }
     if let Some(expected) = &arguments.how.expect {
-        reasons.extend(helm::unexpected_plan(expected, &loaded.text, &plan, live));
+        reasons.extend(helm::describe_digest_mismatch(expected, &loaded.text, &plan, live));
     }
     if reasons.is_empty() {
         reasons.push(format!(
@@ -194,7 +198,7 @@ pub async fn uninstall(
     // deleting the application's objects.
     let account =
         ObjectKey::new(Kind::ServiceAccount, namespace, &format!("{}-chart", loaded.checked.stack.name));
-    match applied::reader(global, output).await?.object(&account).await {
+    match applied::connect_reader(global, output).await?.object(&account).await {
         Lookup::Failed(reason) => Err(output.error(
             &format!("cannot tell whether release {name} was uninstalled: {reason}"),
             Some("nothing was destroyed"),
@@ -221,7 +225,7 @@ mod tests {
         let observed = Recording::read(include_str!("../../../../tests/fixtures/recordings/1.8.json"))
             .unwrap()
             .observed();
-        let reason = helm::refused_rollback(&desired, &observed);
+        let reason = helm::describe_refused_rollback(&desired, &observed);
         for part in
             ["monday.db", "`etcdctl-stack apply FILE --restore previous`", "`etcdctl-stack apply FILE`"]
         {

@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// Returns the callback that handles a move's prompts, or `None` if the plan contains no move.
-pub fn for_plan(
+pub fn move_prompt_handler(
     Planned { plan, desired, .. }: &Planned,
     command: Option<String>,
     output: &Output,
@@ -37,7 +37,7 @@ pub fn for_plan(
         ));
     }
     let output = output.clone();
-    let address = desired.address();
+    let address = desired.client_service_url();
     Ok(Some(Box::new(move |question| match (question, command.clone()) {
         (Question::MayFence, Some(_)) => async { Ok(()) }.boxed(),
         (Question::StopSource, Some(command)) => run_stop_command(command).boxed(),
@@ -69,7 +69,7 @@ async fn run_stop_command(command: String) -> Result<(), String> {
 async fn confirm(what: String, yes: &'static str, output: Output) -> Result<(), String> {
     let (send, answer) = tokio::sync::oneshot::channel();
     std::thread::spawn(move || {
-        send.send(consent::says(&format!("{what} Type `{yes}` to continue:"), yes, &output))
+        send.send(consent::prompt_for_answer(&format!("{what} Type `{yes}` to continue:"), yes, &output))
     });
     if answer.await == Ok(true) { Ok(()) } else { Err(format!("the answer was not `{yes}`")) }
 }

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use super::{PlanRound, person, resume, show_and_check, view};
+use super::{PlanRound, person, resume, show_and_check, view_without_hints};
 use crate::{
     cli::{
         approval::Approving,
-        arguments::{Global, snapshot_folder::folder_from},
+        arguments::{Global, snapshot_folder::folder_origin},
         commands::plan,
         exit::Exit,
         files::stacks,
@@ -27,7 +27,7 @@ use crate::{
         stack_file::StackFile,
     },
     output::render::{self, About, View},
-    plan::{Intent, Plan, applications::probe_after, destroys_other, served},
+    plan::{Intent, Plan, applications::suggested_probe_command, destroys_different_data, served},
     report::{Approved, Event, Report, reasons},
 };
 
@@ -63,18 +63,28 @@ impl Applying<'_> {
         let events = Events::of(self.approving.arguments, self.output);
         let on_wait = |error: &kubernetes::Error| {
             self.output.say(&format!("Waiting: {error}"));
-            events.line(&render::lock_json(render::Lock::Waiting, &error.to_string(), self.output.now()));
+            events.print_event(&render::lock_json(
+                render::Lock::Waiting,
+                &error.to_string(),
+                self.output.now(),
+            ));
         };
-        let person =
-            person::for_plan(ready.planned(), self.approving.arguments.stop_source.clone(), self.output)?;
-        let mut locked =
-            self.cluster.lock(ready, &self.settings, on_wait).await.map_err(|error| events.failed(&error))?;
+        let person = person::move_prompt_handler(
+            ready.planned(),
+            self.approving.arguments.stop_source.clone(),
+            self.output,
+        )?;
+        let mut locked = self
+            .cluster
+            .lock(ready, &self.settings, on_wait)
+            .await
+            .map_err(|error| events.report_cluster_error(&error))?;
         locked.world.person = person;
-        locked.folder_from = folder_from(self.approving.arguments.how.snapshot_dir.as_deref());
+        locked.folder_from = folder_origin(self.approving.arguments.how.snapshot_dir.as_deref());
         locked.strict_snapshot = self.approving.arguments.how.strict_snapshot;
         // No step has started yet, so up to this point a signal can safely kill the process.
         let mut requests = Requests::listen(parent);
-        events.line(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
+        events.print_event(&render::lock_json(render::Lock::Held, self.cluster.who(), self.output.now()));
         let ended = self.run_with_signals(&locked, ready, &mut requests).await;
         locked.unlock().await;
         ended
@@ -97,7 +107,7 @@ impl Applying<'_> {
         let reader = self.cluster.reader();
         let mut stopped_by = SIGINT;
         let (report, plan) = {
-            let running = self.carry_out(locked, ready, &stop, &progress);
+            let running = self.replan_and_execute(locked, ready, &stop, &progress);
             let refreshing = progress.refresh(&reader, &ready.planned().desired);
             tokio::pin!(running, refreshing);
             loop {
@@ -126,20 +136,29 @@ impl Applying<'_> {
         // Print a placeholder, because the command may contain a password.
         flags.extend(self.approving.arguments.stop_source.as_ref().map(|_| " --stop-source SAME_COMMAND"));
         let desired = &ready.planned().desired;
-        let address = (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.address());
-        let clients = address.map(|address| Clients { address, probe: probe_after(&plan, desired) });
+        let address =
+            (!desired.stack.hibernate && plan.voters.after > 0).then(|| desired.client_service_url());
+        let clients =
+            address.map(|address| Clients { address, probe: suggested_probe_command(&plan, desired) });
         if !report.left.is_empty()
-            && let Some(writes) = served::given_up(&plan, desired, &ready.planned().observed.live)
+            && let Some(writes) =
+                served::describe_discarded_writes(&plan, desired, &ready.planned().observed.live)
         {
             progress.say(&format!("Resuming this run {writes}."));
         }
-        progress.end(&report, &plan, &stacks::target(self.loaded, self.global), &flags, clients);
+        progress.print_report(
+            &report,
+            &plan,
+            &stacks::target_arguments(self.loaded, self.global),
+            &flags,
+            clients,
+        );
         Ok(RunResult { report, signal: stopped_by })
     }
 
     /// Plans again under the lock, and executes the new plan if the approval covers it. Returns the run's report and
     /// the corresponding plan.
-    async fn carry_out<P>(
+    async fn replan_and_execute<P>(
         &self,
         locked: &Locked<'_, P>,
         ready: &Ready<'_>,
@@ -153,10 +172,12 @@ impl Applying<'_> {
         let mut show = |event| {
             // The parent process needs this event to list the snapshot in its pull request comment.
             if how.child && !how.json && matches!(event, Event::StepSaved { .. }) {
-                self.output
-                    .answer(&format!("{}\n", render::event_json(&event, Duration::ZERO, self.output.now())));
+                self.output.print_result(&format!(
+                    "{}\n",
+                    render::event_json(&event, Duration::ZERO, self.output.now())
+                ));
             }
-            progress.event(&event);
+            progress.show_event(&event);
         };
         let first = ready.planned();
         let replanned = locked.plan_again(first).await;
@@ -171,12 +192,14 @@ impl Applying<'_> {
         }
         match replanned {
             Replanned::Approved(planned) => {
-                let report = locked.carry_out(first, &planned, ready.digest(), stop, &mut show).await;
+                let report =
+                    locked.execute_and_verify(first, &planned, ready.digest(), stop, &mut show).await;
                 Ok((report, first.plan.clone()))
             }
             Replanned::Changed(planned) => {
-                let new = self.approve_changed(ready, planned)?;
-                let report = locked.carry_out(first, new.planned(), new.digest(), stop, &mut show).await;
+                let new = self.approve_changed_plan(ready, planned)?;
+                let report =
+                    locked.execute_and_verify(first, new.planned(), new.digest(), stop, &mut show).await;
                 Ok((report, new.planned().plan.clone()))
             }
         }
@@ -184,28 +207,34 @@ impl Applying<'_> {
 
     /// Reports how the plan has changed. Fails without `--auto-approve`, or if the new plan destroys different data.
     /// Otherwise the new plan goes through the same checks as the first plan.
-    fn approve_changed<'r>(&self, ready: &Ready<'r>, planned: Planned) -> Result<Ready<'r>, Exit> {
+    fn approve_changed_plan<'r>(&self, ready: &Ready<'r>, planned: Planned) -> Result<Ready<'r>, Exit> {
         let Applying { loaded, approving, global, output, .. } = *self;
         let events = Events::of(approving.arguments, output);
         let how = render::mismatch(Approved::Plan(&ready.planned().plan), &planned.plan, output.progress);
         let first = &ready.planned().plan;
         let now = &planned.plan;
         let destroys_other_data =
-            destroys_other((&first.steps, &first.intended), (&now.steps, &now.intended));
-        if destroys_other_data || !approving.takes_any_plan() {
+            destroys_different_data((&first.steps, &first.intended), (&now.steps, &now.intended));
+        if destroys_other_data || !approving.accepts_changed_plan() {
             let help = "run `plan` again, and approve the new plan";
             output.error(PLAN_CHANGED, None);
             output.say(&format!("{how}{}", output.progress.wrap("  help: ", 8, help)));
-            events.stopped("apply::plan_changed", PLAN_CHANGED, Some(help));
+            events.print_stop_event("apply::plan_changed", PLAN_CHANGED, Some(help));
             return Err(Exit::Mismatch);
         }
         let what = "The plan changed before apply got the lock. Continuing with the new plan because of \
                     --auto-approve.";
         output.say(&format!("{}\n{how}", output.progress.wrap("", 0, what)));
-        let new =
-            show_and_check(ready.instead(planned), PlanRound::Changed, loaded, approving, global, output)?;
+        let new = show_and_check(
+            ready.propose_newer_plan(planned),
+            PlanRound::Changed,
+            loaded,
+            approving,
+            global,
+            output,
+        )?;
         let new = new.ok_or(Exit::Success)?;
-        consent::is_given(&self.settings.allowances, &new.planned().plan, output)?;
+        consent::require_allowances(&self.settings.allowances, &new.planned().plan, output)?;
         Ok(new)
     }
 
@@ -214,28 +243,34 @@ impl Applying<'_> {
         let events = Events::of(self.approving.arguments, self.output);
         let allowances = &self.settings.allowances;
         match refused {
-            Refused::Cluster(error) => events.failed(error),
+            Refused::Cluster(error) => events.report_cluster_error(error),
             Refused::Blocked(planned) => {
                 let plan = &planned.plan;
                 let about = About { file: &self.loaded.file, permissions: allowances, unfinished: None };
-                let view = View { made_namespace: steps_before > 0, ..view(about, 0) };
+                let view = View { made_namespace: steps_before > 0, ..view_without_hints(about, 0) };
                 self.output.say(&render::plan(plan, view, self.output.progress));
                 let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
-                events.stopped("apply::plan_changed", &what, None);
-                if steps_before == 0 { plan::exit(plan, allowances, false) } else { Exit::Stopped }
+                events.print_stop_event("apply::plan_changed", &what, None);
+                if steps_before == 0 {
+                    plan::exit_code_for_plan(plan, allowances, false)
+                } else {
+                    Exit::Stopped
+                }
             }
             Refused::Changed => {
-                events.stop("apply::plan_changed", PLAN_CHANGED, None);
+                events.report_stop("apply::plan_changed", PLAN_CHANGED, None);
                 Exit::Mismatch
             }
             Refused::Prediction(differs) => {
                 let help = "only the namespace was created; plan again, now that the API server can check the objects \
                             in it";
-                events.stop("apply::prediction", differs, Some(help));
+                events.report_stop("apply::prediction", differs, Some(help));
                 Exit::Mismatch
             }
             Refused::NotAllowed(planned) => {
-                consent::is_given(allowances, &planned.plan, self.output).err().unwrap_or(Exit::Blocked)
+                consent::require_allowances(allowances, &planned.plan, self.output)
+                    .err()
+                    .unwrap_or(Exit::Blocked)
             }
         }
     }

@@ -46,7 +46,7 @@ enum HoldReason {
 }
 
 /// Applies every stack in the given files and folders.
-pub async fn several(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
+pub async fn apply_rollout(arguments: &Arguments, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let expect_flag = arguments.how.expect.as_ref().map(|_| "--expect".to_owned());
     if let Some(flag) = expect_flag.or_else(|| arguments.intents.single_stack_flag())
         && !is_one_file(arguments)
@@ -59,7 +59,7 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
         let what = "--record must be a folder when you apply several stacks";
         return Err(output.error(what, Some("name a folder, such as state/")));
     }
-    let stacks = stacks::open(arguments, global, output)?;
+    let stacks = stacks::load_sorted_by_wave(arguments, global, output)?;
     let stops_on_failure = stacks.iter().any(Stack::may_have_wave) && !arguments.keep_going;
     let rollout =
         Rollout { stacks: &stacks, stops_on_failure, reason: RefCell::default(), arguments, global, output };
@@ -67,7 +67,7 @@ pub async fn several(arguments: &Arguments, global: &Global, output: &Output) ->
     approver.approve(stacks.iter().collect()).await?;
     let ended = rollout.apply_waves(&mut approver).await;
     rollout.report();
-    approver.finish(&stacks).await;
+    approver.mark_applied_plans(&stacks).await;
     let exits = stacks.iter().filter_map(|stack| stack.stage().exit());
     Ok(exits.fold(ended.err().unwrap_or(Exit::Success), Exit::worse))
 }
@@ -128,7 +128,7 @@ impl Rollout<'_> {
     }
 
     /// Prevents any more stacks from starting. Only the first reason is reported.
-    fn hold(&self, reason: HoldReason) {
+    fn hold_remaining_stacks(&self, reason: HoldReason) {
         self.reason.borrow_mut().get_or_insert(reason);
     }
 
@@ -140,7 +140,7 @@ impl Rollout<'_> {
             _ => return,
         };
         if self.stops_on_failure {
-            self.hold(HoldReason::Failure(format!("{} {what}", stack.describe())));
+            self.hold_remaining_stacks(HoldReason::Failure(format!("{} {what}", stack.describe())));
         }
     }
 
@@ -148,16 +148,16 @@ impl Rollout<'_> {
         tokio::select! {
             ended = health::soak(earlier, self.arguments.soak, self.global, self.output) => {
                 ended.map_err(|reason| {
-                    self.hold(HoldReason::Failure(reason));
+                    self.hold_remaining_stacks(HoldReason::Failure(reason));
                     Exit::Blocked
                 })
             }
-            signal = signals.next() => Err(self.interrupted(signal)),
+            signal = signals.next() => Err(self.hold_after_signal(signal)),
         }
     }
 
-    fn interrupted(&self, signal: u8) -> Exit {
-        self.hold(HoldReason::Interrupted);
+    fn hold_after_signal(&self, signal: u8) -> Exit {
+        self.hold_remaining_stacks(HoldReason::Interrupted);
         Exit::Signal(signal)
     }
 
@@ -174,7 +174,7 @@ impl Rollout<'_> {
             output.say(&format!("Applying {}: {}.", first.wave, count(ready.len(), "stack")));
         }
         let (signal_sender, signal_receiver) = watch::channel(None);
-        let runs = contexts::each(ready, arguments.parallelism, global, async |stack, _| {
+        let runs = contexts::run_per_context(ready, arguments.parallelism, global, async |stack, _| {
             let Stage::Approved(terms) = stack.stage() else { return };
             if self.is_held() {
                 return;
@@ -204,7 +204,7 @@ impl Rollout<'_> {
             tokio::select! {
                 biased;
                 number = signals.next() => {
-                    ended = Err(self.interrupted(number));
+                    ended = Err(self.hold_after_signal(number));
                     signals.skip_echo().await;
                     signal_sender.send_replace(Some(number));
                 }
@@ -219,15 +219,15 @@ impl Rollout<'_> {
         let below = &stack.entry.found.below;
         match self.arguments.record.as_deref() {
             Some(file) if is_one_file(self.arguments) => Some(file.to_owned()),
-            Some(folder) => Some(recording::in_folder(folder, below, loaded)),
+            Some(folder) => Some(recording::path_in_folder(folder, below, loaded)),
             None if below == Path::new("") => None,
-            None => Some(recording::in_folder(Path::new(recording::DEFAULT_FOLDER), below, loaded))
+            None => Some(recording::path_in_folder(Path::new(recording::DEFAULT_FOLDER), below, loaded))
                 .filter(|file| file.exists()),
         }
     }
 
     /// Explains how to continue with the stacks that were held back.
-    fn help(&self, reason: &HoldReason) -> String {
+    fn help_for_held_stacks(&self, reason: &HoldReason) -> String {
         if let HoldReason::Interrupted = reason {
             return "these stacks were not changed. Run the command again to continue".to_owned();
         }
@@ -251,7 +251,7 @@ impl Rollout<'_> {
             if let Stage::Ended(exit) = stack.stage()
                 && exit != Exit::Success
             {
-                say(format!("{}: {}", stack.entry.found.name(), process::describe(exit)));
+                say(format!("{}: {}", stack.entry.found.name(), process::describe_failed_exit(exit)));
             }
         }
         let held: Vec<&Stack> = self.stacks.iter().filter(|stack| stack.is_waiting()).collect();
@@ -259,7 +259,7 @@ impl Rollout<'_> {
         if held.is_empty() {
             return;
         }
-        let help = &self.help(&reason);
+        let help = &self.help_for_held_stacks(&reason);
         let reason = match &reason {
             HoldReason::Interrupted => "the command was interrupted",
             HoldReason::Failure(what) => what,
@@ -281,7 +281,7 @@ impl Rollout<'_> {
             let what = format!("held back, because {reason}");
             let mut line = render::stopped_json("apply::held_back", &what, Some(help), self.output.now());
             line["@stack"] = json!(stack.label);
-            self.output.answer(&format!("{line}\n"));
+            self.output.print_result(&format!("{line}\n"));
         }
     }
 }

@@ -38,15 +38,15 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, P
             },
             () = sleep_until(next_update), if needs_update => {
                 needs_update = false;
-                if let Err(error) = task.write(forge, &Progress::so_far(&followed)).await {
+                if let Err(error) = task.post_comments(forge, &Progress::from_running_apply(&followed)).await {
                     task.output.say(&format!("cannot update the comment: {error}"));
                 }
                 next_update = Instant::now() + task.arguments.every;
             }
         }
     }
-    let progress = Progress::at_end(followed);
-    task.write(forge, &progress).await.map(|url| (url, progress))
+    let progress = Progress::from_finished_apply(followed);
+    task.post_comments(forge, &progress).await.map(|url| (url, progress))
 }
 
 /// Reads lines from stdin on a separate thread, until the end of the input or the first error.

@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// Appends to the step summary. `text` renders the content to fit the remaining space.
-pub fn summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
+pub fn append_summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
     let used_bytes = std::fs::metadata(path).map_or(0, |file| file.len());
     let used_bytes = usize::try_from(used_bytes).unwrap_or(usize::MAX);
     let limit = Limit { most: Limit::STEP_SUMMARY.most.saturating_sub(used_bytes), ..Limit::STEP_SUMMARY };
@@ -31,7 +31,7 @@ pub fn summary(path: &Path, text: impl Fn(Limit) -> String) -> io::Result<()> {
 }
 
 /// Appends the step's outputs as `name=value` lines. Counts are summed over all plans.
-pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()> {
+pub fn append_outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()> {
     let made = || plans.iter().filter_map(Saved::made).map(|made| &made.plan);
     let counts: Vec<Counts> = made().map(Plan::counts).collect();
     let total = |number: fn(&Counts) -> usize| counts.iter().map(number).sum::<usize>().to_string();
@@ -58,7 +58,7 @@ pub fn outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Result<()
 /// Returns the worst exit code that `plan --detailed-exitcode` would give for these plans without allowances.
 fn worst_exit(plans: &[Saved]) -> Exit {
     let exit_of = |saved: &Saved| match saved.made() {
-        Some(made) => plan::exit(
+        Some(made) => plan::exit_code_for_plan(
             &made.plan,
             &Allowances::default(),
             plan::has_work(&made.plan, made.unfinished.as_ref()),

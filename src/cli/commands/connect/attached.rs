@@ -13,8 +13,8 @@ pub const ATTACHED: &str = "attached";
 
 /// Wraps `command` in a call to the [`ATTACHED`] subcommand. Returns `command` unchanged on unsupported
 /// systems.
-pub fn attached(command: &[OsString], output: &Output) -> Vec<OsString> {
-    let Some(executable) = process::this_program() else { return command.to_vec() };
+pub fn wrap_to_exit_with_parent(command: &[OsString], output: &Output) -> Vec<OsString> {
+    let Some(executable) = process::own_executable() else { return command.to_vec() };
     let color = if output.progress.color { "always" } else { "never" };
     let parent = std::process::id().to_string();
     let wrapper_arguments = [ATTACHED, "--color", color, "--to", &parent, "--"].map(OsString::from);

@@ -4,7 +4,7 @@ use std::io;
 
 use super::{default_name, write};
 use crate::{
-    cli::{arguments::Init, exit::Exit, files::stacks::why_unreadable, terminal::output::Output},
+    cli::{arguments::Init, exit::Exit, files::stacks::describe_read_error, terminal::output::Output},
     clients::input,
     stack::{self, CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile},
     value::{limit, shell},
@@ -33,7 +33,7 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
 
 /// Fails if `from` is a file with something other than Helm values. Suggesting `--chart` for such a file would mislead
 /// the user.
-pub fn refuse_other_files(from: &str, output: &Output) -> Result<(), Exit> {
+pub fn reject_non_values_file(from: &str, output: &Output) -> Result<(), Exit> {
     if !std::path::Path::new(from).is_file() {
         return Ok(());
     }
@@ -50,7 +50,7 @@ fn read_values_file(from: &str, output: &Output) -> Result<ValuesFile, Exit> {
     };
     let text = bytes.and_then(input::decode).map_err(|error| {
         let help = "write the values to a file: `helm get values RELEASE > values.yaml`";
-        output.error(&format!("cannot read {name}: {}", why_unreadable(&error)), Some(help))
+        output.error(&format!("cannot read {name}: {}", describe_read_error(&error)), Some(help))
     })?;
     Ok(ValuesFile { name, text })
 }

@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use super::{exit, has_work};
+use super::{exit_code_for_plan, has_work};
 use crate::{
     cli::{
         arguments::{Format, Global, Intents},
@@ -96,11 +96,11 @@ impl PlanOfFile<'_> {
             unfinished: self.unfinished.clone(),
             last_run: self.last_run,
         };
-        saved(self.loaded.file.clone(), Content::Plan(Box::new(made)), self.made_at)
+        new_saved_plan(self.loaded.file.clone(), Content::Plan(Box::new(made)), self.made_at)
     }
 }
 
-fn saved(file: String, content: Content, made_at: Timestamp) -> Saved {
+fn new_saved_plan(file: String, content: Content, made_at: Timestamp) -> Saved {
     Saved { tool_version: env!("CARGO_PKG_VERSION").to_owned(), made_at, file, content }
 }
 
@@ -137,7 +137,7 @@ pub fn no_plan_diagnostic(reason: &str) -> Value {
 
 impl<'a> PlanOptions<'a> {
     /// Returns options for planning against the live cluster. The plan is printed as text and is not saved.
-    pub fn of(intents: &Intents, parallelism: u16, global: &'a Global) -> Self {
+    pub fn for_live_cluster(intents: &Intents, parallelism: u16, global: &'a Global) -> Self {
         PlanOptions {
             global,
             against: None,
@@ -163,7 +163,7 @@ impl<'a> PlanOptions<'a> {
         if self.against.is_some() || self.intents.restore.is_none() {
             return work.await;
         }
-        snapshots::with_pod(loaded, self.global, snapshots::Reads::Data, work).await
+        snapshots::with_reader_pod(loaded, self.global, snapshots::Reads::Data, work).await
     }
 
     async fn plan_loaded<'e>(
@@ -174,9 +174,9 @@ impl<'a> PlanOptions<'a> {
         output: &Output,
     ) -> Result<PlanOfFile<'e>, PlanError> {
         let global = if self.against.is_none() { Some(self.global) } else { None };
-        let resolved = snapshots::resolved(&self.intents, loaded, None, global, output).await;
+        let resolved = snapshots::resolve_restore(&self.intents, loaded, None, global, output).await;
         let (mut intent, notes) = resolved.map_err(|error| {
-            snapshots::not_found(&error, output);
+            snapshots::report_backup_not_found(&error, output);
             PlanError::File(vec![no_plan_diagnostic(&error.to_string())])
         })?;
         let (mut planned, now) = match self.against {
@@ -189,9 +189,9 @@ impl<'a> PlanOptions<'a> {
                 (cluster.plan(loaded, &intent).await.map_err(PlanError::Cluster)?, cluster.now())
             }
         };
-        intent.pin(&planned.plan.intended);
+        intent.pin_key_revision(&planned.plan.intended);
         planned.plan.warnings.extend(notes);
-        if loaded.is_rendered() && !self.allowances.missing(&planned.plan).is_empty() {
+        if loaded.is_from_helm_template() && !self.allowances.missing(&planned.plan).is_empty() {
             let allow =
                 helm::required_helm_allowances(&loaded.checked.stack, &planned.plan, &planned.observed.live);
             let values = Release::of(&loaded.text).and_then(|release| Some(release.settings?.values));
@@ -200,22 +200,22 @@ impl<'a> PlanOptions<'a> {
                 .warnings
                 .extend(allow.zip(values).map(|(allow, values)| helm::how_to_allow(&allow, &values)));
         }
-        snapshots::announce(&mut planned.plan, &loaded.checked.stack, None, false);
+        snapshots::warn_about_destination(&mut planned.plan, &loaded.checked.stack, None, false);
         let commands = Commands::of(loaded, self.global);
-        commands.in_planned(&mut planned, now);
+        commands.complete_in_plan(&mut planned, now);
         let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
         let live = &planned.observed.live;
         let mut made = PlanOfFile {
             loaded,
             unfinished: unfinished(&planned.plan, live, now),
-            advice: advice.map(|advice| commands.in_advice(advice, commands::Found(&planned, now))),
+            advice: advice.map(|advice| commands.complete_in_advice(advice, commands::Found(&planned, now))),
             last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
             made_at: now,
             intent,
             changes: serde_json::to_string(&planned.plan.changes).expect("changes are data").into(),
             plan: planned.plan,
         };
-        render::outline(&mut made.plan);
+        render::drop_unused_manifests(&mut made.plan);
         Ok(made)
     }
 
@@ -223,9 +223,11 @@ impl<'a> PlanOptions<'a> {
     pub fn for_document(&self, file: &Found, made: &Result<PlanOfFile<'_>, PlanError>) -> Saved {
         match made {
             Ok(made) => made.for_document(),
-            Err(failed) => {
-                saved(file.name(), Content::NoPlan(failed.diagnostics()), self.global.connection.clock.now())
-            }
+            Err(failed) => new_saved_plan(
+                file.name(),
+                Content::NoPlan(failed.diagnostics()),
+                self.global.connection.clock.now(),
+            ),
         }
     }
 
@@ -241,37 +243,37 @@ impl<'a> PlanOptions<'a> {
             Ok(made) => made.to_saved(made.full_plan()),
             Err(_) => self.for_document(file, made),
         };
-        plan_file::write(&out.of(file), &saved, output)
+        plan_file::write(&out.path_for(file), &saved, output)
     }
 
     /// Returns the `apply` arguments for a saved plan. They include `--context` and `--kubeconfig`, because the plan
     /// does not store those flags.
-    fn saved_target(&self, path: &Path) -> String {
+    fn saved_plan_arguments(&self, path: &Path) -> String {
         let Global { context, kubeconfig, .. } = self.global;
         render::target(&path.display().to_string(), context.as_deref(), kubeconfig.as_deref())
     }
 
-    fn about<'b>(&'b self, made: &'b PlanOfFile<'_>) -> About<'b> {
+    fn render_context<'b>(&'b self, made: &'b PlanOfFile<'_>) -> About<'b> {
         About { file: &made.loaded.file, permissions: &self.allowances, unfinished: made.unfinished.as_ref() }
     }
 
     /// Renders a plan as text, followed by any advice.
     pub fn render_text(&self, file: &Found, made: &PlanOfFile<'_>, style: Style) -> String {
-        let target = stacks::target(made.loaded, self.global);
-        let saved = self.out.as_ref().map(|out| self.saved_target(&out.of(file)));
+        let target = stacks::target_arguments(made.loaded, self.global);
+        let saved = self.out.as_ref().map(|out| self.saved_plan_arguments(&out.path_for(file)));
         let whole_digest = !io::stdout().is_terminal();
         let asked = render::asked(&made.intent);
         let hint = match &saved {
             Some(saved) => Hint::Saved { target: saved },
             None => Hint::File { whole_digest, target: &target, asked: &asked },
         };
-        let hint = (self.hints && !made.loaded.is_rendered()).then_some(hint);
-        let about = self.about(made);
+        let hint = (self.hints && !made.loaded.is_from_helm_template()).then_some(hint);
+        let about = self.render_context(made);
         let detail = Detail::asked(self.global.verbose);
         let advice = made.advice.as_ref().map(|advice| render::advice(advice, &target, style));
         let plan = made.full_plan();
         let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);
-        if made.loaded.is_rendered()
+        if made.loaded.is_from_helm_template()
             && let Some(flag) = helm::expect_flag(&made.loaded.text, &plan)
         {
             text += &format!("{}\n  {flag}\n", helm::HOW_TO_EXPECT);
@@ -284,7 +286,7 @@ impl<'a> PlanOptions<'a> {
         match made {
             Ok(made) => {
                 let StackFile { text, checked, .. } = made.loaded;
-                document::json(&made.full_plan(), self.about(made), text, checked, made.made_at)
+                document::json(&made.full_plan(), self.render_context(made), text, checked, made.made_at)
             }
             Err(failed) => render::json_without_plan(&file.name(), &failed.diagnostics()),
         }
@@ -293,7 +295,9 @@ impl<'a> PlanOptions<'a> {
     /// Returns the exit code for one file's result.
     pub fn exit_code(&self, made: &Result<PlanOfFile<'_>, PlanError>) -> Exit {
         match made {
-            Ok(made) => exit(&made.plan, &self.allowances, self.detailed_exitcode && made.has_work()),
+            Ok(made) => {
+                exit_code_for_plan(&made.plan, &self.allowances, self.detailed_exitcode && made.has_work())
+            }
             Err(_) => Exit::Error,
         }
     }

@@ -50,13 +50,13 @@ pub async fn plan_many(
     }
     let printed = match options.format {
         Format::Json => print_json(&planned, options, output),
-        Format::Text => output.answer_on(&as_text(&planned, options, output.answer)),
+        Format::Text => output.print_partial_result(&as_text(&planned, options, output.answer)),
         Format::Markdown | Format::Html => {
             let plans: Vec<Saved> = planned
                 .into_iter()
                 .map(|(entry, planned)| options.for_document(&entry.found, &planned))
                 .collect();
-            output.answer_on(&match options.format {
+            output.print_partial_result(&match options.format {
                 Format::Html => render::plans_html(&plans, output.now()),
                 _ => document::markdown(&plans),
             })
@@ -74,20 +74,24 @@ fn select(
     PlanOptions { global, out, .. }: &PlanOptions<'_>,
     output: &Output,
 ) -> Result<(), Refusal> {
-    clashes::any(&*entries)?;
+    clashes::require_no_clashes(&*entries)?;
     if arguments.against.against.is_none() {
-        contexts::check(entries, global, output)?;
+        contexts::require_unambiguous(entries, global, output)?;
     }
-    let Some(other) = &arguments.changed_since else { return contexts::select(entries, global, output) };
+    let Some(other) = &arguments.changed_since else {
+        return contexts::retain_selected(entries, global, output);
+    };
     let changes = Changes::since(other, named)?;
     changes.warn_of_deleted(entries, arguments.depth, output);
-    contexts::select(entries, global, output)?;
-    let skipped: Vec<Entry> = entries.extract_if(.., |entry| !changes.include(entry)).collect();
+    contexts::retain_selected(entries, global, output)?;
+    let skipped: Vec<Entry> = entries.extract_if(.., |entry| !changes.affects(entry)).collect();
     output.say(&format!("Skipped {} without changes since {other}.", render::count(skipped.len(), "stack")));
     // Delete the old saved plans of skipped stacks. Those plans would otherwise be posted or applied along with the new
     // plans.
-    for earlier in
-        skipped.iter().filter_map(|entry| Some(out.as_ref()?.of(&entry.found))).filter(|file| file.exists())
+    for earlier in skipped
+        .iter()
+        .filter_map(|entry| Some(out.as_ref()?.path_for(&entry.found)))
+        .filter(|file| file.exists())
     {
         fs::remove_file(&earlier).map_err(|error| Refusal {
             what: format!("cannot remove the earlier plan `{}`: {error}", earlier.display()),
@@ -102,15 +106,16 @@ async fn plan_each<'e>(
     options: &PlanOptions<'_>,
     output: &Output,
 ) -> Result<Plans<'e>, Refusal> {
-    let planned = contexts::each(entries, options.parallelism, options.global, async |entry, look| {
-        (entry, options.plan(entry, look, output).await)
-    });
+    let planned =
+        contexts::run_per_context(entries, options.parallelism, options.global, async |entry, look| {
+            (entry, options.plan(entry, look, output).await)
+        });
     let planned = planned.await;
     let failed = planned.iter().filter_map(|(entry, planned)| match planned {
         Err(PlanError::Cluster(error)) => Some((*entry, error)),
         _ => None,
     });
-    contexts::report(failed, output);
+    contexts::report_errors(failed, output);
     // Do not check whether two stacks share a journal, because one recording can stand in for several clusters.
     if options.against.is_some() {
         return Ok(planned);
@@ -120,7 +125,7 @@ async fn plan_each<'e>(
         .flat_map(|(_, planned)| planned)
         .map(|planned| (planned.loaded, &planned.plan))
         .collect();
-    clashes::same_journal(&plans).map_or(Ok(planned), Err)
+    clashes::find_duplicate_across_contexts(&plans).map_or(Ok(planned), Err)
 }
 
 /// Plans several stacks that are to be applied together, and shows the plans.
@@ -130,13 +135,13 @@ pub async fn plan_together<'e>(
     global: &Global,
     output: &Output,
 ) -> Result<Vec<Result<PlanOfFile<'e>, PlanError>>, Exit> {
-    let options = PlanOptions::of(&arguments.intents, arguments.parallelism, global);
+    let options = PlanOptions::for_live_cluster(&arguments.intents, arguments.parallelism, global);
     let planned = plan_each(entries, &options, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
         // Stdout is reserved for JSON, and each child process emits its own plan there.
         output.say(&as_text(&planned, &options, output.progress));
     } else {
-        output.answer_on(&as_text(&planned, &options, output.answer))?;
+        output.print_partial_result(&as_text(&planned, &options, output.answer))?;
     }
     Ok(planned.into_iter().map(|(_, planned)| planned).collect())
 }
@@ -145,7 +150,7 @@ fn report_refusal(refusal: &Refusal, files: &[String], format: Format, output: &
     let exit = refusal.print(output);
     if format == Format::Json {
         let without = |file: &String| render::json_without_plan(file, &[no_plan_diagnostic(&refusal.what)]);
-        output.answer(&format!("{:#}\n", json!(files.iter().map(without).collect::<Vec<Value>>())));
+        output.print_result(&format!("{:#}\n", json!(files.iter().map(without).collect::<Vec<Value>>())));
     }
     exit
 }
@@ -154,9 +159,9 @@ fn report_refusal(refusal: &Refusal, files: &[String], format: Format, output: &
 fn print_json(planned: &Plans<'_>, options: &PlanOptions<'_>, output: &Output) -> Result<(), Exit> {
     for (index, (entry, planned)) in planned.iter().enumerate() {
         let plan = format!("{:#}", options.json(&entry.found, planned)).replace('\n', "\n  ");
-        output.answer_on(&format!("{}\n  {plan}", if index == 0 { '[' } else { ',' }))?;
+        output.print_partial_result(&format!("{}\n  {plan}", if index == 0 { '[' } else { ',' }))?;
     }
-    output.answer_on(if planned.is_empty() { "[]\n" } else { "\n]\n" })
+    output.print_partial_result(if planned.is_empty() { "[]\n" } else { "\n]\n" })
 }
 
 fn as_text(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) -> String {

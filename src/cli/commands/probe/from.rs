@@ -3,7 +3,7 @@
 
 use crate::{
     cli::{
-        approval::can_ask,
+        approval::can_prompt,
         arguments::{Global, Probe},
         commands::{changes::healthy_member, status},
         exit::Exit,
@@ -18,32 +18,37 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
     output::render,
     plan::Remedy,
-    report::probe::{Attempt, Probing, alternative, foreign_secret, judge, notes, pointless},
+    report::probe::{
+        Attempt, Probing, diagnose_attempts, notes, reason_to_skip_probe, secret_mount_refusal,
+        suggest_other_probe,
+    },
     stack::DEFAULT_REPOSITORY,
     value::{
         key::Key,
         object::{Kind, Object, ObjectKey},
-        shell::inert,
+        shell::sanitize_untrusted,
     },
     world::observed::{Lookup, Observed},
 };
 
 /// Tests the client path from `namespace`. Exits with 2 if a stage fails, or with 1 if a stage could not be
 /// checked.
-pub async fn from(
+pub async fn probe_from_namespace(
     namespace: &str,
     arguments: &Probe,
     loaded: &StackFile,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
-    let cluster = global.cluster_for(loaded).await.map_err(|error| output.cluster_error(&error))?;
-    let planned = status::read(loaded, &cluster).await.map_err(|error| output.cluster_error(&error))?;
+    let cluster = global.cluster_for(loaded).await.map_err(|error| output.report_cluster_error(&error))?;
+    let planned = status::plan_for_status(loaded, &cluster)
+        .await
+        .map_err(|error| output.report_cluster_error(&error))?;
     let desired = &planned.desired;
     let observed = &planned.observed;
     let status = &status::status_of(loaded, &planned, global, output.now());
-    let user = Sender::choose(desired, namespace, arguments.user.as_deref())
-        .map_err(|why| not_checked(&(why + &alternative(desired)), output))?;
+    let user = Sender::choose_user(desired, namespace, arguments.user.as_deref())
+        .map_err(|why| report_not_checked(&(why + &suggest_other_probe(desired)), output))?;
     let sender = &Sender { namespace, user, labels: arguments.label.iter().cloned().collect() };
     let labels = cluster.reader().namespace_labels([namespace].into()).await;
     let probing = Probing {
@@ -55,7 +60,7 @@ pub async fn from(
         namespace_labels: labels.get(namespace),
     };
     if let Some(why) = find_obstacle(&cluster, probing).await {
-        return Err(not_checked(&why, output));
+        return Err(report_not_checked(&why, output));
     }
 
     let ordinals = member_ordinals(desired, observed);
@@ -67,8 +72,9 @@ pub async fn from(
         &name_suffix,
         &pull_secrets_in(namespace, desired, &cluster).await,
     );
-    let member_targets =
-        ordinals.iter().map(|ordinal| (probe::to_member(*ordinal), Some(desired.names.member(*ordinal))));
+    let member_targets = ordinals
+        .iter()
+        .map(|ordinal| (probe::member_container_name(*ordinal), Some(desired.names.member(*ordinal))));
     let targets: Vec<_> = [(probe::TO_SERVICE.to_owned(), None)].into_iter().chain(member_targets).collect();
     let containers: Vec<String> = targets.iter().map(|(container, _)| container.clone()).collect();
     confirm_and_announce(probing, &pod, global, output)?;
@@ -81,26 +87,33 @@ pub async fn from(
     };
     let attempts: Vec<Attempt> = targets.into_iter().map(attempt).collect();
     // The pod may have run for half a minute. Read the status again, so that the advice is up to date.
-    let planned = status::read(loaded, &cluster).await.map_err(|error| output.cluster_error(&error))?;
+    let planned = status::plan_for_status(loaded, &cluster)
+        .await
+        .map_err(|error| output.report_cluster_error(&error))?;
     let status = &status::status_of(loaded, &planned, global, output.now());
     let probing = Probing { plan: &planned.plan, observed: &planned.observed, status, ..probing };
-    let policies = cluster.reader().policies(namespace).await;
+    let policies = cluster.reader().network_policies(namespace).await;
     let policies = policies.unwrap_or_else(|error| Lookup::Failed(error.to_string()));
-    let mut probed = judge(probing, &attempts, &policies, ended_at);
-    probed.notes.extend(notes::refused_requests(observed, &planned.observed));
+    let mut probed = diagnose_attempts(probing, &attempts, &policies, ended_at);
+    probed.notes.extend(notes::refused_requests_note(observed, &planned.observed));
     if probed.has_passed() {
         probed.notes.extend(match empty_prefixes(probing, loaded, global).await {
-            Ok(prefixes) => notes::empty_prefixes(&prefixes).map(|note| output.with_commands(&note)),
+            Ok(prefixes) => notes::empty_prefixes_note(&prefixes).map(|note| output.complete_commands(&note)),
             Err(why) => Some(format!("cannot check whether the user's keys exist: {why}")),
         });
     }
     if let Some(Remedy::ByHand { what }) = &mut probed.next {
-        *what = output.with_commands(what);
+        *what = output.complete_commands(what);
     }
     let node = node.map(|node| format!(", on {node}")).unwrap_or_default();
     let secret = sender.secret(desired).map(|key| format!(", with Secret {}", key.name)).unwrap_or_default();
     let from = format!("From a new pod in {namespace}{node}{secret}:");
-    output.answer_on(&render::probe(&probed, &from, &stacks::target(loaded, global), output.answer))?;
+    output.print_partial_result(&render::probe(
+        &probed,
+        &from,
+        &stacks::target_arguments(loaded, global),
+        output.answer,
+    ))?;
     Ok(match (probed.has_failed(), probed.has_passed()) {
         (true, _) => Exit::Changes,
         (false, true) => Exit::Success,
@@ -138,7 +151,7 @@ async fn empty_prefixes(
     Ok(empty)
 }
 
-fn not_checked(why: &str, output: &Output) -> Exit {
+fn report_not_checked(why: &str, output: &Output) -> Exit {
     output.error(&format!("not checked: {why}"), None)
 }
 
@@ -149,7 +162,7 @@ async fn find_obstacle(
 ) -> Option<String> {
     let reader = cluster.reader();
     let namespace = sender.namespace;
-    if let Some(why) = pointless(probing) {
+    if let Some(why) = reason_to_skip_probe(probing) {
         return Some(why);
     }
     let missing_permissions = reader.missing_probe_permissions(namespace).await;
@@ -167,7 +180,7 @@ async fn find_obstacle(
              it"
         ));
     }
-    foreign_secret(probing)
+    secret_mount_refusal(probing)
 }
 
 /// Prints the image and Secret that the pod will use.
@@ -185,17 +198,17 @@ fn confirm_and_announce(
         "pod {}/{} with image {} and {secret}",
         sender.namespace,
         pod.key.name,
-        inert(&probe::image(desired))
+        sanitize_untrusted(&probe::image(desired))
     );
     let is_from_journal = global.namespace.is_some();
-    if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY && can_ask() {
+    if is_from_journal && desired.stack.image.repository != DEFAULT_REPOSITORY && can_prompt() {
         let question = format!(
             "The image is not from {DEFAULT_REPOSITORY}. The image name was read from the journal, and \
              anyone with permission to apply this stack can edit the journal. Start {what}? Only `yes` will \
              be accepted:"
         );
-        if !consent::says(&question, "yes", output) {
-            return Err(not_checked("no pod was started", output));
+        if !consent::prompt_for_answer(&question, "yes", output) {
+            return Err(report_not_checked("no pod was started", output));
         }
     }
     output.say(&format!("Starting {what}. Detecting a failure can take half a minute."));
@@ -222,9 +235,9 @@ async fn run_pod(
     // the pod behind.
     let mut signals = Signals::listen();
     let result = match writer.create(pod).await {
-        Err(error) => Err(not_checked(&format!("the pod cannot be created: {error}"), output)),
+        Err(error) => Err(report_not_checked(&format!("the pod cannot be created: {error}"), output)),
         Ok(_) => tokio::select! {
-            printed = reader.wait_for_probe_logs(&pod.key, containers) => printed.map_err(|why| not_checked(&why, output)),
+            printed = reader.wait_for_probe_logs(&pod.key, containers) => printed.map_err(|why| report_not_checked(&why, output)),
             signal = signals.next() => Err(Exit::Signal(signal)),
         },
     };

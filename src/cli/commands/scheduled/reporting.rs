@@ -11,7 +11,7 @@ use crate::{
     backup::Reported,
     cli::{
         exit::Exit,
-        terminal::{output::Output, transfers::shown},
+        terminal::{output::Output, transfers::with_progress},
     },
     clients::progress::{report, watched},
     desired::PROGRESS_PORT,
@@ -37,7 +37,7 @@ pub async fn run(
     output: &Output,
 ) -> Result<Exit, Exit> {
     if audience == Audience::LogOnly {
-        return shown(work, output).await.map(|_| Exit::Success);
+        return with_progress(work, output).await.map(|_| Exit::Success);
     }
     let latest_transfer: RefCell<Option<Transfer>> = RefCell::default();
     let tracked_work = watched(work, |update| {
@@ -47,7 +47,7 @@ pub async fn run(
         report(update);
     });
     let reported = tokio::select! {
-        done = shown(tracked_work, output) => done?,
+        done = with_progress(tracked_work, output) => done?,
         never = serve_progress(&latest_transfer) => match never {},
     };
     let result = serde_json::json!(Reported { transfer: latest_transfer.take(), ..reported }).to_string();

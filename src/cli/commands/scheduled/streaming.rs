@@ -12,7 +12,7 @@ use crate::{
         terminal::{output::Output, signal::Signals},
     },
     clients::kubernetes::Clock,
-    report::metrics::of_streamer,
+    report::metrics::streamer_samples,
     value::streamer::Health,
 };
 
@@ -36,7 +36,7 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let served = move || {
         let health = *shared_health.lock().unwrap_or_else(PoisonError::into_inner);
         let trouble = (!health.is_ready(metrics_clock.now())).then_some("the change log is behind");
-        Served { samples: of_streamer(&namespace, &stack, health), trouble, obstacles: Vec::new() }
+        Served { samples: streamer_samples(&namespace, &stack, health), trouble, obstacles: Vec::new() }
     };
     serve(*port, served).await.map_err(|error| failed(format!("cannot serve metrics: {error}")))?;
     tokio::select! {

@@ -81,18 +81,20 @@ impl TlsSettings {
         Ok(TlsSettings { ca_pem, certificate_and_key: certificate.zip(key), skips_verification, prefers_tls })
     }
 
-    fn tls(&self, host: &str) -> Result<(Tls, Option<Arc<Trust>>), Error> {
+    fn build_tls(&self, host: &str) -> Result<(Tls, Option<Arc<Trust>>), Error> {
         let name =
             non_empty_env("ESTACK_SOURCE_NAME").unwrap_or_else(|| host.trim_matches(['[', ']']).to_owned());
-        let own =
-            self.certificate_and_key.as_ref().map(|(own, key)| pki::identity(own.as_bytes(), key.as_bytes()));
+        let own = self
+            .certificate_and_key
+            .as_ref()
+            .map(|(own, key)| pki::load_client_identity(own.as_bytes(), key.as_bytes()));
         let own =
             own.transpose().map_err(|why| Error::Unusable(format!("ETCDCTL_CERT and ETCDCTL_KEY: {why}")))?;
         if self.skips_verification {
-            return Ok((Tls::verifying(&name, Arc::new(AcceptAnyServer), own)?, None));
+            return Ok((Tls::with_verifier(&name, Arc::new(AcceptAnyServer), own)?, None));
         }
         let trust = Arc::new(Trust::of(self.ca_pem.as_deref())?);
-        Ok((Tls::verifying(&name, trust.clone(), own)?, Some(trust)))
+        Ok((Tls::with_verifier(&name, trust.clone(), own)?, Some(trust)))
     }
 }
 
@@ -108,24 +110,24 @@ impl Endpoint {
         let host = url.host().unwrap_or_default();
         let has_tls = url.scheme_str().map_or(tls_settings.prefers_tls, |scheme| scheme == "https");
         let (tls, trust) = if has_tls {
-            let (tls, trust) = tls_settings.tls(host).map_err(|error| error.to_string())?;
+            let (tls, trust) = tls_settings.build_tls(host).map_err(|error| error.to_string())?;
             (Some(tls), trust)
         } else {
             (None, None)
         };
         let dial = dial_tcp(format!("{host}:{}", url.port_u16().unwrap_or(2379)));
         let route = Route::new(host, dial, tls).map_err(|error| error.to_string())?;
-        Ok(Endpoint { url: raw_url.to_owned(), client: Client::over(route, login_from_env()?), trust })
+        Ok(Endpoint { url: raw_url.to_owned(), client: Client::from_route(route, login_from_env()?), trust })
     }
 
     /// Returns a client that does not log in, because logging in needs a quorum.
-    pub fn anonymous(&self) -> Client {
-        Client::over(self.client.route.clone(), None)
+    pub fn anonymous_client(&self) -> Client {
+        Client::from_route(self.client.route.clone(), None)
     }
 
     /// Returns whether the endpoint uses TLS, and whether it asks for a client certificate. Call this after the
     /// first handshake. Later handshakes resume the TLS session, and do not ask for a certificate again.
-    pub fn shows(&self) -> Shows {
+    pub fn observed_tls_mode(&self) -> Shows {
         match (&self.client.route.tls, self.client.hello().accepts) {
             (None, _) => Shows::Plain,
             (Some(_), None) => Shows::Tls,
@@ -138,7 +140,7 @@ impl Endpoint {
     }
 
     /// Describes `error` for the user, with a more specific cause if the TLS handshake failed.
-    pub fn explain(&self, error: &Error) -> String {
+    pub fn describe_error(&self, error: &Error) -> String {
         let Error::Refused(text) = error else { return error.to_string() };
         // If a `HandshakeFailure` alert arrives before the server's certificate, no cipher or key type could be
         // agreed on.

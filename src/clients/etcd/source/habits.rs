@@ -25,9 +25,9 @@ const MAX_PROBED_BYTES: u64 = 16 << 20;
 
 pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: RequestLimits) -> Habits {
     let (takes_larger_requests, takes_more_operations, metrics, has_v2_keys) = tokio::join!(
-        takes_more_bytes(client, limits.bytes),
-        takes_more_operations(client, limits.operations),
-        client.metrics(),
+        accepts_larger_requests(client, limits.bytes),
+        accepts_larger_transactions(client, limits.operations),
+        client.fetch_metrics_text(),
         has_v2_keys(client),
     );
     let authorities = pki::authorities(ca_pem.unwrap_or_default().as_bytes());
@@ -41,7 +41,7 @@ pub async fn of(client: &Client, shows: Shows, ca_pem: Option<&str>, limits: Req
     }
 }
 
-async fn takes_more_bytes(client: &Client, limit: u64) -> Option<bool> {
+async fn accepts_larger_requests(client: &Client, limit: u64) -> Option<bool> {
     if limit > MAX_PROBED_BYTES {
         return None;
     }
@@ -50,7 +50,7 @@ async fn takes_more_bytes(client: &Client, limit: u64) -> Option<bool> {
 }
 
 /// Probes `--max-txn-ops`. The transaction contains only comparisons, so it writes nothing.
-async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
+async fn accepts_larger_transactions(client: &Client, limit: usize) -> Option<bool> {
     let compare = proto::Compare { key: vec![0], ..proto::Compare::default() };
     if limit >= 100_000 {
         return None;
@@ -58,7 +58,7 @@ async fn takes_more_operations(client: &Client, limit: usize) -> Option<bool> {
     let count = limit + 1;
     let message = proto::TxnRequest { compare: vec![compare; count], success: Vec::new() };
     let call = async |channel, request| KvClient::new(channel).txn(request).await;
-    was_accepted(client.ask(READ_DEADLINE, message, call).await, "too many operations")
+    was_accepted(client.send_unary(READ_DEADLINE, message, call).await, "too many operations")
 }
 
 /// Returns whether etcd accepted a probe, or `None` if the probe failed for an unrelated reason. `refusal` is a
@@ -72,7 +72,8 @@ fn was_accepted<T>(answer: Result<T, Error>, refusal: &str) -> Option<bool> {
 }
 
 async fn has_v2_keys(client: &Client) -> Option<bool> {
-    let Some(page) = http::page_if_found(client.route.for_http(), "/v2/keys/").await.ok()? else {
+    let Some(page) = http::fetch_body_if_found(client.route.open_http_stream(), "/v2/keys/").await.ok()?
+    else {
         return Some(false);
     };
     let root = serde_json::from_slice::<Value>(&page).ok()?;

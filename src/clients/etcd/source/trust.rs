@@ -15,7 +15,7 @@ use rustls_pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject as _
 use crate::clients::{
     etcd::{
         Error,
-        tls::{AcceptAnyServer, ca_verifier, roots},
+        tls::{AcceptAnyServer, ca_verifier, parse_root_store},
     },
     pki,
 };
@@ -38,7 +38,9 @@ impl Trust {
     /// Trusts the CAs in `ca_pem`, or the system's CAs if it is `None`.
     pub fn of(ca_pem: Option<&str>) -> Result<Self, Error> {
         let (trusted_certificates, roots) = match ca_pem {
-            Some(pem) => (CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect(), roots(pem)?),
+            Some(pem) => {
+                (CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect(), parse_root_store(pem)?)
+            }
             None => {
                 let all = rustls_native_certs::load_native_certs().certs;
                 let mut roots = RootCertStore::empty();

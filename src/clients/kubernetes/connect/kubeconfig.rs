@@ -22,7 +22,7 @@ enum Origin {
     List(OsString),
 }
 
-fn origin(options: &Connect) -> Option<Origin> {
+fn find_origin(options: &Connect) -> Option<Origin> {
     let list = || std::env::var_os("KUBECONFIG").filter(|value| !value.is_empty()).map(Origin::List);
     let home = || Some(std::env::home_dir()?.join(".kube/config")).filter(|path| path.exists());
     options.kubeconfig.clone().map(Origin::File).or_else(list).or_else(|| home().map(Origin::File))
@@ -30,22 +30,22 @@ fn origin(options: &Connect) -> Option<Origin> {
 
 /// Reads the kubeconfig. Returns `None` in a pod that has no kubeconfig.
 pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
-    match origin(options) {
+    match find_origin(options) {
         Some(Origin::File(path)) => read_file(&path).map(Some).map_err(|error| read_error(&path, &error)),
         Some(Origin::List(list)) => merge_files(&list).map(Some),
         None if is_in_cluster(options) => Ok(None),
-        None => Err(nothing_found()),
+        None => Err(missing_kubeconfig_error()),
     }
 }
 
 /// Whether we run in a pod without a kubeconfig.
 pub fn is_in_cluster(options: &Connect) -> bool {
-    origin(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+    find_origin(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 /// Returns the kubeconfig files to reload later. Empty if any of them is a pipe, which can be read only once.
-pub fn files(options: &Connect) -> Vec<PathBuf> {
-    let all: Vec<PathBuf> = match origin(options) {
+pub fn reloadable_files(options: &Connect) -> Vec<PathBuf> {
+    let all: Vec<PathBuf> = match find_origin(options) {
         Some(Origin::File(path)) => vec![path],
         Some(Origin::List(list)) => std::env::split_paths(&list).filter(|path| path.exists()).collect(),
         None => Vec::new(),
@@ -77,7 +77,7 @@ fn read_file(path: &Path) -> Result<Kubeconfig, KubeconfigError> {
 }
 
 /// The error for a missing kubeconfig.
-pub fn nothing_found() -> Error {
+pub fn missing_kubeconfig_error() -> Error {
     Error::Kubeconfig(
         "no kubeconfig found: KUBECONFIG is not set, ~/.kube/config does not exist, and this is not a pod"
             .to_owned(),
@@ -147,11 +147,15 @@ fn format_names<'n>(names: impl Iterator<Item = &'n String>) -> String {
 }
 
 fn read_error(path: &Path, error: &KubeconfigError) -> Error {
-    Error::Kubeconfig(format!("the kubeconfig `{}` cannot be read: {}", path.display(), reason(error)))
+    Error::Kubeconfig(format!(
+        "the kubeconfig `{}` cannot be read: {}",
+        path.display(),
+        describe_error(error)
+    ))
 }
 
 /// Describes the error without quoting the file.
-pub fn reason(error: &KubeconfigError) -> String {
+pub fn describe_error(error: &KubeconfigError) -> String {
     match error {
         KubeconfigError::ReadConfig(error, _) => error.to_string(),
         KubeconfigError::Parse(error) => {
@@ -250,7 +254,7 @@ users: [{name: me, user: {}}]
             ),
         ];
         for (text, expected) in files {
-            assert_eq!(reason(&Kubeconfig::from_yaml(text).unwrap_err()), expected, "{text}");
+            assert_eq!(describe_error(&Kubeconfig::from_yaml(text).unwrap_err()), expected, "{text}");
         }
     }
 }

@@ -34,14 +34,15 @@ impl Login {
     /// Reads the kubeconfig.
     pub async fn find(options: &Connect) -> Result<Self, Error> {
         let Some(kubeconfig) = kubeconfig::read(options)? else {
-            let config = Config::incluster().map_err(|_| kubeconfig::nothing_found())?;
+            let config = Config::incluster().map_err(|_| kubeconfig::missing_kubeconfig_error())?;
             let context = "in-cluster".to_owned();
             return Ok(Login { context, config, files: Vec::new(), oidc: Oidc::default() });
         };
-        Login::of(kubeconfig, options.context.as_deref(), kubeconfig::files(options)).await
+        Login::from_kubeconfig(kubeconfig, options.context.as_deref(), kubeconfig::reloadable_files(options))
+            .await
     }
 
-    async fn of(
+    async fn from_kubeconfig(
         mut kubeconfig: Kubeconfig,
         wanted: Option<&str>,
         files: Vec<PathBuf>,
@@ -51,10 +52,13 @@ impl Login {
         let files = if uses_pipe { Vec::new() } else { files };
         let oidc = Oidc::of(&kubeconfig, &context, &files);
         let choice = KubeConfigOptions { context: Some(context.clone()), ..KubeConfigOptions::default() };
-        let configured = proxy::configured(&kubeconfig, &context);
+        let configured = proxy::proxy_from_kubeconfig(&kubeconfig, &context);
         let config = Config::from_custom_kubeconfig(kubeconfig, &choice).await;
         let mut config = config.map_err(|error| {
-            Error::Context(format!("context `{context}` cannot be used: {}", kubeconfig::reason(&error)))
+            Error::Context(format!(
+                "context `{context}` cannot be used: {}",
+                kubeconfig::describe_error(&error)
+            ))
         })?;
         config.proxy_url = configured.or_else(|| proxy::proxy_from_environment(&config.cluster_url));
         Ok(Login { context, config, files, oidc })
@@ -62,9 +66,11 @@ impl Login {
 
     /// Reloads the credentials from the kubeconfig, because `oc login` and `tsh login` write new credentials there.
     /// Keeps the old credentials if the file is invalid or the context now points to another server.
-    pub async fn read_again(&mut self) {
+    pub async fn reload_credentials(&mut self) {
         let Some(kubeconfig) = kubeconfig::read_again(&self.files) else { return };
-        let Ok(now) = Login::of(kubeconfig, Some(&self.context), Vec::new()).await else { return };
+        let Ok(now) = Login::from_kubeconfig(kubeconfig, Some(&self.context), Vec::new()).await else {
+            return;
+        };
         if now.config.cluster_url == self.config.cluster_url {
             self.config.auth_info = now.config.auth_info;
         }
@@ -79,7 +85,7 @@ impl Login {
             user.username = None;
             user.exec = None;
             set_token(user, token)
-                .ok_or_else(|| self.oidc.failed("the token is not a valid HTTP header value"))?;
+                .ok_or_else(|| self.oidc.refresh_error("the token is not a valid HTTP header value"))?;
             return Ok((config, expiry));
         }
         let Some(plugin) = Plugin::take_from(user) else { return Ok((config, None)) };
@@ -88,7 +94,8 @@ impl Login {
             user.client_certificate_data = Some(STANDARD.encode(certificate));
             user.client_key_data = Some(STANDARD.encode(key).into());
         } else if let Some(token) = issued.token {
-            let invalid_token = || plugin.failed("printed a token that is not a valid HTTP header value");
+            let invalid_token =
+                || plugin.failure_error("printed a token that is not a valid HTTP header value");
             set_token(user, token).ok_or_else(invalid_token)?;
         }
         Ok((config, issued.expiration_timestamp))
@@ -110,7 +117,7 @@ fn set_token(user: &mut AuthInfo, token: String) -> Option<()> {
 async fn run_plugin(plugin: &Plugin, need: Need) -> Result<Issued, Error> {
     let run = async || {
         let issued = tokio::time::timeout(PLUGIN_DEADLINE, plugin.run()).await;
-        issued.map_err(|_| plugin::silent(Some(plugin.name()), PLUGIN_DEADLINE))?
+        issued.map_err(|_| plugin::timeout_error(Some(plugin.name()), PLUGIN_DEADLINE))?
     };
     let issued = run().await?;
     let remaining =

@@ -36,7 +36,7 @@ const REFRESH_TOKEN: &str = "refresh-token";
 static USERS_WITH_UNSAVED_TOKENS: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
 /// Returns the users whose new refresh token could not be saved, across all connections.
-pub fn unsaved() -> BTreeSet<String> {
+pub fn users_with_unsaved_tokens() -> BTreeSet<String> {
     USERS_WITH_UNSAVED_TOKENS.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
@@ -73,11 +73,12 @@ impl Oidc {
             tokio::time::timeout(PLUGIN_DEADLINE, self.refresh(settings))
                 .await
                 .unwrap_or_else(|_| Err(format!("no answer within {} s", PLUGIN_DEADLINE.as_secs())))
-                .map_err(|reason| self.failed(&reason))?
+                .map_err(|reason| self.refresh_error(&reason))?
         } else {
             settings
         };
-        let missing_token = || self.failed(&format!("there is neither `{ID_TOKEN}` nor `{REFRESH_TOKEN}`"));
+        let missing_token =
+            || self.refresh_error(&format!("there is neither `{ID_TOKEN}` nor `{REFRESH_TOKEN}`"));
         let token = setting(&settings, ID_TOKEN).ok_or_else(missing_token)?.to_owned();
         self.last_id_token = Some(token.clone());
         let expiry = if setting(&settings, REFRESH_TOKEN).is_some() { expiry(&token) } else { None };
@@ -112,7 +113,7 @@ impl Oidc {
         newest.extend(tokens.refresh_token.map(|token| (REFRESH_TOKEN.to_owned(), token)));
         newest.extend(tokens.id_token.clone().map(|token| (ID_TOKEN.to_owned(), token)));
         let on_disk = match &saved {
-            Some(saved) => saved.replace(&stored, &newest).await.unwrap_or(stored),
+            Some(saved) => saved.replace_tokens(&stored, &newest).await.unwrap_or(stored),
             None => stored,
         };
         let mut unsaved = USERS_WITH_UNSAVED_TOKENS.lock().unwrap_or_else(PoisonError::into_inner);
@@ -126,7 +127,7 @@ impl Oidc {
     }
 
     /// Builds the error for a failed refresh.
-    pub fn failed(&self, reason: &str) -> Error {
+    pub fn refresh_error(&self, reason: &str) -> Error {
         Error::Plugin(format!("{NOT_REFRESHED} of user `{}`: {reason}", self.user))
     }
 }

@@ -51,7 +51,7 @@ pub fn connector(
 }
 
 /// Returns the `proxy-url` of a context's cluster, which takes precedence over the environment.
-pub fn configured(kubeconfig: &Kubeconfig, context: &str) -> Option<Uri> {
+pub fn proxy_from_kubeconfig(kubeconfig: &Kubeconfig, context: &str) -> Option<Uri> {
     let context = kubeconfig.contexts.iter().find(|entry| entry.name == context)?.context.as_ref()?;
     let cluster = kubeconfig.clusters.iter().find(|entry| entry.name == context.cluster)?.cluster.as_ref()?;
     cluster.proxy_url.as_ref()?.parse().ok()

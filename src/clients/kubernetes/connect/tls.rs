@@ -29,7 +29,8 @@ pub fn of(config: &Config) -> Result<ClientConfig, kube::Error> {
         read_inline_or_file(user.client_certificate_data.take(), user.client_certificate.take());
     let (certificate, key) =
         certificate.zip(read_inline_or_file(key_data, user.client_key.take())).ok_or(refusal)?;
-    let identity = pki::identity(&certificate, &key).map_err(|why| kube::Error::Service(why.into()))?;
+    let identity =
+        pki::load_client_identity(&certificate, &key).map_err(|why| kube::Error::Service(why.into()))?;
     let mut tls = anonymous.rustls_client_config()?;
     tls.client_auth_cert_resolver = Arc::new(SingleCertAndKey::from(identity));
     Ok(tls)

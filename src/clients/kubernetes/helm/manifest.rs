@@ -115,7 +115,7 @@ impl<'a> Manifest<'a> {
         self.is_in_stack_namespace(document) && document.name() == format!("StatefulSet/{}", self.names.stack)
     }
 
-    fn etcd(&self) -> Option<&Document<'a>> {
+    fn etcd_document(&self) -> Option<&Document<'a>> {
         self.documents.iter().find(|document| self.is_etcd(document))
     }
 
@@ -128,31 +128,31 @@ impl<'a> Manifest<'a> {
     }
 
     /// Whether the manifest contains the stack's StatefulSet.
-    pub fn lists_etcd(&self) -> bool {
-        self.etcd().is_some()
+    pub fn contains_etcd(&self) -> bool {
+        self.etcd_document().is_some()
     }
 
     /// Whether the StatefulSet may be inside a `List` or an unparsable document, where we cannot remove it.
     pub fn may_hide_etcd(&self) -> bool {
         let is_opaque =
             |document: &&Document<'_>| document.body.is_none() || document.field("/kind").ends_with("List");
-        !self.lists_etcd()
+        !self.contains_etcd()
             && self.documents.iter().filter(is_opaque).any(|document| document.text.contains("StatefulSet"))
     }
 
     /// Returns the path of etcd's chart, if it is a subchart whose only other workloads are Jobs and CronJobs.
     pub fn subchart(&self) -> Option<&str> {
-        let chart = self.etcd()?.chart().filter(|chart| chart.contains("/charts/"))?;
+        let chart = self.etcd_document()?.chart().filter(|chart| chart.contains("/charts/"))?;
         let mut siblings = self.other_workload_documents().filter(|document| document.chart() == Some(chart));
         siblings.all(|document| document.field("/kind").ends_with("Job")).then_some(chart)
     }
 
     /// Returns the path of the chart dedicated to etcd. This is [`Self::subchart`], or etcd's chart if all other
     /// workloads in the release are Jobs and CronJobs.
-    pub fn own_chart(&self) -> Option<&str> {
+    pub fn dedicated_chart(&self) -> Option<&str> {
         let is_alone =
             self.other_workload_documents().all(|document| document.field("/kind").ends_with("Job"));
-        self.subchart().or_else(|| if is_alone { self.etcd()?.chart() } else { None })
+        self.subchart().or_else(|| if is_alone { self.etcd_document()?.chart() } else { None })
     }
 
     fn other_workload_documents(&self) -> impl Iterator<Item = &Document<'a>> {
@@ -167,8 +167,8 @@ impl<'a> Manifest<'a> {
     /// Returns the objects that etcd's pods need but that must stay in the release, because the chart might still
     /// render them once etcd is disabled. If we removed such an object, the next upgrade would add it again, and
     /// rolling that upgrade back would delete it.
-    pub fn shared(&self) -> BTreeSet<String> {
-        let needed = self.etcd().map(Document::pod_references).unwrap_or_default();
+    pub fn shared_objects(&self) -> BTreeSet<String> {
+        let needed = self.etcd_document().map(Document::pod_references).unwrap_or_default();
         let taken = self.etcd_objects();
         let listed =
             self.documents.iter().filter(|document| self.is_in_stack_namespace(document)).map(Document::name);
@@ -180,7 +180,7 @@ impl<'a> Manifest<'a> {
     pub fn etcd_objects(&self) -> BTreeSet<String> {
         let names = self.names;
         let subchart = self.subchart();
-        let needed = self.etcd().map(Document::pod_references).unwrap_or_default();
+        let needed = self.etcd_document().map(Document::pod_references).unwrap_or_default();
         let services =
             [names.peer_service(), names.client_service()].map(|key| format!("Service/{}", key.name));
         // The name alone is not enough: an application may own, say, a ConfigMap with etcd's address.
@@ -215,11 +215,11 @@ impl<'a> Manifest<'a> {
 
     /// Returns the manifest without `objects`. `None` if the revision does not contain etcd. In such a revision,
     /// objects with these names serve another purpose.
-    pub fn without(&self, objects: &BTreeSet<String>) -> Option<String> {
+    pub fn text_without_objects(&self, objects: &BTreeSet<String>) -> Option<String> {
         let should_keep = |document: &&Document<'_>| {
             !self.is_in_stack_namespace(document) || !objects.contains(&document.name())
         };
-        self.lists_etcd()
+        self.contains_etcd()
             .then(|| self.documents.iter().filter(should_keep).map(|document| document.text).collect())
     }
 }
@@ -245,20 +245,20 @@ mod tests {
 
     #[test]
     fn removing_a_subchart_keeps_its_jobs_and_the_parent_chart() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let in_subchart = |kind: &str, name: &str| document("shop/charts/store", kind, name, "");
         let kept = [document("shop", "Deployment", "web", ""), in_subchart("CronJob", "defragment")];
         let removed = [in_subchart("StatefulSet", &names.stack), in_subchart("Secret", "root")];
         let release = release(&names, &[removed[0].clone(), kept.concat(), removed[1].clone()]);
         let manifest = Manifest::of(&release, &names);
-        assert_eq!(manifest.without(&manifest.etcd_objects()), Some(kept.concat()));
+        assert_eq!(manifest.text_without_objects(&manifest.etcd_objects()), Some(kept.concat()));
         assert_eq!(Vec::from_iter(manifest.other_workloads()), ["CronJob/defragment", "Deployment/web"]);
         assert_eq!(manifest.subchart_condition().as_deref(), Some("store.enabled"));
     }
 
     #[test]
     fn single_chart_keeps_objects_shared_with_other_workloads() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let all = [
             document("shop", "StatefulSet", &names.stack, "shop"),
             document("shop", "NetworkPolicy", &format!("{}-peers", names.stack), ""),
@@ -267,14 +267,14 @@ mod tests {
         ];
         let release = release(&names, &all);
         let manifest = Manifest::of(&release, &names);
-        assert_eq!(manifest.without(&manifest.etcd_objects()), Some(all[2..].concat()));
-        assert_eq!(Vec::from_iter(manifest.shared()), ["ServiceAccount/shop"]);
-        assert_eq!(manifest.own_chart(), None);
+        assert_eq!(manifest.text_without_objects(&manifest.etcd_objects()), Some(all[2..].concat()));
+        assert_eq!(Vec::from_iter(manifest.shared_objects()), ["ServiceAccount/shop"]);
+        assert_eq!(manifest.dedicated_chart(), None);
     }
 
     #[test]
     fn parent_chart_object_is_kept_even_if_only_etcd_uses_it() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let all = [
             document("shop/charts/store", "StatefulSet", &names.stack, "own"),
             document("shop", "ServiceAccount", "own", ""),
@@ -282,14 +282,14 @@ mod tests {
         let release = release(&names, &all);
         let manifest = Manifest::of(&release, &names);
         assert_eq!(
-            (manifest.etcd_objects().len(), Vec::from_iter(manifest.shared())),
+            (manifest.etcd_objects().len(), Vec::from_iter(manifest.shared_objects())),
             (1, vec!["ServiceAccount/own".into()])
         );
     }
 
     #[test]
     fn subchart_with_other_workloads_is_not_disabled_or_removed() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let address = format!("{}-endpoints", names.stack);
         let all = [
             ("StatefulSet", &*names.stack),
@@ -304,7 +304,7 @@ mod tests {
 
     #[test]
     fn stateful_set_inside_a_list_may_be_etcd() {
-        let names = Names::of_a_test();
+        let names = Names::for_tests();
         let release = release(&names, &["---\nkind: List\nitems: [{ kind: StatefulSet }]\n".to_owned()]);
         assert!(Manifest::of(&release, &names).may_hide_etcd());
     }

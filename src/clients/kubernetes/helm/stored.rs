@@ -28,7 +28,7 @@ pub struct Revision {
 }
 
 /// Lists a release's revisions, oldest first. With [`Content::Metadata`], their data is not fetched.
-pub async fn revisions(
+pub async fn list_revisions(
     http: &Http,
     namespace: &str,
     release: &str,
@@ -40,7 +40,7 @@ pub async fn revisions(
         let revision = |body: Value| {
             Some(Revision { key: ObjectKey::new(kind, namespace, body["metadata"]["name"].as_str()?), body })
         };
-        http.pages(&path, content, revision).await
+        http.list_all_pages(&path, content, revision).await
     };
     let mut all = list(Kind::Secret).await?;
     if all.is_empty() {
@@ -88,7 +88,7 @@ impl Revision {
 
     /// Builds a merge patch that stores `release`. The server rejects it if the object has changed since it was
     /// read.
-    pub fn patch(&self, release: &Value) -> Result<Value, Error> {
+    pub fn build_patch(&self, release: &Value) -> Result<Value, Error> {
         let pack = || -> io::Result<Vec<u8>> {
             let mut packer = GzEncoder::new(Vec::new(), Compression::best());
             packer.write_all(release.to_string().as_bytes())?;
@@ -111,7 +111,7 @@ mod tests {
         let release = json!({ "manifest": "kind: Secret", "config": { "size": 1.5, "id": u64::MAX } });
         for kind in [Kind::Secret, Kind::ConfigMap] {
             let mut revision = Revision { key: ObjectKey::new(kind, "ns", "v1"), body: json!({}) };
-            revision.body = revision.patch(&release).unwrap();
+            revision.body = revision.build_patch(&release).unwrap();
             assert_eq!(revision.release().unwrap(), release);
             revision.body["data"]["release"] = json!("hunter2");
             assert!(!revision.release().unwrap_err().to_string().contains("hunter2"));

@@ -15,9 +15,11 @@ pub fn options(text: &str) -> Option<BTreeMap<String, String>> {
     for (key, value) in file.as_object().into_iter().flatten() {
         match (key.strip_suffix("-transport-security"), value.as_object()) {
             (Some(side), Some(table)) => {
-                options.extend(table.iter().map(|(key, value)| (tls_flag(side, key), as_flag(key, value))));
+                options.extend(
+                    table.iter().map(|(key, value)| (tls_flag(side, key), format_flag_value(key, value))),
+                );
             }
-            _ => drop(options.insert(key.clone(), as_flag(key, value))),
+            _ => drop(options.insert(key.clone(), format_flag_value(key, value))),
         }
     }
     options.retain(|_, value| !value.is_empty());
@@ -33,7 +35,7 @@ fn tls_flag(side: &str, key: &str) -> String {
     }
 }
 
-fn as_flag(key: &str, value: &Value) -> String {
+fn format_flag_value(key: &str, value: &Value) -> String {
     let is_in_milliseconds = ["heartbeat-interval", "election-timeout"].contains(&key);
     let is_duration = ["-interval", "-timeout", "-time", "-duration"].iter().any(|end| key.ends_with(end));
     match value {

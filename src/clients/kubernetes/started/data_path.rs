@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::value::{
     object::items,
-    options::{is_below, runs_etcd_directly},
+    options::{is_under_mount, runs_etcd_directly},
 };
 
 /// The path of the database file within the data directory.
@@ -27,7 +27,7 @@ const DATABASE: &str = "/member/snap/db";
 pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> String {
     let targets = || links.lines().filter_map(|line| line.split_once(" -> "));
     if let Some(data_dir) = targets().find_map(|(_, target)| target.strip_suffix(DATABASE)) {
-        return under_declared_mount(data_dir, links, etcd).unwrap_or_else(|| data_dir.to_owned());
+        return translate_to_mount_path(data_dir, links, etcd).unwrap_or_else(|| data_dir.to_owned());
     }
     let name = options.get("name").map_or("default", String::as_str);
     let path = options.get("data-dir").cloned().unwrap_or_else(|| format!("{name}.etcd"));
@@ -47,7 +47,7 @@ pub fn of(options: &BTreeMap<String, String>, links: &str, etcd: &Value) -> Stri
 ///
 /// The kernel resolves symbolic links, so its path differs if the `mountPath` contains a link. `/var/run/etcd` does
 /// in most images. Returns `None` unless exactly one such mount matches.
-fn under_declared_mount(data_dir: &str, links: &str, etcd: &Value) -> Option<String> {
+fn translate_to_mount_path(data_dir: &str, links: &str, etcd: &Value) -> Option<String> {
     let mounted: Vec<&Path> =
         links.lines().filter(|line| !line.contains(" -> ")).filter_map(mount_point).collect();
     let declared: Vec<&Path> =
@@ -70,12 +70,12 @@ fn mount_point(line: &str) -> Option<&Path> {
 }
 
 /// Returns the container's volume mounts that contain `path`.
-pub fn mounts(etcd: &Value, path: &str) -> Vec<Value> {
+pub fn mounts_containing(etcd: &Value, path: &str) -> Vec<Value> {
     let location_fields = |mount: &Value| {
         let fields = ["name", "mountPath", "subPath", "subPathExpr"].into_iter();
         json!(fields.filter_map(|field| Some((field, mount.get(field)?))).collect::<BTreeMap<_, _>>())
     };
-    items(&etcd["volumeMounts"]).filter(|mount| is_below(path, mount)).map(location_fields).collect()
+    items(&etcd["volumeMounts"]).filter(|mount| is_under_mount(path, mount)).map(location_fields).collect()
 }
 
 #[cfg(test)]

@@ -61,7 +61,7 @@ impl Process {
     /// Parses the last startup in a log. etcd first logs the variables or configuration file that it uses, and then
     /// its arguments.
     /// <https://github.com/etcd-io/etcd/blob/release-3.5/server/etcdmain/etcd.go>
-    pub fn logged(log: &str) -> Option<Process> {
+    pub fn from_log(log: &str) -> Option<Process> {
         let mut variables = BTreeMap::new();
         let mut last = None;
         for line in log.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {
@@ -88,7 +88,7 @@ impl Process {
     }
 
     /// Returns the effective user ID, if a shell could read the process's status.
-    pub fn user(&self) -> Option<i64> {
+    pub fn effective_user_id(&self) -> Option<i64> {
         let ids = self.links.lines().find_map(|line| line.strip_prefix("Uid:"))?;
         ids.split_whitespace().nth(1)?.parse().ok()
     }

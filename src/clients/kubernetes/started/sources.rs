@@ -89,20 +89,20 @@ fn referenced_object<'a>(
 impl Sources<'_> {
     /// Reconstructs etcd's arguments and variables from the pod spec. If the spec cannot be trusted, the error
     /// names the cause: a start script, or an object that may have changed.
-    pub fn process(&self) -> Result<Process, String> {
+    pub fn process_from_spec(&self) -> Result<Process, String> {
         let Member { etcd, .. } = self.member;
         if !runs_etcd_directly(etcd) {
             return Err("a start script".to_owned());
         }
         let env_from = items(&etcd["envFrom"]).filter_map(|entry| env_from_source(self.member, entry));
-        let mut env_from = env_from.filter(|object| !self.is_frozen(object));
+        let mut env_from = env_from.filter(|object| !self.is_immutable_since_start(object));
         let env = items(&etcd["env"]).filter(|entry| may_set_an_option(etcd, entry));
         let mut env = env.filter_map(|entry| env_source(self.member, entry));
         let changed = || env.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
         if let Some(object) = env_from.next().or_else(changed) {
             return Err(format!("`{}`", kind_and_name(&object)));
         }
-        let variables = self.variables();
+        let variables = self.resolve_variables();
         let arguments = command_line(etcd).skip(1).map(|word| expand_variables(word, &variables)).collect();
         let variables = variables.into_iter().filter_map(|(name, entry)| Some((name, entry.value?)));
         Ok(Process { arguments, variables: variables.collect(), links: String::new() })
@@ -112,7 +112,7 @@ impl Sources<'_> {
     /// value that the process started with.
     ///
     /// Fails if a Secret in `envFrom` cannot be read, because any variable could have come from it.
-    pub fn secrets(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
+    pub fn secret_values(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
         let env_from =
             items(&self.member.etcd["envFrom"]).filter_map(|entry| env_from_source(self.member, entry));
         for object in env_from.filter(|object| object.kind == Kind::Secret) {
@@ -123,7 +123,7 @@ impl Sources<'_> {
                 ));
             }
         }
-        let secret = self.variables().into_iter().filter(|(_, entry)| entry.is_secret);
+        let secret = self.resolve_variables().into_iter().filter(|(_, entry)| entry.is_secret);
         Ok(secret
             .flat_map(|(name, entry)| [entry.value, process.variables.get(&name).cloned()])
             .flatten()
@@ -134,8 +134,10 @@ impl Sources<'_> {
     /// Secrets. Variables that only the image sets are omitted.
     pub fn other_variables(&self, process: &Process) -> BTreeMap<String, String> {
         let matters = |name: &str| OF_GO.contains(&name) || OF_STOP_HOOKS.contains(&name);
-        let all =
-            self.variables().into_iter().filter(|(name, variable)| matters(name) && !variable.is_secret);
+        let all = self
+            .resolve_variables()
+            .into_iter()
+            .filter(|(name, variable)| matters(name) && !variable.is_secret);
         let value = |name: &String, variable: Variable| {
             variable.value.map(|current| process.variables.get(name).cloned().unwrap_or(current))
         };
@@ -157,7 +159,7 @@ impl Sources<'_> {
 
     /// Resolves the variables as the kubelet would now: `env` overrides `envFrom`, and later entries override
     /// earlier ones.
-    fn variables(&self) -> BTreeMap<String, Variable> {
+    fn resolve_variables(&self) -> BTreeMap<String, Variable> {
         let Member { etcd, pod, .. } = self.member;
         let mut all = BTreeMap::new();
         for entry in items(&etcd["envFrom"]) {
@@ -192,7 +194,7 @@ impl Sources<'_> {
         let Some(body) = self.body(object) else { return BTreeMap::new() };
         let text = |(key, bytes): (String, Vec<u8>)| (key, String::from_utf8_lossy(&bytes).into_owned());
         match object.kind {
-            Kind::Secret => secret::values(body).into_iter().map(text).collect(),
+            Kind::Secret => secret::decode_data(body).into_iter().map(text).collect(),
             _ => serde_json::from_value(body["data"].clone()).unwrap_or_default(),
         }
     }
@@ -206,7 +208,7 @@ impl Sources<'_> {
     }
 
     /// Whether an object has been immutable since the container started.
-    fn is_frozen(&self, object: &ObjectKey) -> bool {
+    fn is_immutable_since_start(&self, object: &ObjectKey) -> bool {
         self.body(object).is_some_and(|body| body["immutable"] == true)
             && self.predates_container(object, |fields| fields["f:immutable"].is_object())
     }

@@ -21,7 +21,7 @@ fn pod(etcd: Value) -> Value {
 fn object(kind: Kind, name: &str, time: &str, values: &[(&str, &str)]) -> (ObjectKey, Value) {
     let keys: BTreeMap<_, _> = values.iter().map(|(key, _)| (format!("f:{key}"), json!({}))).collect();
     let data = match kind {
-        Kind::Secret => crate::clients::kubernetes::secret::encoded(
+        Kind::Secret => crate::clients::kubernetes::secret::encode_data(
             values.iter().map(|(key, value)| ((*key).to_owned(), value.as_bytes().to_vec())).collect(),
         ),
         _ => json!(values.iter().copied().collect::<BTreeMap<_, _>>()),
@@ -32,7 +32,7 @@ fn object(kind: Kind, name: &str, time: &str, values: &[(&str, &str)]) -> (Objec
 }
 
 fn with_sources<T>(pod: &Value, objects: &[(ObjectKey, Value)], then: impl FnOnce(&Sources<'_>) -> T) -> T {
-    let (member, _) = Member::of(pod).unwrap();
+    let (member, _) = Member::from_running_pod(pod).unwrap();
     let objects = objects.iter().map(|(key, body)| (key.clone(), Ok(Some(body.clone())))).collect();
     then(&Sources { member: &member, objects })
 }
@@ -75,7 +75,7 @@ fn log_gives_options_only_if_it_includes_the_startup() {
     let running = json!({ "msg": "Running: ", "args": ["etcd", "--data-dir=/db"] });
     let options = |lines: &[&Value]| {
         let log: String = lines.iter().map(|line| format!("a line of a script\n{line}\n")).collect();
-        Process::logged(&log).map(|process| in_one_line(process.options()))
+        Process::from_log(&log).map(|process| in_one_line(process.options()))
     };
     let first = used("ETCD_NAME", "setup");
     let second = used("ETCD_WAL_DIR", "/log");
@@ -100,7 +100,7 @@ fn variables_are_resolved_in_kubelet_order() {
         object(Kind::Secret, "two", BEFORE, &[("MAX_WALS", "2")]),
     ];
     assert_eq!(
-        in_one_line(with_sources(&pod, &objects, |sources| sources.process().unwrap().options())),
+        in_one_line(with_sources(&pod, &objects, |sources| sources.process_from_spec().unwrap().options())),
         "cors=$(BASE)$(NONE) data-dir=/store/kv-0 max-wals=2 name=/store wal-dir=/store/log"
     );
 }
@@ -110,7 +110,7 @@ fn pod_spec_is_not_trusted_if_options_may_come_from_elsewhere() {
     let untrusted_source = |etcd: &Value, time: &str, is_immutable: bool| {
         let mut tuning = object(Kind::ConfigMap, "tuning", time, &[("key", "value")]);
         tuning.1["immutable"] = json!(is_immutable);
-        with_sources(&pod(etcd.clone()), &[tuning], |sources| sources.process().err())
+        with_sources(&pod(etcd.clone()), &[tuning], |sources| sources.process_from_spec().err())
     };
     let single = |name: &str, key: &str| {
         let from = json!({ "configMapKeyRef": { "name": "tuning", "key": key } });
@@ -149,7 +149,7 @@ fn values_from_secrets_are_hidden_even_if_the_secret_has_changed() {
         variables: variables.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         links: String::new(),
     };
-    let secrets = with_sources(&pod, &[all], |sources| sources.secrets(&process).unwrap());
+    let secrets = with_sources(&pod, &[all], |sources| sources.secret_values(&process).unwrap());
     assert_eq!(
         in_one_line(redact_and_add_defaults(process.options(), &secrets)),
         "auth-token=(not shown) cors=(not shown) data-dir=/db listen-client-urls=http://localhost:2379 \
@@ -196,5 +196,5 @@ fn the_keys_of_a_configuration_file_become_flags() {
 fn the_effective_user_is_read_from_the_process_status() {
     let process =
         Process { links: "Name:\tetcd\nUid:\t0\t1001\t1001\t1001\n".to_owned(), ..Process::default() };
-    assert_eq!((process.user(), Process::default().user()), (Some(1001), None));
+    assert_eq!((process.effective_user_id(), Process::default().effective_user_id()), (Some(1001), None));
 }

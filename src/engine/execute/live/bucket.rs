@@ -10,7 +10,7 @@ use crate::{
         self,
         store::{self, Store},
     },
-    desired::{Desired, recording_pod, saver, testing_pod},
+    desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
     engine::execute::{Failure, Stop, World as _},
     plan::backup_test::{UNFINISHED, describe, egress_hint, older_image_failure},
     value::{object::Object, policy_delay::POLICY_DELAY, streamer::is_rolled_out},
@@ -34,14 +34,14 @@ impl LiveWorld {
     /// writes the record. A stack without a bucket uses the local snapshot directory instead, but only if backups
     /// exist.
     pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
-        let stack = &self.pods()?.desired.stack;
+        let stack = &self.helper_pod_runner()?.desired.stack;
         let folder = self.snapshot_folder().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
-            let backups = store::everywhere(stack, folder).await;
+            let backups = store::list_all_backups(stack, folder).await;
             // Read the revision after listing the backups, so that no listed backup of this cluster has a higher
             // revision.
-            let (cluster_id, revision) = self.client(via).await?.revision().await?;
-            let choice = Judge::of(&backups).settle(Choice {
+            let (cluster_id, revision) = self.client(via).await?.cluster_id_and_revision().await?;
+            let choice = Judge::of(&backups).fill_in_abandoned_backups(Choice {
                 at: self.now(),
                 cluster_id,
                 revision,
@@ -69,8 +69,8 @@ impl LiveWorld {
                 // Truncate the list, because the choice is passed to the pod as an argument of limited length. The pod
                 // adds the backups that it finds in the bucket.
                 choice.left = choice.left.into_iter().take(500).collect();
-                let pod = recording_pod(stack, &self.names, &serde_json::json!(choice));
-                self.ask_pod(&pod.ok_or_else(|| refused(why))?).await
+                let pod = choice_recording_pod(stack, &self.names, &serde_json::json!(choice));
+                self.run_bucket_pod(&pod.ok_or_else(|| refused(why))?).await
             }
         }
     }
@@ -80,7 +80,7 @@ impl LiveWorld {
     /// Returns a warning if the test fails, or if `backup.image` is too old to run the test. Returns `None` if the
     /// test passes, or if this machine has nothing to test.
     pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
-        let stack = &self.pods().ok()?.desired.stack;
+        let stack = &self.helper_pod_runner().ok()?.desired.stack;
         // Skip the test if backups use no pods and this machine has no bucket credentials. The user might run `backup`
         // on another machine.
         if stack.bucket_for_pods().is_none()
@@ -90,19 +90,19 @@ impl LiveWorld {
         }
         let end = Instant::now() + TEST_TIMEOUT + POLICY_DELAY;
         let cut_short = async {
-            while !stop.after_the_step() && Instant::now() < end {
+            while !stop.is_stop_requested() && Instant::now() < end {
                 sleep(POLL_INTERVAL).await;
             }
         };
         let mut why = tokio::select! {
             tested = self.try_backup(end - 4 * POLL_INTERVAL) => tested.err().map(|why| why.to_string()),
             () = cut_short => {
-                self.pods().ok()?.end(&saver(&self.names)).await;
+                self.helper_pod_runner().ok()?.end(&snapshot_pod_key(&self.names)).await;
                 Some(UNFINISHED.to_owned())
             }
         };
         if why.as_deref() == Some(OLDER_IMAGE) {
-            why = older_image_failure(self.pods().ok()?.desired);
+            why = older_image_failure(self.helper_pod_runner().ok()?.desired);
             if why.is_none() {
                 drop(self.writer.record_backup_test(&self.names, None).await);
                 return Some(format!(
@@ -123,9 +123,9 @@ impl LiveWorld {
     /// Names the NetworkPolicies that might explain a failed test. Returns `None` if there are no such policies, or if
     /// policies cannot be listed.
     async fn read_egress_hint(&self, why: &str) -> Option<String> {
-        let desired = self.pods().ok()?.desired;
-        let pod = testing_pod(&desired.stack, &self.names)?;
-        let policies = self.reader.policies(&self.names.namespace).await.ok()?;
+        let desired = self.helper_pod_runner().ok()?.desired;
+        let pod = backup_test_pod(&desired.stack, &self.names)?;
+        let policies = self.reader.network_policies(&self.names.namespace).await.ok()?;
         egress_hint(desired, &pod, policies.found()?, why)
     }
 
@@ -133,17 +133,19 @@ impl LiveWorld {
     /// Otherwise a pod runs the test with the CronJob's credentials. The streamer, if enabled, must then
     /// become Ready within `TEST_TIMEOUT` and before `end`.
     async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
-        let Desired { stack, streamer, names, .. } = self.pods()?.desired;
+        let Desired { stack, streamer, names, .. } = self.helper_pod_runner()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
-        let Some(pod) = testing_pod(stack, names) else {
+        let Some(pod) = backup_test_pod(stack, names) else {
             let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
             return self.while_renewing_lock(listed).await;
         };
-        if let Err(failure) = self.ask_pod(&pod).await {
+        if let Err(failure) = self.run_bucket_pod(&pod).await {
             // Retry without `--delay`, so that an older image can still detect wrong credentials. The test might then
             // finish before a NetworkPolicy applies to the pod.
-            if failure.to_string() == OLDER_IMAGE && older_image_failure(self.pods()?.desired).is_none() {
-                self.ask_pod(&without_delay(pod)).await?;
+            if failure.to_string() == OLDER_IMAGE
+                && older_image_failure(self.helper_pod_runner()?.desired).is_none()
+            {
+                self.run_bucket_pod(&without_delay(pod)).await?;
             }
             return Err(failure);
         }
@@ -170,8 +172,10 @@ impl LiveWorld {
     }
 
     /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
-    async fn ask_pod(&self, pod: &Object) -> Result<(), Failure> {
-        let done = self.in_pod(&pod.key, self.pods()?.ask_pod(pod, POD_IDLE_TIMEOUT)).await?;
+    async fn run_bucket_pod(&self, pod: &Object) -> Result<(), Failure> {
+        let done = self
+            .in_pod(&pod.key, self.helper_pod_runner()?.run_pod_to_completion(pod, POD_IDLE_TIMEOUT))
+            .await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
         self.in_pod(&pod.key, async {}).await?;
         match done {

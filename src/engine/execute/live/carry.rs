@@ -12,7 +12,7 @@ use crate::{
         store::{self, Location, Store},
     },
     clients::progress::report,
-    desired::{Saving, saver},
+    desired::{Saving, snapshot_pod_key},
     engine::execute::{Failure, World as _},
     value::transfer::Update,
 };
@@ -26,22 +26,24 @@ impl LiveWorld {
         confirmed: Confirmed,
         fallback: Fallback,
     ) -> Result<Option<Stored>, Failure> {
-        let pods = self.pods()?;
+        let pods = self.helper_pod_runner()?;
         let stack = &pods.desired.stack;
         let bytes = u64::try_from(self.status(via).await?.db_size).unwrap_or(stack.etcd.quota);
         let has_quorum = confirmed == Confirmed::ByQuorum;
         let saving = Saving { ordinal: via, bytes, has_quorum, is_proven: false };
-        let pod = saver(&self.names);
+        let pod = snapshot_pod_key(&self.names);
         let mut detour = Detour::new(stack, fallback);
         let detour = match self
             .in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle_timeout))
             .await?
         {
             Ok(stored) => return Ok(Some(stored)),
-            Err(backup::Error::NeedsHelp(why)) => detour
-                .without_member(&why, Store::in_bucket(stack).is_some_and(|store| store.has_credentials())),
+            Err(backup::Error::NeedsHelp(why)) => detour.after_download_failure(
+                &why,
+                Store::in_bucket(stack).is_some_and(|store| store.has_credentials()),
+            ),
             Err(backup::Error::NotStored(why)) => {
-                detour.pod_failed(&why);
+                detour.record_pod_upload_failure(&why);
                 detour
             }
             Err(error) => {
@@ -50,25 +52,28 @@ impl LiveWorld {
                 )));
             }
         };
-        if let Some(why) = detour.refusal() {
+        if let Some(why) = detour.fatal_error() {
             return Err(refused(why));
         }
-        report(Update::Note(format!("the snapshot goes through this machine, because {}", detour.reasons())));
+        report(Update::Note(format!(
+            "the snapshot goes through this machine, because {}",
+            detour.describe_failures()
+        )));
         self.set_route(Route::ThroughHere(fallback)).await;
         *self.snapshots.detour.lock().await = Some(detour);
         Ok(None)
     }
 
     /// Uploads a local snapshot if its route requires that, and returns its final location.
-    pub(super) async fn carry(&self, saved: &Saved) -> Result<Location, Failure> {
+    pub(super) async fn upload_if_required(&self, saved: &Saved) -> Result<Location, Failure> {
         let route = *self.snapshots.route.lock().await;
         match route {
             Route::Folder => Ok(Location::Local(saved.path.clone())),
             Route::Uploaded => self.while_renewing_lock(self.upload_for_guard(saved)).await,
             Route::ByPod(fallback) | Route::ThroughHere(fallback) => {
-                let pods = self.pods()?;
+                let pods = self.helper_pod_runner()?;
                 let mut detour = self.snapshots.detour.lock().await;
-                self.take_detour(
+                self.upload_by_detour(
                     detour.get_or_insert_with(|| Detour::new(&pods.desired.stack, fallback)),
                     saved,
                 )
@@ -78,24 +83,24 @@ impl LiveWorld {
     }
 
     /// Returns a warning if any snapshot was meant for the bucket but could not be uploaded.
-    pub(crate) async fn stray_snapshots(&self) -> Option<String> {
+    pub(crate) async fn describe_failed_uploads(&self) -> Option<String> {
         self.snapshots.detour.lock().await.as_ref()?.warning()
     }
 
     /// Tries the detour's carriers in turn until one has stored the snapshot in the bucket. If every carrier fails,
     /// the route's fallback decides whether the run fails or continues with only the local file.
-    async fn take_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
-        let pods = self.pods()?;
+    async fn upload_by_detour(&self, detour: &mut Detour, saved: &Saved) -> Result<Location, Failure> {
+        let pods = self.helper_pod_runner()?;
         let local_path = saved.path.display().to_string();
-        while let Some(carrier) = detour.next() {
+        while let Some(carrier) = detour.next_carrier() {
             let stored = match carrier {
                 Carrier::Pod => {
                     let stored = pods.store_by_pod(saved, self.snapshots.idle_timeout);
-                    match self.in_pod(&saver(&self.names), stored).await? {
+                    match self.in_pod(&snapshot_pod_key(&self.names), stored).await? {
                         Ok(location) => Ok(location),
                         Err(backup::Error::NeedsHelp(why)) => Err(why),
                         Err(error) => {
-                            detour.pod_failed(&error.to_string());
+                            detour.record_pod_upload_failure(&error.to_string());
                             continue;
                         }
                     }
@@ -114,13 +119,13 @@ impl LiveWorld {
                     )));
                     return Ok(location);
                 }
-                Err(why) => detour.failed(carrier, &why),
+                Err(why) => detour.record_failure(carrier, &why),
             }
         }
-        if let Some(why) = detour.refusal() {
+        if let Some(why) = detour.fatal_error() {
             return Err(refused(why));
         }
-        detour.leave_here(&local_path);
+        detour.record_local_only(&local_path);
         report(Update::Note(
             "the snapshot cannot be uploaded to the bucket, so it stays on this machine".to_owned(),
         ));
@@ -132,7 +137,7 @@ impl LiveWorld {
     async fn upload_for_guard(&self, saved: &Saved) -> Result<Location, Failure> {
         // Delete the file even if the upload fails, because there is only room for one snapshot.
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
-        let stored = Box::pin(store::upload(&file, &self.pods()?.desired.stack)).await;
+        let stored = Box::pin(store::upload(&file, &self.helper_pod_runner()?.desired.stack)).await;
         stored.map_err(|error| refused(format!("the snapshot was not stored: {error}")))
     }
 }

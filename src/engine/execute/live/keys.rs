@@ -17,9 +17,13 @@ use crate::{
 impl LiveWorld {
     /// Returns the writes needed to restore the requested keys. Compares those keys with the data that the member
     /// `via` had at the plan's revision.
-    pub(super) async fn list_keys(&self, via: usize, asked: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+    pub(super) async fn compute_key_writes(
+        &self,
+        via: usize,
+        asked: &PutBack,
+    ) -> Result<Vec<KeyWrite>, Failure> {
         let member = self.client(via).await?;
-        let stack = &self.pods()?.desired.stack;
+        let stack = &self.helper_pod_runner()?.desired.stack;
         let sources = Sources { member: Some(&member), stack, folder: self.snapshot_folder().ok() };
         let compared = self
             .while_renewing_lock(async { Ok(Box::pin(keys::compare(asked, sources, Purpose::Run)).await) });
@@ -30,45 +34,52 @@ impl LiveWorld {
                 Err(Failure::NotNow(why))
             }
             Err(NotCompared::Failed(why, _)) => Err(Failure::Refused(why)),
-            Err(_) => Err(compacted()),
+            Err(_) => Err(history_compacted_failure()),
         }
     }
 
     /// Reads all keys of a snapshot as a run would, and writes nothing. Fails if the snapshot cannot be read or has
     /// too many keys.
-    pub(super) async fn read_keys(&self, file: &SnapshotFile) -> Result<(), Failure> {
+    pub(super) async fn require_readable_keys(&self, file: &SnapshotFile) -> Result<(), Failure> {
         let origin = Origin::Snapshot { sha256: file.sha256.clone(), path: file.path.clone() };
         let all_keys =
             PutBack { prefix: Key::default(), overwrite: true, origin, planned_at: 0, cluster_id: None };
-        let sources =
-            Sources { member: None, stack: &self.pods()?.desired.stack, folder: self.snapshot_folder().ok() };
+        let sources = Sources {
+            member: None,
+            stack: &self.helper_pod_runner()?.desired.stack,
+            folder: self.snapshot_folder().ok(),
+        };
         Box::pin(keys::compare(&all_keys, sources, Purpose::Run)).await.map(drop).map_err(|error| match error
         {
             NotCompared::Failed(why, Some(help)) => Failure::Refused(format!("{why}; {help}")),
             NotCompared::Failed(why, None) | NotCompared::NoAnswer(why) => Failure::Refused(why),
-            _ => compacted(),
+            _ => history_compacted_failure(),
         })
     }
 
     /// Returns the keys under the prefix that were written or deleted after the plan's revision. Fails if
     /// etcd has compacted that part of its history.
-    pub(super) async fn watch_keys(&self, via: usize, asked: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+    pub(super) async fn keys_changed_since_plan(
+        &self,
+        via: usize,
+        asked: &PutBack,
+    ) -> Result<BTreeSet<Key>, Failure> {
         let watch = async |member: etcd::Client| {
             let mut changed = BTreeSet::new();
-            let revisions = (asked.planned_at + 1, member.revision().await?.1);
+            let revisions = (asked.planned_at + 1, member.cluster_id_and_revision().await?.1);
             let note = |change: etcd::Written| changed.extend([Key(change.record.key.to_vec())]);
-            match member.changes(&asked.prefix, revisions, note).await {
+            match member.for_each_change(&asked.prefix, revisions, note).await {
                 Ok(()) => Ok(Ok(changed)),
                 Err(Ended::Failed(error)) => Err(error),
-                Err(Ended::Compacted(_)) => Ok(Err(compacted())),
+                Err(Ended::Compacted(_)) => Ok(Err(history_compacted_failure())),
                 Err(ended) => Ok(Err(Failure::Refused(ended.to_string()))),
             }
         };
-        self.while_renewing_lock(async { self.ask(via, watch).await?? }).await
+        self.while_renewing_lock(async { self.send_member_request(via, watch).await?? }).await
     }
 }
 
-fn compacted() -> Failure {
+fn history_compacted_failure() -> Failure {
     Failure::Refused(
         "etcd has compacted its history since the plan was made; `plan` says what to do next".to_owned(),
     )

@@ -22,7 +22,7 @@ impl LiveWorld {
     ///
     /// If the member does not respond, the next request reads its pod again. The pod may have restarted with
     /// a different port or TLS setting.
-    pub(super) async fn ask<T>(
+    pub(super) async fn send_member_request<T>(
         &self,
         ordinal: usize,
         question: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
@@ -34,7 +34,7 @@ impl LiveWorld {
         Ok(answer)
     }
 
-    /// Downloads a member's database while renewing the lock. Like `ask`, this drops the cached client if the
+    /// Downloads a member's database while renewing the lock. Like `send_member_request`, this drops the cached client if the
     /// member does not respond.
     pub(super) async fn download<T>(
         &self,
@@ -77,7 +77,7 @@ impl LiveWorld {
                 let password = self.reader.root_password(&self.names).await.map_err(Failure::Refused)?;
                 Operator { password, credentials: None }
             }
-            false => Operator { credentials: Some(self.credentials().await?), password: None },
+            false => Operator { credentials: Some(self.operator_credentials().await?), password: None },
         };
         let client = tunnel::client(&self.reader, &self.names, ordinal, &pod, &operator)
             .map_err(|error| Failure::Refused(error.to_string()))?;
@@ -88,7 +88,7 @@ impl LiveWorld {
     /// Fails unless the operator certificate is for `root`. With any other user, enabling auth would lock
     /// this tool out.
     pub(super) async fn require_root_certificate(&self) -> Result<(), Failure> {
-        let certificate = self.credentials().await?.certificate_pem;
+        let certificate = self.operator_credentials().await?.certificate_pem;
         match pki::facts(certificate.as_bytes(), None, None) {
             Ok(facts) if facts.subject == ROOT => Ok(()),
             Ok(facts) => Err(Failure::Refused(format!(
@@ -102,7 +102,7 @@ impl LiveWorld {
 
     /// The operator certificate with its key. It is read from its Secret on first use, and again after this run has
     /// issued a certificate.
-    async fn credentials(&self) -> Result<Credentials, Failure> {
+    async fn operator_credentials(&self) -> Result<Credentials, Failure> {
         let mut cached = self.credentials.lock().await;
         if let Some(credentials) = cached.as_ref() {
             return Ok(credentials.clone());

@@ -21,7 +21,7 @@ use crate::{
         store::{self, Location},
     },
     clients::{etcd, tunnel},
-    desired::{Desired, RECEIVER, drill_pod, is_without_clients, reserve_nothing, with_disk},
+    desired::{Desired, RECEIVER, clear_disk_request, drill_pod, is_without_clients, with_disk},
     engine::execute::{Failure, OnVolume, World as _},
     plan::SnapshotFile,
     value::{
@@ -82,7 +82,8 @@ impl LiveWorld {
     /// timeout.
     #[must_use]
     pub fn with_stack(mut self, desired: &Desired, step_timeout: Duration) -> Self {
-        let saver = Saver::Run(FolderFrom::setting(self.snapshots.folder.as_deref()), Risk::None);
+        let saver =
+            Saver::Run(FolderFrom::from_library_setting(self.snapshots.folder.as_deref()), Risk::None);
         self.snapshots.route = Route::of(&desired.stack, saver).into();
         self.snapshots.desired = Some(desired.clone());
         self.snapshots.idle_timeout = step_timeout;
@@ -100,7 +101,7 @@ impl LiveWorld {
     }
 
     /// Returns the directory, namespace and stack name that determine a local snapshot's path.
-    pub(super) fn place(&self) -> Result<Place<'_>, Failure> {
+    pub(super) fn local_snapshot_place(&self) -> Result<Place<'_>, Failure> {
         let namespace = &self.names.namespace;
         let stack = &self.names.stack;
         Ok(Place { folder: self.snapshot_folder()?, namespace, stack })
@@ -108,7 +109,7 @@ impl LiveWorld {
 
     /// Returns the runner for pods that save, read and verify snapshots. Fails unless `with_stack` was
     /// called.
-    pub(super) fn pods(&self) -> Result<Source<'_>, Failure> {
+    pub(super) fn helper_pod_runner(&self) -> Result<Source<'_>, Failure> {
         let desired = self.snapshots.desired.as_ref();
         let desired = desired.ok_or_else(|| {
             refused("cannot run snapshot pods, because this run was started without a stack configuration")
@@ -132,23 +133,23 @@ impl LiveWorld {
         {
             return Ok(self.journal_entry(stored, saved_at).await);
         }
-        let place = self.place()?;
+        let place = self.local_snapshot_place()?;
         let saved = self
             .download(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
             .await?;
-        self.carry_and_record(saved, saved_at).await
+        self.upload_and_build_entry(saved, saved_at).await
     }
 
     /// Uploads a local snapshot if its route requires that, and returns its journal entry.
-    async fn carry_and_record(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
-        let location = self.carry(&saved).await?;
+    async fn upload_and_build_entry(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
+        let location = self.upload_if_required(&saved).await?;
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
 
     /// Returns the journal entry for a stored snapshot, and remembers its size for `with_disk_for_snapshot`.
     async fn journal_entry(&self, stored: Stored, saved_at: Timestamp) -> Snapshot {
         self.snapshots.sizes.lock().await.insert(stored.location.to_string(), stored.bytes);
-        stored.recorded(saved_at)
+        stored.into_journal_record(saved_at)
     }
 
     /// Runs `pod`, which serves a copy of the database on a volume, and saves a snapshot of that copy if its
@@ -162,8 +163,8 @@ impl LiveWorld {
         cluster: Id,
         above: i64,
     ) -> Result<OnVolume, Failure> {
-        let pods = self.pods()?;
-        let place = self.place()?;
+        let pods = self.helper_pod_runner()?;
+        let place = self.local_snapshot_place()?;
         let saved_at = self.now();
         let keep = async |copy: &etcd::Client, revision: i64| {
             if revision <= above {
@@ -171,9 +172,9 @@ impl LiveWorld {
             }
             Ok(VolumeData::Newer(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
         };
-        match self.in_pod(&pod.key, pods.read_volume(pod, self.snapshots.idle_timeout, keep)).await? {
+        match self.in_pod(&pod.key, pods.prove_volume(pod, self.snapshots.idle_timeout, keep)).await? {
             Ok(VolumeData::Newer(newer)) => {
-                Ok(OnVolume::Saved(self.carry_and_record(newer, saved_at).await?))
+                Ok(OnVolume::Saved(self.upload_and_build_entry(newer, saved_at).await?))
             }
             Ok(VolumeData::NotNewer { revision }) => Ok(OnVolume::Older(revision)),
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
@@ -189,7 +190,7 @@ impl LiveWorld {
         key: &ObjectKey,
         work: impl Future<Output = T>,
     ) -> Result<T, Failure> {
-        let pods = self.pods()?;
+        let pods = self.helper_pod_runner()?;
         let gone = async {
             while matches!(self.reader.object(key).await, Lookup::Found(_)) {
                 pods.end(key).await;
@@ -219,7 +220,7 @@ impl LiveWorld {
         store::pod::end().await;
         let mut pod = with_disk(pod, bytes.unwrap_or(stack.etcd.quota));
         if bytes.is_none() {
-            reserve_nothing(&mut pod.body["spec"]);
+            clear_disk_request(&mut pod.body["spec"]);
         }
         backup::with_schedulable_disk_request(&self.reader, &pod).await
     }
@@ -229,11 +230,11 @@ impl LiveWorld {
     /// For a stack without volumes, this machine writes the keys back, so we read them locally. Volumes are
     /// restored by a pod, so we run a drill in a pod. If no pod can fetch the snapshot or the drill fails, we
     /// fetch the file locally and check its SHA-256.
-    pub(super) async fn read_snapshot(&self, file: &SnapshotFile) -> Result<(), Failure> {
-        let pods = self.pods()?;
+    pub(super) async fn verify_snapshot_readable(&self, file: &SnapshotFile) -> Result<(), Failure> {
+        let pods = self.helper_pod_runner()?;
         let stack = &pods.desired.stack;
         if self.names.data_in_pods {
-            return self.while_renewing_lock(self.read_keys(file)).await;
+            return self.while_renewing_lock(self.require_readable_keys(file)).await;
         }
         if let Some(pod) = self
             .fetching(&self.with_disk_for_snapshot(drill_pod(stack, &self.names, "run"), file).await, file)
@@ -255,7 +256,11 @@ impl LiveWorld {
 
     /// Sends a snapshot from this machine to the waiting pod. A snapshot or point-in-time backup in a bucket
     /// is downloaded first.
-    pub(super) async fn send(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
+    pub(super) async fn send_snapshot_to_pod(
+        &self,
+        pod: &ObjectKey,
+        file: &SnapshotFile,
+    ) -> Result<(), Failure> {
         let (path, sha256) = match (Location::named(&file.path), &self.snapshots.desired) {
             (Ok(location @ (Location::Bucket(_) | Location::Point(..))), Some(desired)) => {
                 let copy = location.fetch_as_planned(&desired.stack, self.snapshot_folder()?, &file.sha256);

@@ -19,7 +19,7 @@ use crate::{
         snapshot::{self, Confirmed, Place, Saved, records::Records},
     },
     clients::{etcd, progress::report, tunnel},
-    desired::{RECEIVER, drill_pod, saver, with_disk},
+    desired::{RECEIVER, drill_pod, snapshot_pod_key, with_disk},
     engine::execute::{Failure, World as _},
     plan::SnapshotFile,
     value::{
@@ -49,13 +49,13 @@ impl LiveWorld {
     ///
     /// These snapshots go in a separate directory, because they belong to another cluster and contain its
     /// fence.
-    async fn snapshot_of(
+    async fn save_source_member_snapshot(
         &self,
         member: &etcd::Client,
         pod: Option<&ObjectKey>,
     ) -> Result<(Saved, bool), Failure> {
         let folder = &self.snapshot_folder()?.join(KnownSnapshot::MOVED);
-        let place = Place { folder, ..self.place()? };
+        let place = Place { folder, ..self.local_snapshot_place()? };
         let now = self.now();
         Ok(match pod {
             Some(pod) => {
@@ -71,17 +71,17 @@ impl LiveWorld {
     ///
     /// Returns `pod` with enough disk space for the snapshot that is saved after the fence.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
-        let pods = self.pods()?;
+        let pods = self.helper_pod_runner()?;
         let source = self.move_source()?;
         source.position(cluster_id).await?;
         let (member, _) = source.member(cluster_id).await?;
-        let (saved, _) = self.while_renewing_lock(self.snapshot_of(member, None)).await?;
+        let (saved, _) = self.while_renewing_lock(self.save_source_member_snapshot(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let hash = self.while_renewing_lock(common_hash_at(source, saved.revision)).await?;
         // The drill reuses the name of the pod that saves snapshots, so that the next run deletes it if this
         // run is killed.
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
-        drill.key = saver(&self.names);
+        drill.key = snapshot_pod_key(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
         let proven = pods.prove(
             &drill,
@@ -102,7 +102,7 @@ impl LiveWorld {
 
     /// Saves a snapshot of the fenced source, and returns it with the hash of the source's data. Refuses if the
     /// members' hashes differ. The returned flag is true if `pod` has received the snapshot too.
-    pub(super) async fn save_fenced(
+    pub(super) async fn save_fenced_source(
         &self,
         cluster_id: Id,
         pod: Option<&ObjectKey>,
@@ -111,9 +111,9 @@ impl LiveWorld {
         let (member, _) = source.member(cluster_id).await?;
         // Request the snapshot and the hashes sequentially. While a member hashes a large database, it may
         // not even respond to status requests.
-        let (saved, is_sent) = self.snapshot_of(member, pod).await?;
+        let (saved, is_sent) = self.save_source_member_snapshot(member, pod).await?;
         // Retry once, because giving up would cost another snapshot.
-        let mut hashes = source.hashes().or_else(|_| source.hashes()).await?;
+        let mut hashes = source.hash_concurrently().or_else(|_| source.hash_concurrently()).await?;
         hashes.dedup();
         let [hash] = hashes[..] else { return Err(refused(DIFFERENT_DATA)) };
         let file = SnapshotFile { sha256: saved.sha256, path: saved.path.display().to_string() };
@@ -123,9 +123,9 @@ impl LiveWorld {
 
     /// Returns whatever responds at the source's endpoints, or `None` if the environment configures no usable
     /// source.
-    pub(crate) async fn source_answerers(&self) -> Option<Vec<Answerer>> {
-        let source = self.move_source().ok().filter(|source| source.is_named())?;
-        Some(source.answerers().await)
+    pub(crate) async fn probe_source_endpoints(&self) -> Option<Vec<Answerer>> {
+        let source = self.move_source().ok().filter(|source| source.has_endpoints())?;
+        Some(source.responding_endpoints().await)
     }
 
     /// Puts `question` to the user. While waiting for the user to stop the source, also watches the source. Warns if
@@ -133,7 +133,7 @@ impl LiveWorld {
     ///
     /// Returns the source positions that were observed. Fails if the user did not do what was asked, unless
     /// the source has changed.
-    pub(super) async fn ask_and_watch(
+    pub(super) async fn ask_user_and_watch_source(
         &self,
         question: Question,
         fence: Fence,
@@ -177,8 +177,8 @@ impl LiveWorld {
 /// cannot hash `revision`, we ask them to hash all their data. A source that cannot be hashed at all then fails the
 /// move before writes are blocked.
 async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<DataHash>, Failure> {
-    let Ok(hashes) = source.hashes_in_turn(revision).await else {
-        return Ok(source.hashes_in_turn(0).await.map(|_| None)?);
+    let Ok(hashes) = source.hash_sequentially(revision).await else {
+        return Ok(source.hash_sequentially(0).await.map(|_| None)?);
     };
     if hashes.iter().any(|hash| hashes.iter().any(|peer_hash| hash.contradicts(*peer_hash))) {
         return Err(refused(DIFFERENT_DATA));
@@ -191,7 +191,7 @@ async fn common_hash_at(source: &etcd::Source, revision: i64) -> Result<Option<D
 async fn warn_of_large_values(snapshot: PathBuf, max_request: u64) {
     let scan = move || {
         let mut largest = 0;
-        Records::open(&snapshot)?.each(|_, written| {
+        Records::open(&snapshot)?.for_each_change(|_, written| {
             largest = largest.max(written.record.key.len() + written.record.value.len());
             Ok::<(), snapshot::Error>(())
         })?;

@@ -6,12 +6,15 @@ use maud::{Markup, html};
 use super::{
     Tone, badge,
     members::{gauge, members},
-    notes, page, prose,
+    note_list, page, render_code_spans,
 };
 use crate::{
     output::render::{
         size,
-        status::{Fact, TITLES, cells, everything_wrong, facts, health, next_step, tolerated_failures},
+        status::{
+            Fact, TITLES, cluster_facts, collect_problems, describe_fault_tolerance, health_label,
+            member_cells, next_step,
+        },
         style::{PLAIN, count},
         when,
     },
@@ -27,11 +30,11 @@ type Row<'a> = (&'a str, Result<&'a ClusterStatus, String>, Option<&'a str>);
 /// Renders the status of the clusters as an HTML page. Clusters that need attention come first.
 pub fn clusters(all: &[FileStatus<'_>], made_at: Timestamp) -> String {
     let rows: Vec<Row<'_>> = all.iter().map(|(file, status)| (*file, status.clone(), None)).collect();
-    in_contexts(&rows, made_at)
+    clusters_with_contexts(&rows, made_at)
 }
 
 /// Like `clusters`, but also shows each cluster's kubeconfig context.
-pub(crate) fn in_contexts(all: &[Row<'_>], made_at: Timestamp) -> String {
+pub(crate) fn clusters_with_contexts(all: &[Row<'_>], made_at: Timestamp) -> String {
     let mut sorted: Vec<&Row<'_>> = all.iter().collect();
     sorted.sort_by_key(|row| status_tone(row));
     let needing_attention = all.iter().filter(|row| status_tone(row) < Tone::Calm).count();
@@ -106,7 +109,7 @@ fn overview_row(index: usize, row: &Row<'_>, has_contexts: bool) -> Markup {
         th scope="row" { a href=(anchor) { (status.stack) } " " small { (status.namespace) } }
         (context)
         // The details after the colon appear in the cluster's own section.
-        td { (badge(status_tone(row), health(status, PLAIN).split(':').next().unwrap_or_default())) }
+        td { (badge(status_tone(row), health_label(status, PLAIN).split(':').next().unwrap_or_default())) }
         td { (members(status)) }
         td { (version) }
         td { (fullest_database_gauge(&status.members)) }
@@ -140,11 +143,11 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
             return html! { section id={ "c" (index) } {
                 h2 { (file) " " (badge(Tone::Bad, "unknown")) }
                 @if let Some(context) = &context { p { (context) } }
-                (notes(Tone::Bad, std::slice::from_ref(reason)))
+                (note_list(Tone::Bad, std::slice::from_ref(reason)))
             } };
         }
     };
-    let problems: Vec<String> = everything_wrong(status)
+    let problems: Vec<String> = collect_problems(status)
         .into_iter()
         .flat_map(|(problem, evidence)| std::iter::once(problem).chain(evidence))
         .chain(status.unread.iter().cloned())
@@ -152,20 +155,20 @@ fn cluster_section(index: usize, row: &Row<'_>, is_alone: bool) -> Markup {
     let warnings: Vec<String> = status.notes.iter().chain(&status.attention).cloned().collect();
     let about: Vec<String> = [context, Some(format!("namespace {}", status.namespace))]
         .into_iter()
-        .chain([status.cluster_id.map(|id| format!("cluster {id}")), tolerated_failures(status, PLAIN)])
+        .chain([status.cluster_id.map(|id| format!("cluster {id}")), describe_fault_tolerance(status, PLAIN)])
         .flatten()
         .collect();
-    let heading = html! { (status.stack) " " (badge(status_tone(row), &health(status, PLAIN))) };
+    let heading = html! { (status.stack) " " (badge(status_tone(row), &health_label(status, PLAIN))) };
     html! { section id={ "c" (index) } {
         @if is_alone { h1 { (heading) } } @else { h2 { (heading) } }
         p { (members(status)) " " (about.join(" · ")) }
-        (notes(Tone::Bad, &problems))
-        (notes(Tone::Mind, &warnings))
+        (note_list(Tone::Bad, &problems))
+        (note_list(Tone::Mind, &warnings))
         @if !status.members.is_empty() { (member_table(&status.members)) }
         dl {
-            @for Fact { name, mark, words } in facts(status, PLAIN) { dt { (name) } dd { (mark) (prose(&words)) } }
+            @for Fact { name, mark, words } in cluster_facts(status, PLAIN) { dt { (name) } dd { (mark) (render_code_spans(&words)) } }
         }
-        @for line in next_step(status, file, PLAIN).unwrap_or_default().lines() { p { code { (prose(line)) } } }
+        @for line in next_step(status, file, PLAIN).unwrap_or_default().lines() { p { code { (render_code_spans(line)) } } }
     } }
 }
 
@@ -182,7 +185,7 @@ fn member_table(members: &[MemberStatus]) -> Markup {
             tbody {
                 @for member in members {
                     tr {
-                        @for (column, (title, cell)) in titles.iter().zip(cells(member)).enumerate() {
+                        @for (column, (title, cell)) in titles.iter().zip(member_cells(member)).enumerate() {
                             @if column == 0 { th scope="row" { (cell) } } @else { td data-title=(title) { (cell) } }
                         }
                     }

@@ -41,7 +41,7 @@ fn member_dot(index: usize, member: &MemberStatus) -> Markup {
 }
 
 /// Draws the voters after a step, showing how many the quorum needs and how many more can fail.
-pub fn tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
+pub fn draw_voter_tally(Tally { voters, quorum, can_lose }: Tally) -> Markup {
     let spare = quorum + can_lose;
     let class = |index: usize| match index {
         _ if index < quorum.min(voters) => "up",

@@ -3,16 +3,16 @@
 use jiff::Timestamp;
 use maud::{Markup, html};
 
-use super::{Tone, badge, members::tally, notes, page, prose};
+use super::{Tone, badge, members::draw_voter_tally, note_list, page, render_code_spans};
 use crate::{
     output::{
         plan_file::{Content, Saved},
         render::{
-            access::sign,
-            cost::{badge as cost_of, deleted, in_total},
-            foreign::{not_blocking, owner_and_outcome},
+            access::diff_symbol,
+            cost::{badge as cost_of, deleted_data, summarize_impact},
+            foreign::{non_blocking_fields, owner_and_outcome},
             markdown::changed_lines,
-            plan::plan_again,
+            plan::incomplete_plan_warning,
             steps::{lowest, remarks},
             style::count,
         },
@@ -62,7 +62,7 @@ fn file_section(index: usize, saved: &Saved, is_alone: bool) -> Markup {
             Content::NoPlan(findings) => {
                 @let errors: Vec<String> =
                     findings.iter().filter_map(|finding| finding["summary"].as_str().map(str::to_owned)).collect();
-                (notes(Tone::Bad, &errors))
+                (note_list(Tone::Bad, &errors))
             }
             Content::Plan(made) => (plan_section(&made.plan, is_alone))
         }
@@ -76,28 +76,28 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
         None => blocked.reason.clone(),
     };
     let reasons: Vec<String> = plan.blocked.iter().map(with_help).chain(unread(plan)).collect();
-    let warnings: Vec<String> = plan.warnings.iter().cloned().chain(plan_again(plan)).collect();
+    let warnings: Vec<String> = plan.warnings.iter().cloned().chain(incomplete_plan_warning(plan)).collect();
     html! {
         p {
             "namespace " (plan.namespace)
             @if let Some(digest) = &plan.digest { " · plan " code { (digest.short()) } }
         }
         @if plan.is_applicable() && !plan.is_empty() {
-            p { strong { (in_numbers(plan)) ". " } (prose(&in_total(plan))) }
+            p { strong { (in_numbers(plan)) ". " } (render_code_spans(&summarize_impact(plan))) }
         }
-        (notes(Tone::Bad, &reasons))
-        @let deleted_pvcs: Vec<String> = deleted(plan).iter().map(|pvc| format!("{} DELETES DATA", pvc.key)).collect();
-        (notes(Tone::Bad, &deleted_pvcs))
-        (notes(Tone::Mind, &warnings))
+        (note_list(Tone::Bad, &reasons))
+        @let deleted_pvcs: Vec<String> = deleted_data(plan).iter().map(|pvc| format!("{} DELETES DATA", pvc.key)).collect();
+        (note_list(Tone::Bad, &deleted_pvcs))
+        (note_list(Tone::Mind, &warnings))
         @if !plan.access.is_empty() {
             (subheading("Access"))
             ul.plain { @for change in &plan.access {
-                li { (sign(change.verb)) " " code { (change.of) } " " (prose(&change.detail.join(", "))) }
+                li { (diff_symbol(change.verb)) " " code { (change.of) } " " (render_code_spans(&change.detail.join(", "))) }
             } }
         }
-        @if not_blocking(plan).next().is_some() {
+        @if non_blocking_fields(plan).next().is_some() {
             (subheading("Not managed by this stack"))
-            ul.plain { @for field in not_blocking(plan) { li { (field.key) " " code { (field.field) } ": " (prose(&owner_and_outcome(field))) } } }
+            ul.plain { @for field in non_blocking_fields(plan) { li { (field.key) " " code { (field.field) } ": " (render_code_spans(&owner_and_outcome(field))) } } }
         }
         @if !plan.steps.is_empty() { (subheading("Steps")) (step_timeline(plan)) }
         @if !plan.changes.is_empty() {
@@ -114,11 +114,11 @@ fn step_timeline(plan: &Plan) -> Markup {
         ol.steps {
             @for (index, step) in plan.steps.iter().enumerate() {
                 li {
-                    div { (prose(&step.title)) }
+                    div { (render_code_spans(&step.title)) }
                     @let remarks = remarks(step, lowest == Some(index));
                     div.voters {
                         @if let Some(counted) = step.tally {
-                            (tally(counted)) " "
+                            (draw_voter_tally(counted)) " "
                             span { "quorum " (counted.quorum) ", can lose " (counted.can_lose) }
                         }
                         @for remark in remarks { " " (badge(Tone::Mind, remark.words())) }

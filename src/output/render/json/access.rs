@@ -1,7 +1,7 @@
 //! Converts changes to etcd's users and roles to the plan's JSON format.
 
 use super::{
-    change::{NO_OP, actions},
+    change::{NO_OP, terraform_actions},
     document::{AccessChange, AccessKind},
 };
 use crate::plan::{self, Subject};
@@ -14,5 +14,5 @@ pub fn change(planned: &plan::AccessChange) -> AccessChange {
         Subject::Role(name) => (AccessKind::Role, Some(name)),
         Subject::User(name) => (AccessKind::User, Some(name)),
     };
-    AccessChange { kind, name, actions: verb.map_or(NO_OP, actions), detail }
+    AccessChange { kind, name, actions: verb.map_or(NO_OP, terraform_actions), detail }
 }

@@ -138,11 +138,13 @@ pub struct From {
 }
 
 /// Lists the changed objects, then the PVCs whose data is deleted, then the unchanged objects.
-pub fn changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
+pub fn list_resource_changes(plan: &Plan, deleted: &[Deleted]) -> Vec<ResourceChange> {
     let changed = plan.changes.iter().map(|change| changed_resource(plan, change));
     let deleted_pvcs = deleted.iter().map(|pvc| deleted_pvc_resource(plan, pvc));
     let unchanged = plan.unchanged.iter().map(|key| match super::stepwise::last_applied(plan, key) {
-        Some(object) if plan.basis.semantics <= FIRST_RELEASE_SEMANTICS => changed_by_steps(plan, object),
+        Some(object) if plan.basis.semantics <= FIRST_RELEASE_SEMANTICS => {
+            legacy_update_resource(plan, object)
+        }
         _ => base_resource(plan, key, diff_without_content(key, NO_OP)),
     });
     changed.chain(deleted_pvcs).chain(unchanged).collect()
@@ -153,11 +155,11 @@ const FIRST_RELEASE_SEMANTICS: u32 = 4;
 
 /// Builds an `update` entry for an object that a step applies but that the plan lists as unchanged. Plans saved by
 /// the first release contain such objects.
-fn changed_by_steps(plan: &Plan, object: &Object) -> ResourceChange {
+fn legacy_update_resource(plan: &Plan, object: &Object) -> ResourceChange {
     let key = &object.key;
     let diff = Diff {
         after: sanitized_body(key.kind, &object.body),
-        ..diff_without_content(key, actions(Verb::Update))
+        ..diff_without_content(key, terraform_actions(Verb::Update))
     };
     ResourceChange {
         confidence: Confidence::Predicted,
@@ -170,7 +172,7 @@ pub(super) const NO_OP: &[&str] = &["no-op"];
 const RECREATE: &[&str] = &["delete", "create"];
 
 /// Translates a verb to Terraform's `actions` list.
-pub(super) fn actions(verb: Verb) -> &'static [&'static str] {
+pub(super) fn terraform_actions(verb: Verb) -> &'static [&'static str] {
     match verb {
         Verb::Create => &["create"],
         Verb::Update | Verb::Adopt => &["update"],
@@ -242,7 +244,7 @@ fn diff(plan: &Plan, change: &Change) -> Diff {
     let immutable =
         fields.iter().filter(|changed| *verb == Verb::Recreate && never_changes(key.kind, &changed.path));
     Diff {
-        actions: actions(*verb),
+        actions: terraform_actions(*verb),
         before: before.as_ref().map_or(Value::Null, |body| sanitized_body(key.kind, body)),
         after: if after.is_null() { Value::Null } else { sanitized_body(key.kind, after) },
         after_unknown: plan::unknown(plan, key),

@@ -4,7 +4,7 @@ use super::document::{ForeignField, Severity};
 use crate::plan::Foreign;
 
 /// Converts one foreign field. A dangerous field is an error, or a warning if the stack file tolerates it.
-pub fn foreign(foreign: &Foreign) -> ForeignField {
+pub fn convert_foreign_field(foreign: &Foreign) -> ForeignField {
     let Foreign { key, field, path, manager, operation, time, value, tolerated, lost, danger, .. } =
         foreign.clone();
     let severity = match (&danger, tolerated) {

@@ -3,9 +3,9 @@
 
 use serde_json::Value;
 
-use super::escape::{clipped, code, fence, words};
+use super::escape::{code, fenced_block, truncate_chars, words};
 use crate::{
-    output::render::{plan::plan_again, steps::lowest, style::count},
+    output::render::{plan::incomplete_plan_warning, steps::lowest, style::count},
     plan::{Blocked, Fact, Plan, Step, Tally},
     report::{needed, unread},
 };
@@ -81,7 +81,8 @@ pub fn truncate_list(mut items: Vec<String>, MaxItems(max_items): MaxItems) -> V
 
 /// Formats names as comma-separated code spans, truncating a long list.
 fn format_names(all: &[String]) -> String {
-    truncate_list(all.iter().map(|name| code(&clipped(name, 100))).collect(), MaxItems(MAX_NAMES)).join(", ")
+    truncate_list(all.iter().map(|name| code(&truncate_chars(name, 100))).collect(), MaxItems(MAX_NAMES))
+        .join(", ")
 }
 
 /// Renders an alert about the plan's deletions, its downtime, and the step with the lowest fault tolerance.
@@ -95,7 +96,7 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
         let members = count(needed.data_loss.len(), "member");
         items.push(format!("**Deletes the data of {members}**: {}.", format_names(&needed.data_loss)));
     }
-    let at_risk = plan.on_emptied_nodes();
+    let at_risk = plan.pvcs_on_emptied_nodes();
     if !at_risk.is_empty() {
         items.push(format!(
             "**The autoscaler may delete data** when it removes empty nodes: {}.",
@@ -167,7 +168,8 @@ fn bold(text: &str) -> String {
 
 /// Renders the plan's warnings as a note.
 pub fn warnings_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> String {
-    let items = plan.warnings.iter().map(|warning| words(warning)).chain(plan_again(plan)).collect();
+    let items =
+        plan.warnings.iter().map(|warning| words(warning)).chain(incomplete_plan_warning(plan)).collect();
     alert(style, Severity::Note, None, &truncate_list(items, max_items))
 }
 
@@ -199,8 +201,8 @@ fn format_diagnostic(diagnostic: &Value) -> String {
 /// Renders a status update for a plan: an optional sentence, followed by output lines in a code block.
 pub fn status_update(detail: Option<&str>, lines: &[String], max_items: MaxItems) -> String {
     let detail = detail.map(|detail| format!("{}\n\n", words(detail))).unwrap_or_default();
-    let shown: Vec<String> = lines.iter().map(|line| clipped(line, 400)).collect();
+    let shown: Vec<String> = lines.iter().map(|line| truncate_chars(line, 400)).collect();
     let shown = truncate_list(shown, max_items);
-    let seen = if shown.is_empty() { String::new() } else { format!("{}\n", fence("text", &shown)) };
+    let seen = if shown.is_empty() { String::new() } else { format!("{}\n", fenced_block("text", &shown)) };
     format!("{detail}{seen}")
 }

@@ -4,11 +4,11 @@
 
 use serde_json::Value;
 
-use super::{escape::clipped, levels::Level, masked::masked};
+use super::{escape::truncate_chars, levels::Level, masked::mask_env_values};
 use crate::{
     output::render::{
         detail::Detail,
-        field::{Line, chosen, difference, is_nested, parts, tree},
+        field::{Line, format_as_tree, format_change, is_nested, is_server_allocated, parts},
         new_object::{Fact, describe},
         style::count,
     },
@@ -25,13 +25,13 @@ pub fn lines(change: &Change, level: Level) -> Vec<String> {
     let mut lines = vec![format!("@@ {} @@", change.key)];
     match level {
         Level::Whole => lines.extend(full_diff(change)),
-        Level::Lines => lines
-            .extend(explicit_changes(change).map(|field| clipped(&single_line_diff(field), MAX_LINE_CHARS))),
+        Level::Lines => lines.extend(
+            explicit_changes(change).map(|field| truncate_chars(&single_line_diff(field), MAX_LINE_CHARS)),
+        ),
         Level::Paths => {
-            lines.extend(
-                explicit_changes(change)
-                    .map(|field| format!("{} {}", diff_sign(field), clipped(&field.path, MAX_LINE_CHARS))),
-            );
+            lines.extend(explicit_changes(change).map(|field| {
+                format!("{} {}", diff_sign(field), truncate_chars(&field.path, MAX_LINE_CHARS))
+            }));
         }
         Level::Counted => lines.push(format!("  {}", count(change.fields.len(), "field"))),
     }
@@ -51,7 +51,7 @@ fn full_diff(change: &Change) -> Vec<String> {
     }
     for field in &change.fields {
         let remark = match field.source {
-            _ if chosen(change, field) => {
+            _ if is_server_allocated(change, field) => {
                 lines.push(format!("+ {}  (chosen by the API server)", field.path));
                 continue;
             }
@@ -84,13 +84,13 @@ fn diff_sign(field: &FieldChange) -> char {
 }
 
 fn single_line_diff(field: &FieldChange) -> String {
-    let FieldChange { path, before, after, source: _ } = &masked(field);
-    format!("{} {}", diff_sign(field), difference(path, before, after))
+    let FieldChange { path, before, after, source: _ } = &mask_env_values(field);
+    format!("{} {}", diff_sign(field), format_change(path, before, after))
 }
 
 /// Formats a changed field as one line, or as several if its value is nested and too wide.
 fn field_lines(field: &FieldChange, remark: &str) -> Vec<String> {
-    let field = &masked(field);
+    let field = &mask_env_values(field);
     let line = single_line_diff(field);
     let nested = |value: &Option<Value>| value.as_ref().is_some_and(is_nested);
     if line.chars().count() <= WRAP_WIDTH || !(nested(&field.before) || nested(&field.after)) {
@@ -106,7 +106,7 @@ fn field_lines(field: &FieldChange, remark: &str) -> Vec<String> {
             );
         }
         (None, Some(value)) | (Some(value), None) => {
-            let tree = tree(value, WRAP_WIDTH).into_iter();
+            let tree = format_as_tree(value, WRAP_WIDTH).into_iter();
             lines
                 .extend(tree.map(|Line { indent, text }| format!("{sign}     {}{text}", " ".repeat(indent))));
         }

@@ -32,7 +32,7 @@ use crate::value::shell::plain;
 const MAX_INLINE_CHARS: usize = 600;
 
 /// Truncates the text to the given number of characters, and appends `…` if anything was removed.
-pub fn clipped(text: &str, max_chars: usize) -> String {
+pub fn truncate_chars(text: &str, max_chars: usize) -> String {
     match text.char_indices().nth(max_chars) {
         None => text.to_owned(),
         Some((end, _)) => format!("{}…", &text[..end]),
@@ -42,7 +42,7 @@ pub fn clipped(text: &str, max_chars: usize) -> String {
 /// Joins the text into one line, escapes control characters, and limits the length.
 fn to_single_line(text: &str) -> String {
     let lines: Vec<String> = text.lines().map(str::trim).filter(|line| !line.is_empty()).map(plain).collect();
-    clipped(&lines.join(" "), MAX_INLINE_CHARS)
+    truncate_chars(&lines.join(" "), MAX_INLINE_CHARS)
 }
 
 /// Formats the text as a code span.
@@ -61,7 +61,7 @@ pub fn code(text: &str) -> String {
 }
 
 /// Formats the text as an HTML `<code>` element.
-pub fn html(text: &str) -> String {
+pub fn html_code(text: &str) -> String {
     let mut escaped = String::new();
     for c in to_single_line(text).chars() {
         match c {
@@ -176,7 +176,7 @@ fn is_commit_hash(core: &str) -> bool {
 
 /// Formats lines as a fenced code block. The delimiter is longer than any run of tildes in the lines.
 /// <https://github.github.com/gfm/#fenced-code-blocks>
-pub fn fence(language: &str, lines: &[String]) -> String {
+pub fn fenced_block(language: &str, lines: &[String]) -> String {
     let lines: Vec<String> = lines.iter().map(|line| shorten_repeats(&plain(line), '~')).collect();
     let run = lines.iter().map(|line| longest_run(line, '~')).max().unwrap_or(0);
     let fence = "~".repeat(3.max(run + 1));
@@ -252,19 +252,19 @@ mod tests {
     #[test]
     fn code_fence_is_longer_than_any_tilde_run_in_the_content() {
         let lines = ["~~~~".to_owned(), "/close".to_owned(), "a\nb".to_owned()];
-        assert_eq!(fence("text", &lines), "~~~~~text\n ~~~~\n /close\na\\nb\n~~~~~\n");
+        assert_eq!(fenced_block("text", &lines), "~~~~~text\n ~~~~\n /close\na\\nb\n~~~~~\n");
     }
 
     #[test]
     fn long_runs_of_backticks_and_tildes_are_shortened() {
         let text = code(&"`".repeat(200));
         assert_eq!((text.matches('`').count(), text.contains("`…")), (16 + 2 * 17, true));
-        assert!(fence("text", &["~".repeat(300)]).starts_with(&format!("{}text", "~".repeat(17))));
+        assert!(fenced_block("text", &["~".repeat(300)]).starts_with(&format!("{}text", "~".repeat(17))));
     }
 
     #[test]
     fn html_escapes_tags_and_mentions() {
-        assert_eq!(html("a</summary>&@b"), "<code>a&#60;/summary&#62;&#38;&#64;b</code>");
+        assert_eq!(html_code("a</summary>&@b"), "<code>a&#60;/summary&#62;&#38;&#64;b</code>");
     }
 
     #[test]

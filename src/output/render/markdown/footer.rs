@@ -3,7 +3,7 @@
 
 use super::{
     Links, Told,
-    escape::{code, fence, link},
+    escape::{code, fenced_block, link},
 };
 use crate::{
     output::{
@@ -34,7 +34,7 @@ pub fn footer_summary_line(plan: Option<&Plan>, links: &Links<'_>) -> String {
         Some(digest) => format!("Plan {}", code(&digest.short())),
         None => format!("{} (cannot be approved)", label_without_digest(plan)),
     });
-    let about: Vec<String> = match (plan_label, commits(links)) {
+    let about: Vec<String> = match (plan_label, format_commits(links)) {
         (None, Some(commits)) => vec![format!("Planned {commits}")],
         (plan, commits) => plan.into_iter().chain(commits).collect(),
     };
@@ -59,7 +59,7 @@ fn label_without_digest(plan: &Plan) -> String {
 }
 
 /// Formats the head and base commits, for example `for 41d9e0a on base 9be2f10`.
-pub fn commits(links: &Links<'_>) -> Option<String> {
+pub fn format_commits(links: &Links<'_>) -> Option<String> {
     let commit = |id: &str| code(&id.chars().take(SHORT_COMMIT_LENGTH).collect::<String>());
     let base = links.base.map(|base| format!(" on base {}", commit(base))).unwrap_or_default();
     links.head.map(|head| format!("for {}{base}", commit(head)))
@@ -77,7 +77,7 @@ fn apply_instructions(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
     if helm::is_helm_release_file(file) {
         let flag = helm::expect_flag(&made.stack, plan)?;
-        return Some(format!("{}\n\n{}\n", helm::HOW_TO_EXPECT, fence("sh", &[flag])));
+        return Some(format!("{}\n\n{}\n", helm::HOW_TO_EXPECT, fenced_block("sh", &[flag])));
     }
     if plan.is_empty() {
         return None;
@@ -88,5 +88,5 @@ fn apply_instructions(file: &str, made: &Made) -> Option<String> {
         if needs.is_empty() { "" } else { "An approval is not enough: this plan needs `--allow` flags. " };
     let flags = [asked(intent), needs].concat();
     let (introduction, command) = command(plan, &digest.0, &quoted(file), &flags);
-    Some(format!("{allowance_note}{introduction}\n\n{}\n", fence("sh", &[command])))
+    Some(format!("{allowance_note}{introduction}\n\n{}\n", fenced_block("sh", &[command])))
 }

@@ -51,7 +51,7 @@ pub fn subject_escaped_with(saved: &Saved, escape: fn(&str) -> String) -> String
 }
 
 /// Formats the plan's status, such as "applied", followed by its change counts.
-pub fn outcome(told: &Told<'_>) -> String {
+pub fn status_and_counts(told: &Told<'_>) -> String {
     let are_steps_counted = told.news.as_ref().is_some_and(|news| news.counts_steps);
     let numbers = match &told.saved.content {
         Content::NoPlan(_) => "no plan".to_owned(),

@@ -9,7 +9,7 @@ use super::{
     alerts::is_error,
     alike::{DIFFERENCES, group_equivalent},
     by_danger,
-    escape::{clipped, code, html, words},
+    escape::{code, html_code, truncate_chars, words},
     footer,
     headline::{self, danger},
     limit::Limit,
@@ -20,8 +20,8 @@ use crate::{
     output::{
         plan_file::{Content, Saved},
         render::{
-            cost::in_total,
-            danger::{Danger, counted},
+            cost::summarize_impact,
+            danger::{Danger, count_by_level},
             style::count,
         },
     },
@@ -41,7 +41,7 @@ const MAX_NAMES_IN_ROW: usize = 3;
 type Group<'t, 'a> = Vec<&'t Told<'a>>;
 
 /// Renders several plans as one text that fits within `limit`.
-pub fn many(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
+pub fn render_multiple_plans(told: &[Told<'_>], links: &Links<'_>, limit: Limit) -> Markdown {
     let told = by_danger(told);
     let groups = group_equivalent(&told);
     let header_and_footer =
@@ -94,7 +94,7 @@ fn header_and_footer(
 /// Formats the number of plans at each danger level.
 fn format_danger_counts(told: &[Told<'_>]) -> String {
     let dangers: Vec<Danger> = told.iter().map(danger).collect();
-    let parts = counted(&dangers).into_iter().map(|(danger, words)| match danger {
+    let parts = count_by_level(&dangers).into_iter().map(|(danger, words)| match danger {
         Danger::Loss => format!("**{words}**"),
         _ => words,
     });
@@ -113,14 +113,14 @@ fn overview_row(group: &[&Told<'_>]) -> String {
             if all > MAX_NAMES_IN_ROW { ", …" } else { "" }
         ),
     };
-    table_row(&[headline::symbol(told), &subject, &headline::outcome(told), &cost_cell(told)])
+    table_row(&[headline::symbol(told), &subject, &headline::status_and_counts(told), &cost_cell(told)])
 }
 
 /// Fills the table's last column with a status update, an error, the first blocking reason, or the plan's cost.
 fn cost_cell(told: &Told<'_>) -> String {
     const MAX_CELL_CHARS: usize = 160;
     if let Some(detail) = told.news.as_ref().and_then(|news| news.detail.as_ref().or(news.lines.first())) {
-        return words(&clipped(detail, MAX_CELL_CHARS));
+        return words(&truncate_chars(detail, MAX_CELL_CHARS));
     }
     let made = match &told.saved.content {
         Content::NoPlan(diagnostics) => {
@@ -129,16 +129,18 @@ fn cost_cell(told: &Told<'_>) -> String {
                 .find(is_error)
                 .and_then(|error| error["summary"].as_str())
                 .unwrap_or_default();
-            return words(&clipped(first, MAX_CELL_CHARS));
+            return words(&truncate_chars(first, MAX_CELL_CHARS));
         }
         Content::Plan(made) => made,
     };
     let plan = &made.plan;
     match reasons(plan).into_iter().next() {
-        Some(reason) => words(&clipped(&reason, MAX_CELL_CHARS)),
+        Some(reason) => words(&truncate_chars(&reason, MAX_CELL_CHARS)),
         None if plan.is_empty() => String::new(),
-        None if danger(told) <= Danger::Restart => format!("**{}**", in_total(plan).trim_end_matches('.')),
-        None => in_total(plan),
+        None if danger(told) <= Danger::Restart => {
+            format!("**{}**", summarize_impact(plan).trim_end_matches('.'))
+        }
+        None => summarize_impact(plan),
     }
 }
 
@@ -245,7 +247,7 @@ fn section_title(group: &[&Told<'_>]) -> String {
     let subject = if group.len() > 1 {
         count(group.len(), "stack")
     } else {
-        headline::subject_escaped_with(told.saved, html)
+        headline::subject_escaped_with(told.saved, html_code)
     };
     format!("{} {subject}: {outcome}", headline::symbol(told))
 }

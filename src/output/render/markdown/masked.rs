@@ -11,7 +11,7 @@ use crate::{
 };
 
 /// Returns a copy of the field change with the values of environment variables masked.
-pub fn masked(field: &FieldChange) -> FieldChange {
+pub fn mask_env_values(field: &FieldChange) -> FieldChange {
     let FieldChange { path, before, after, source } = field;
     let is_bucket_endpoint = path.starts_with("spec.jobTemplate.")
         && ENDPOINT_VARIABLES.iter().any(|name| path.contains(&format!(".env[{name}]")));
@@ -56,7 +56,7 @@ mod tests {
         let field = |path: &str, after: Value| {
             let field =
                 FieldChange { path: path.into(), before: None, after: Some(after), source: Source::Stack };
-            masked(&field).after
+            mask_env_values(&field).after
         };
         assert_eq!(field("spec.containers[etcd].env[A].value", json!("x")), Some(json!(NOT_SHOWN)));
         let sidecar = json!({ "name": "a", "env": [{ "name": "A", "value": "x" }] });

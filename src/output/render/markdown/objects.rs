@@ -6,13 +6,13 @@ use serde_json::Value;
 
 use super::{
     alerts::{MaxItems, truncate_list},
-    escape::{clipped, code, words},
+    escape::{code, truncate_chars, words},
     levels::select_by_priority,
-    masked::masked,
+    masked::mask_env_values,
 };
 use crate::{
     output::render::{
-        cost::{Deleted, badge, deleted},
+        cost::{Deleted, badge, deleted_data},
         detail::Detail,
         new_object::describe,
     },
@@ -30,12 +30,12 @@ const MAX_CELL_CHARS: usize = 240;
 
 /// Returns the number of rows in the untruncated table.
 pub fn row_count(plan: &Plan) -> usize {
-    plan.changes.len() + deleted(plan).len()
+    plan.changes.len() + deleted_data(plan).len()
 }
 
 /// Renders the table with up to the given number of rows. Returns an empty string if there are no rows to show.
 pub fn table(plan: &Plan, max_rows: usize) -> String {
-    let deleted_pvcs: Vec<Row> = deleted(plan).iter().map(deleted_pvc_row).collect();
+    let deleted_pvcs: Vec<Row> = deleted_data(plan).iter().map(deleted_pvc_row).collect();
     // If the rows do not all fit, deleted PVCs have priority, followed by other deletions.
     let room = max_rows.saturating_sub(deleted_pvcs.len());
     let shown = select_by_priority(&plan.changes, room, |change| change.verb == Verb::Delete);
@@ -137,11 +137,11 @@ fn changed_destinations(change: &Change) -> Vec<String> {
     };
     let facts = |body| describe(kind, body, Detail::Counted).into_iter().map(|fact| fact.value);
     let is_new = |fact: &String| !facts(before).any(|old| old == *fact);
-    facts(&change.after).filter(is_new).map(|fact| words(&clipped(&fact, MAX_CELL_CHARS))).collect()
+    facts(&change.after).filter(is_new).map(|fact| words(&truncate_chars(&fact, MAX_CELL_CHARS))).collect()
 }
 
 fn first_note(change: &Change) -> Option<String> {
-    change.notes.first().map(|note| words(&clipped(note, MAX_CELL_CHARS)))
+    change.notes.first().map(|note| words(&truncate_chars(note, MAX_CELL_CHARS)))
 }
 
 /// Summarizes a new object by its most important settings.
@@ -153,19 +153,19 @@ fn summarize_new_object(change: &Change) -> String {
         Kind::StatefulSet => parts
             .map(|fact| fact.value.split(", ").next().unwrap_or_default())
             .zip(["members: ", "", ""])
-            .map(|(value, name)| format!("{name}{}", words(&clipped(value, MAX_CELL_CHARS))))
+            .map(|(value, name)| format!("{name}{}", words(&truncate_chars(value, MAX_CELL_CHARS))))
             .collect(),
-        _ => parts.map(|fact| words(&clipped(&fact.value, MAX_CELL_CHARS))).collect(),
+        _ => parts.map(|fact| words(&truncate_chars(&fact.value, MAX_CELL_CHARS))).collect(),
     };
     join_cell_parts(&parts, change, "created")
 }
 
 /// Describes a changed field by its last path segment, with the old and new values if they are short.
 fn summarize_field(field: &FieldChange) -> String {
-    let field = &masked(field);
+    let field = &mask_env_values(field);
     let name = match field.path.strip_prefix("spec.") {
         Some("replicas") => "replicas".to_owned(),
-        _ => code(&clipped(last_path_segment(&field.path), MAX_VALUE_CHARS)),
+        _ => code(&truncate_chars(last_path_segment(&field.path), MAX_VALUE_CHARS)),
     };
     match (short_scalar(field.before.as_ref()), short_scalar(field.after.as_ref())) {
         (Some(before), Some(after)) => format!("{name} {} → {}", format_value(&before), format_value(&after)),

@@ -4,7 +4,7 @@ use super::{
     Links, Markdown, Told,
     alerts::{self, AlertStyle, MaxItems},
     changes::lines,
-    escape::{clipped, code, fence, words},
+    escape::{code, fenced_block, truncate_chars, words},
     footer, headline,
     levels::{DiffSizes, Level, Levels, Sections, select_by_priority},
     limit::Limit,
@@ -14,9 +14,9 @@ use crate::{
     output::{
         plan_file::{Content, Made},
         render::{
-            cost::in_total,
-            foreign::{not_blocking, outcome},
-            plan::{open, resumes, running},
+            cost::summarize_impact,
+            foreign::{describe_kept_or_lost, non_blocking_fields},
+            plan::{describe_etcd_state, open, resumes},
             steps::{Remark, lowest, remarks},
             style::{PLAIN, count},
         },
@@ -40,7 +40,7 @@ pub struct Page<'a> {
 }
 
 /// Renders a single plan with its headline, or a short notice if the plan cannot be made to fit.
-pub fn alone(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
+pub fn render_single_plan(told: &Told<'_>, links: &Links<'_>, limit: Limit) -> Markdown {
     let page = Page { told, links, headline: true };
     render_to_fit(&page, limit).unwrap_or_else(|| {
         let text = "### ⛔ This plan is too long to show here\n".to_owned();
@@ -121,7 +121,7 @@ impl Page<'_> {
         let Page { told, headline: shown, .. } = self;
         let symbol = headline::symbol(told);
         let subject = headline::subject(told.saved);
-        let outcome = headline::outcome(told);
+        let outcome = headline::status_and_counts(told);
         if *shown { format!("### {symbol} {subject} — {outcome}\n\n") } else { String::new() }
     }
 
@@ -156,9 +156,10 @@ impl Page<'_> {
             Some(Ending::Destroy | Ending::Release) => String::new(),
             None => format!(": {objects} and {voters} match {file}"),
         };
-        let about = footer::commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
+        let about =
+            footer::format_commits(self.links).map(|commits| format!(" ({commits})")).unwrap_or_default();
         let subject = headline::subject(self.told.saved);
-        let outcome = headline::outcome(self.told);
+        let outcome = headline::status_and_counts(self.told);
         let line = format!("✅ {subject} — {outcome}{all}{about}\n\n");
         let warnings = (levels.sections < Sections::Minimal)
             .then(|| alerts::warnings_alert(plan, self.alert_style(), list_limit(levels)));
@@ -195,7 +196,11 @@ impl Page<'_> {
 
     /// Describes the current state of etcd, and any interrupted run that the plan resumes.
     fn current_state(&self, made: &Made) -> String {
-        let etcd = made.plan.etcd.as_ref().map(|etcd| words(&running(&made.plan, etcd, PLAIN).join(" · ")));
+        let etcd = made
+            .plan
+            .etcd
+            .as_ref()
+            .map(|etcd| words(&describe_etcd_state(&made.plan, etcd, PLAIN).join(" · ")));
         let unfinished = made.unfinished.as_ref().map(|unfinished| {
             let (first, rest) = resumes(unfinished);
             format!("⏯️ {}", words(&format!("{first}{rest}")))
@@ -271,7 +276,7 @@ pub fn full_plan_location(links: &Links<'_>) -> &'static str {
 /// Renders the plan's costs as an alert, or as a plain line if there is nothing to warn about.
 fn cost_section(plan: &Plan, style: AlertStyle) -> String {
     let alert = alerts::cost_alert(plan, style);
-    if alert.is_empty() && plan.is_applicable() { format!("{}\n\n", in_total(plan)) } else { alert }
+    if alert.is_empty() && plan.is_applicable() { format!("{}\n\n", summarize_impact(plan)) } else { alert }
 }
 
 fn list_limit(levels: &Levels) -> MaxItems {
@@ -354,11 +359,14 @@ fn diff_section(plan: &Plan, levels: &Levels) -> String {
     let creates = plan.changes.iter().any(|change| change.verb == Verb::Create);
     let summarized =
         if creates { "New objects are summarized: `plan -vv` shows them in full.\n\n" } else { "" };
-    collapsible(&format!("Changes ({objects}, {size})"), &format!("{summarized}{}", fence("diff", &all)))
+    collapsible(
+        &format!("Changes ({objects}, {size})"),
+        &format!("{summarized}{}", fenced_block("diff", &all)),
+    )
 }
 
 fn foreign_fields_section(plan: &Plan) -> String {
-    let all: Vec<&Foreign> = not_blocking(plan).collect();
+    let all: Vec<&Foreign> = non_blocking_fields(plan).collect();
     if all.is_empty() {
         return String::new();
     }
@@ -368,9 +376,14 @@ fn foreign_fields_section(plan: &Plan) -> String {
 
 fn foreign_field_line(foreign: &Foreign) -> String {
     let Foreign { key, field, manager, time, .. } = foreign;
-    let kept = outcome(foreign, "**lost**");
+    let kept = describe_kept_or_lost(foreign, "**lost**");
     let who = crate::value::field::who(manager, None, time.as_deref());
-    format!("- {} {}: set by {}; {kept}\n", code(&key.to_string()), code(&clipped(field, 200)), words(&who))
+    format!(
+        "- {} {}: set by {}; {kept}\n",
+        code(&key.to_string()),
+        code(&truncate_chars(field, 200)),
+        words(&who)
+    )
 }
 
 fn checks_section(plan: &Plan) -> String {

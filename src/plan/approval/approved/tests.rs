@@ -14,7 +14,7 @@ use crate::{
 
 /// Simulates an interrupted run with the digest `aaaa`. Returns a plan with only the run's last step, and live state
 /// whose journal records the unfinished run.
-fn interrupted() -> (Plan, Live) {
+fn interrupted_run() -> (Plan, Live) {
     let saved = Saved::read(include_str!("../../../../tests/fixtures/saved/1.5.json")).expect("a saved plan");
     let plan = Plan {
         digest: Some(Digest("bbbb".to_owned())),
@@ -34,32 +34,32 @@ fn interrupted() -> (Plan, Live) {
     (plan, Live { journal: Lookup::Found(journal), ..recording.observed().live })
 }
 
-fn covers(digest: &str, plan: &Plan, live: &Live) -> Result<String, NotApproved> {
-    Approval { digest: digest.to_owned(), saved: None }.covers(plan, live, &Intent::default())
+fn check_approval(digest: &str, plan: &Plan, live: &Live) -> Result<String, NotApproved> {
+    Approval { digest: digest.to_owned(), saved: None }.require_covers(plan, live, &Intent::default())
 }
 
 #[test]
 fn resuming_a_run_is_approved_only_by_the_digest_of_that_run() {
-    let (plan, live) = interrupted();
-    assert_eq!(covers("aa", &plan, &live), Ok("aaaa".to_owned()));
-    assert_eq!(covers("cc", &plan, &live), Err(NotApproved::Changed));
+    let (plan, live) = interrupted_run();
+    assert_eq!(check_approval("aa", &plan, &live), Ok("aaaa".to_owned()));
+    assert_eq!(check_approval("cc", &plan, &live), Err(NotApproved::Changed));
 }
 
 #[test]
 fn approval_does_not_cover_an_operation_added_afterwards() {
-    let (mut plan, live) = interrupted();
+    let (mut plan, live) = interrupted_run();
     plan.intended.maintain = true;
-    assert_eq!(covers("aa", &plan, &live), Err(NotApproved::Changed));
+    assert_eq!(check_approval("aa", &plan, &live), Err(NotApproved::Changed));
 }
 
 #[test]
 fn saved_plan_cannot_be_reused_after_a_run_has_applied_it() {
-    let (plan, mut live) = interrupted();
+    let (plan, mut live) = interrupted_run();
     let Lookup::Found(Journal { run: Some(run), .. }) = &mut live.journal else { panic!("no run") };
     (run.digest, run.finished_at) = ("bbbb".to_owned(), Some(Timestamp::MAX));
     let made_after = |last_run| {
         let saved = Some(SavedApproval { target: plan.target.clone(), last_run });
-        Approval { digest: "bbbb".to_owned(), saved }.covers(&plan, &live, &Intent::default())
+        Approval { digest: "bbbb".to_owned(), saved }.require_covers(&plan, &live, &Intent::default())
     };
     let used = Err(NotApproved::CarriedOut { who: "ada".to_owned(), at: Timestamp::UNIX_EPOCH });
     assert_eq!(made_after(None), used);

@@ -13,13 +13,13 @@ use serde_json::{Value, json};
 use crate::{
     desired::{Desired, probe::Sender},
     value::shell::quoted,
-    world::rules::policies::{Client, NAMESPACE_NAME, keep_out},
+    world::rules::policies::{Client, NAMESPACE_NAME, is_client_blocked},
 };
 
 /// Returns true if the stack's own NetworkPolicy is certain to block this client.
-pub fn is_left_out(desired: &Desired, client: Client<'_>) -> bool {
+pub fn is_blocked_by_policy(desired: &Desired, client: Client<'_>) -> bool {
     let own = Vec::from_iter(desired.network_policy.as_ref().map(|policy| &policy.body));
-    keep_out(&own, desired.names.ports.client, client)
+    is_client_blocked(&own, desired.names.ports.client, client)
 }
 
 /// Returns true if the stack's NetworkPolicy would block the probe's pod. The probe's failure would then say nothing
@@ -27,8 +27,8 @@ pub fn is_left_out(desired: &Desired, client: Client<'_>) -> bool {
 pub fn is_refused(desired: &Desired, sender: &Sender<'_>, namespace_labels: Option<&Value>) -> bool {
     let any_pod = Client { namespace: sender.namespace, namespace_labels, labels: None };
     // If the policy blocks the application's whole namespace, the probe's failure is a real finding.
-    let fails_like_the_application = sender.user.is_some() && is_left_out(desired, any_pod);
-    is_left_out(desired, Client { labels: Some(&json!(sender.labels)), ..any_pod })
+    let fails_like_the_application = sender.user.is_some() && is_blocked_by_policy(desired, any_pod);
+    is_blocked_by_policy(desired, Client { labels: Some(&json!(sender.labels)), ..any_pod })
         && !fails_like_the_application
 }
 
@@ -43,24 +43,28 @@ pub fn command(desired: &Desired) -> Option<String> {
                 .filter_map(|peer| peer["namespaceSelector"]["matchLabels"][NAMESPACE_NAME].as_str()),
         );
     }
-    let as_application = desired.stack.tls.users.iter().find_map(|user| command_for(desired, &user.name));
+    let as_application =
+        desired.stack.tls.users.iter().find_map(|user| command_for_user(desired, &user.name));
     as_application.or_else(|| {
         namespaces.into_iter().find_map(|namespace| {
-            with_admitted_labels(desired, &Sender { namespace, user: None, labels: BTreeMap::new() })
+            command_with_allowed_labels(desired, &Sender { namespace, user: None, labels: BTreeMap::new() })
         })
     })
 }
 
 /// Returns the command that probes with this user's identity. Returns `None` if the user has no application Secret,
 /// or the probe might be refused.
-pub fn command_for(desired: &Desired, name: &str) -> Option<String> {
+pub fn command_for_user(desired: &Desired, name: &str) -> Option<String> {
     let user = desired.stack.tls.users.iter().find(|user| user.name == name)?;
     let namespace = user.mounted.as_ref()?.namespace.as_deref()?;
-    with_admitted_labels(desired, &Sender { namespace, user: Some(user), labels: BTreeMap::new() })
+    command_with_allowed_labels(desired, &Sender { namespace, user: Some(user), labels: BTreeMap::new() })
 }
 
 /// Returns the command for this sender, with the labels that its pod needs to be admitted.
-fn with_admitted_labels(desired: &Desired, &Sender { namespace, user, .. }: &Sender<'_>) -> Option<String> {
+fn command_with_allowed_labels(
+    desired: &Desired,
+    &Sender { namespace, user, .. }: &Sender<'_>,
+) -> Option<String> {
     let admitted_labels = allowed_clients(desired)
         .filter_map(|peer| serde_json::from_value(peer["podSelector"]["matchLabels"].clone()).ok());
     // The namespace's labels are unknown, so the command must work whether or not they match the policy's selectors.
@@ -75,7 +79,7 @@ fn with_admitted_labels(desired: &Desired, &Sender { namespace, user, .. }: &Sen
 
     let mut command = format!("etcdctl-stack probe FILE --from {}", quoted(namespace));
     if let Some(user) = user
-        && desired.users_in(namespace).len() > 1
+        && desired.users_with_secret_in(namespace).len() > 1
     {
         // After a space, a name that begins with a dash would be read as a flag.
         let separator = if user.name.starts_with('-') { '=' } else { ' ' };

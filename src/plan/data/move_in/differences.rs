@@ -69,10 +69,10 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
     let keys = Vec::from_iter(authority.map(|facts| &facts.key_sha256).into_iter().chain(signer));
     if !desired.uses_tls() || keys.iter().any(|key| habits.authorities.contains(*key)) {
         None
-    } else if lost_authority::has_own_client_authority(desired) {
+    } else if lost_authority::is_client_ca_generated(desired) {
         let fix =
             if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
-        Some(lost_authority::what_clients_need(desired) + fix)
+        Some(lost_authority::new_client_ca_warning(desired) + fix)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
             "the CA of this stack is not in ETCDCTL_CACERT. Unless it was signed by a CA in that file, the \

@@ -71,7 +71,7 @@ impl CopyWrites {
 }
 
 /// Explains how to return to the source cluster after the copied data was lost.
-pub fn back_to_source(writes: CopyWrites) -> String {
+pub fn lost_copy_advice(writes: CopyWrites) -> String {
     format!(
         "go back to the source: run {}, and start the source; then {DISARM_ADVICE}. Note that {}",
         destroy_command(),
@@ -82,12 +82,12 @@ pub fn back_to_source(writes: CopyWrites) -> String {
 impl<'a> Unfinished<'a> {
     /// Returns the move's recorded state, without querying etcd. Returns `None` if there is no move, or if the source
     /// has not been fenced yet. `claims` is `None` if the PVCs could not be read.
-    pub fn recorded(journal: &'a Journal, served: &Served, claims: Option<&'a [Claim]>) -> Option<Self> {
+    pub fn from_journal(journal: &'a Journal, served: &Served, claims: Option<&'a [Claim]>) -> Option<Self> {
         let moving = journal.moving.as_ref()?;
         let stage = match moving.phase {
             Phase::Open => return None,
             Phase::Fenced | Phase::Stopping => Stage::BeforeTheStop,
-            Phase::Stopped if claims.is_some_and(|claims| journal.has_lost_copy(claims)) => {
+            Phase::Stopped if claims.is_some_and(|claims| journal.has_lost_moved_data(claims)) => {
                 Stage::CopyLost(if served.is_nothing() { CopyWrites::None } else { CopyWrites::Possible })
             }
             Phase::Stopped if served.is_nothing() => Stage::Stopped,
@@ -102,8 +102,9 @@ impl<'a> Unfinished<'a> {
         let live = &observed.live;
         let journal = live.journal.found().filter(|journal| journal.moving.is_some())?;
         let unknown = || Served::infer_from_journal(journal, desired.names.data_folder());
-        let served = folders::record(desired, live).map_or_else(|_| unknown(), |record| record.served);
-        let recorded = Unfinished::recorded(journal, &served, live.claims.found().map(Vec::as_slice))?;
+        let served = folders::reconciled_volume_record(desired, live)
+            .map_or_else(|_| unknown(), |record| record.served);
+        let recorded = Unfinished::from_journal(journal, &served, live.claims.found().map(Vec::as_slice))?;
         let fence = recorded.moving.fence;
         let roster = Roster::of(&desired.names, observed);
         let serves = roster.has_quorum()
@@ -130,14 +131,14 @@ impl<'a> Unfinished<'a> {
     }
 
     /// Returns true if the source responds and is no longer fenced, so it accepts writes.
-    pub fn is_source_open(self) -> bool {
+    pub fn is_source_writable(self) -> bool {
         self.source.is_some_and(|source| !source.alarms.contains(&self.moving.fence.alarm()))
     }
 
     /// Returns true if the source responds, and either accepts writes or has changed since it was copied.
     pub(super) fn has_source_changed(self) -> bool {
         let mut statuses = self.source.into_iter().flat_map(SourceReading::statuses);
-        self.is_source_open() || statuses.any(|status| Some(status.revision) > self.copied_revision())
+        self.is_source_writable() || statuses.any(|status| Some(status.revision) > self.copied_revision())
     }
 
     /// The source's revision when it was copied; `None` if no copy is recorded.
@@ -149,7 +150,7 @@ impl<'a> Unfinished<'a> {
     pub fn describe(self) -> String {
         let id = self.moving.fence.cluster_id;
         match self.stage {
-            Stage::Serves if self.is_source_open() => {
+            Stage::Serves if self.is_source_writable() => {
                 format!("both this stack and the source of its move, cluster {id}, accept writes")
             }
             Stage::MayServe if self.has_source_changed() => format!(
@@ -163,7 +164,7 @@ impl<'a> Unfinished<'a> {
                 "the move from cluster {id} is unfinished. The source cluster was stopped, and this stack may \
                  have accepted writes"
             ),
-            _ if self.is_source_open() => {
+            _ if self.is_source_writable() => {
                 format!(
                     "the move from cluster {id} is unfinished. The source cluster is not fenced, so it accepts \
                      writes"
@@ -192,15 +193,15 @@ impl<'a> Unfinished<'a> {
     /// whether the new cluster does.
     pub fn is_outage(self) -> bool {
         match self.stage {
-            Stage::Serves => self.is_source_open(),
+            Stage::Serves => self.is_source_writable(),
             Stage::MayServe => true,
-            Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(_) => !self.is_source_open(),
+            Stage::BeforeTheStop | Stage::Stopped | Stage::CopyLost(_) => !self.is_source_writable(),
         }
     }
 
     /// Explains how to finish or abandon the move. If each cluster may have writes that the other lacks, asks the
     /// user to choose between them.
-    pub fn way_on(self) -> String {
+    pub fn finish_or_abandon_advice(self) -> String {
         match self.stage {
             Stage::BeforeTheStop => format!(
                 "set the source's ETCDCTL_ variables. Then finish the move with {} and the same flags as before, \
@@ -209,7 +210,7 @@ impl<'a> Unfinished<'a> {
                 Command::abandon()
             ),
             Stage::CopyLost(_) if !self.is_copy_dispensable() => self.recreated_pvc_advice(),
-            Stage::CopyLost(writes) => back_to_source(writes),
+            Stage::CopyLost(writes) => lost_copy_advice(writes),
             Stage::Stopped if self.has_source_changed() => {
                 format!(
                     "the copy is outdated. Run {} to discard it, then run {} to start the move again",
@@ -253,7 +254,7 @@ impl<'a> Unfinished<'a> {
     }
 
     /// Explains how to return to a source cluster that has been stopped.
-    pub(super) fn way_back(self) -> String {
+    pub(super) fn rollback_advice(self) -> String {
         if self.stage == Stage::Stopped {
             return format!("To go back instead, run {} first; then {DISARM_ADVICE}", destroy_command());
         }
@@ -298,7 +299,7 @@ impl<'a> Unfinished<'a> {
             (Stage::MayServe | Stage::Serves, _) => format!(
                 "this stack may have writes that are missing from the source cluster {id}, so keep the source \
                  stopped. {}",
-                self.way_back()
+                self.rollback_advice()
             ),
         }
     }

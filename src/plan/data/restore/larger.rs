@@ -15,25 +15,26 @@ use crate::{
     world::{
         observed::{Claim, journal::Restored},
         roster::Known,
-        rules::placement::may_grow,
+        rules::placement::may_allow_expansion,
     },
 };
 
 /// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded. The result is
 /// empty unless `recreated` is true, because the old StatefulSet would create PVCs of the old size again.
-pub fn too_small(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
+pub fn ordinals_with_undersized_pvcs(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
-        claim.requested < Some(given.desired.stack.storage.size) && !may_grow(&given.observed.live, claim)
+        claim.requested < Some(given.desired.stack.storage.size)
+            && !may_allow_expansion(&given.observed.live, claim)
     };
-    given.ordinals(|member| recreated && member.claim.is_some_and(is_small))
+    given.ordinals_where(|member| recreated && member.claim.is_some_and(is_small))
 }
 
 /// Returns true if the restore is allowed to recreate the StatefulSet. The restore must be a recovery from full
 /// volumes, and every PVC must end up with the desired size. A node must be able to mount each undersized PVC, or the
 /// recovery would delete that PVC without reading it.
-pub fn may_recreate(given: Given<'_>) -> bool {
+pub fn may_recreate_stateful_set(given: Given<'_>) -> bool {
     let size = given.desired.stack.storage.size;
-    let small = too_small(given, true);
+    let small = ordinals_with_undersized_pvcs(given, true);
     let fits = |member: &Known<'_>| {
         small.contains(&member.ordinal) && !member.is_stranded()
             || member.claim.is_none_or(|claim| claim.requested == Some(size))
@@ -41,7 +42,7 @@ pub fn may_recreate(given: Given<'_>) -> bool {
     // An unfinished restore is enough, because members that it has stopped have no logs to show a full volume.
     let run = given.observed.live.journal.found().and_then(|journal| journal.unfinished());
     let is_due = run.is_some_and(|run| run.intended.restore.is_some())
-        || given.roster.members().any(Known::is_full_for_good);
+        || given.roster.members().any(Known::is_full_and_unexpandable);
     given.restore.is_some_and(Restored::is_recovery) && is_due && given.roster.members().all(fits)
 }
 
@@ -51,14 +52,14 @@ pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> 
     if !given.restore.is_some_and(Restored::is_recovery) {
         return None;
     }
-    let small = too_small(given, recreated);
+    let small = ordinals_with_undersized_pvcs(given, recreated);
     let member = given
         .roster
         .members()
-        .find(|member| member.is_full_for_good() && !small.contains(&member.ordinal))?;
+        .find(|member| member.is_full_and_unexpandable() && !small.contains(&member.ordinal))?;
     let larger = Quantity::in_mebibytes(2 * member.claim?.requested?.bytes());
     let reason =
         format!("the volume of {} is full and cannot grow, so nothing can be restored onto it", member.name);
     let help = format!("set `storage.size` to \"{larger}\" or more: `--recover` then moves to new volumes");
-    Some(Blocked::because(Code::NoRoom, reason, help).about("storage.size"))
+    Some(Blocked::because(Code::NoRoom, reason, help).with_stack_key("storage.size"))
 }

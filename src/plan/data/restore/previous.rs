@@ -11,7 +11,9 @@ use std::collections::BTreeSet;
 use super::{lost::is_beyond_repair, pending};
 use crate::{
     desired::{Desired, ORDINALS},
-    plan::{Blocked, Code, Command, Intent, Restore, data::folders, model::facts::folder_editors},
+    plan::{
+        Blocked, Code, Command, Intent, Restore, data::folders, model::facts::foreign_folder_field_owners,
+    },
     value::{member::quorum, version::Version},
     world::{
         observed::{Claim, DormantCluster, Journal, Live, journal::Source},
@@ -20,14 +22,18 @@ use crate::{
 };
 
 /// Returns the data directory that `--restore previous` switches to, or the reason why it cannot.
-pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Result<String, Blocked> {
+pub(super) fn previous_data_directory(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+) -> Result<String, Blocked> {
     let refuse = |reason: String, help: &str| Err(Blocked::because(Code::NothingToRestore, reason, help));
     let journal = live.journal.found();
     let begun = journal.and_then(Journal::unfinished).and_then(|run| pending(desired, live, &run.intended));
     // `--abandon` does not help if an earlier restore left the members on data that is outdated or lost.
     let is_abandon_enough = || {
         roster.has_quorum()
-            || !folders::may_be_outdated(desired, live) && !is_beyond_repair(desired, live, roster)
+            || !folders::may_have_newer_directory(desired, live) && !is_beyond_repair(desired, live, roster)
     };
     if begun.is_some_and(|begun| !matches!(begun.source, Source::Folder(_))) && is_abandon_enough() {
         return refuse(
@@ -45,7 +51,7 @@ pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Res
             "name a snapshot: `--restore SNAPSHOT`",
         );
     };
-    match obstacle(desired, live, previous) {
+    match why_cannot_switch_back(desired, live, previous) {
         None => Ok(folder.to_owned()),
         Some(why) => {
             refuse(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
@@ -54,17 +60,21 @@ pub(super) fn folder(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Res
 }
 
 /// Returns the flags that switch back to the previous data directory, or `None` if it is missing or unusable.
-pub fn intent(desired: &Desired, live: &Live) -> Option<Intent> {
+pub fn switch_back_intent(desired: &Desired, live: &Live) -> Option<Intent> {
     let journal = live.journal.found()?;
     let (_, cluster) = journal.previous()?;
-    if obstacle(desired, live, cluster).is_some() {
+    if why_cannot_switch_back(desired, live, cluster).is_some() {
         return None;
     }
     Some(Intent {
         restore: Some(Restore::Previous),
         // Without `--abandon`, a second `--restore previous` would resume the first.
-        abandon: journal.is_returning(),
-        take: live.object(&desired.names.bootstrap()).into_iter().flat_map(folder_editors).collect(),
+        abandon: journal.is_restoring_previous(),
+        take: live
+            .object(&desired.names.bootstrap())
+            .into_iter()
+            .flat_map(foreign_folder_field_owners)
+            .collect(),
         ..Intent::default()
     })
 }
@@ -116,7 +126,7 @@ impl Voters {
 
 /// Explains why the members cannot start a dormant cluster again, or returns `None` if they can. For example, too few
 /// volumes are left, a PVC is being deleted, another minor version of etcd wrote the data, or a peer URL has changed.
-pub fn obstacle(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
+pub fn why_cannot_switch_back(desired: &Desired, live: &Live, previous: &DormantCluster) -> Option<String> {
     if previous.cluster_id.is_none() && previous.founding.is_none() {
         return Some(
             "the journal does not record which cluster the previous data directory belongs to".to_owned(),

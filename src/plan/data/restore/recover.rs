@@ -19,19 +19,19 @@ use crate::{
     plan::{
         Blocked, Code, Command,
         data::way_back,
-        model::{blocked::saves, facts::is_scaled_to_zero, given::Given},
+        model::{blocked::member_snapshot_command, facts::is_scaled_to_zero, given::Given},
         trust::lost_authority,
     },
     value::{
         member::quorum,
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::{
         observed::{
             Journal, Observed,
             journal::{Restored, Source},
         },
-        roster::{Known, Roster, claims_of},
+        roster::{Known, Roster, pvc_names_of},
     },
 };
 
@@ -48,13 +48,13 @@ pub struct Remains {
 
 /// Returns the recoverable data of a cluster that has permanently lost quorum. The error explains why a recovery is
 /// impossible or unnecessary.
-pub fn remains(given: Given<'_>) -> Result<Remains, Blocked> {
+pub fn recoverable_data(given: Given<'_>) -> Result<Remains, Blocked> {
     find_recoverable_data(given, RecoverWhen::PermanentlyLost)
 }
 
 /// Returns the recoverable data when the user passes `--recover`. The loss of quorum need not be permanent: it is
 /// enough that the cluster has been down for two minutes.
-pub fn remains_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
+pub fn recoverable_data_on_request(given: Given<'_>) -> Result<Remains, Blocked> {
     let has_waited = stalled::recoverable_from(given.roster).is_some_and(|from| from <= given.now);
     let when = if has_waited { RecoverWhen::Down } else { RecoverWhen::PermanentlyLost };
     find_recoverable_data(given, when)
@@ -87,7 +87,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
     let may_have_data = |member: &&Known<'_>| {
         // A new pod cannot mount a PVC that is being deleted.
         member.may_hold_data()
-            && !member.claim_is_terminating()
+            && !member.is_pvc_terminating()
             && intended.read.get(&member.name).is_none_or(|revision| *revision > FOREIGN_DATA_REVISION)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
@@ -117,7 +117,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
         .chain(intended.read.values().flatten().copied())
         .chain(saved_snapshot_revision(given))
         .max();
-    match best.and_then(|best| way_back::has_more(given, best)) {
+    match best.and_then(|best| way_back::block_if_backup_is_newer(given, best)) {
         Some(reason) => Err(reason),
         _ if answering.is_empty() && volumes.is_empty() => Err(data_gone_error(given, &all_voters)),
         _ => Ok(remains),
@@ -149,7 +149,8 @@ fn check_recovery_is_needed(
             help.to_owned(),
         );
     }
-    if let Some((pod, node)) = all_voters.iter().find_map(|member| Some((&member.name, member.unseen_on()?)))
+    if let Some((pod, node)) =
+        all_voters.iter().find_map(|member| Some((&member.name, member.not_ready_node_if_unresponsive()?)))
     {
         return not_yet(
             format!("{pod} is on {node}, which does not answer, so the member may still be running there"),
@@ -165,8 +166,8 @@ fn check_recovery_is_needed(
             roster.members().find(|member| member.answer().is_some()).map_or("NAME", |member| &member.name);
         let help = format!(
             "save a snapshot from a member that still answers: run {}, then use {}",
-            saves(member),
-            Command::restore_any()
+            member_snapshot_command(member),
+            Command::restore_with_placeholder()
         );
         return not_yet("the journal does not record enough members to form a quorum".to_owned(), help);
     }
@@ -181,7 +182,7 @@ fn check_recovery_is_needed(
     let left: Vec<&Known<'_>> =
         all_voters.iter().copied().filter(|member| !member.cannot_start_again()).collect();
     if unreachable_volume_help(&left).is_none()
-        && let Some(reason) = stalled::too_early(given)
+        && let Some(reason) = stalled::explain_premature_recovery(given)
     {
         return Some(reason);
     }
@@ -209,7 +210,7 @@ fn check_terminating_pvcs(
     let is_kept_by_its_pod = |member: &&Known<'_>| {
         member.pod.is_some_and(|pod| !pod.terminating)
             && member.may_hold_data()
-            && member.claim_is_terminating()
+            && member.is_pvc_terminating()
     };
     let kept: Vec<&Known<'_>> = all_voters.iter().copied().filter(is_kept_by_its_pod).collect();
     if kept.is_empty() {
@@ -251,7 +252,7 @@ fn data_gone_error(given: Given<'_>, all_voters: &[&Known<'_>]) -> Blocked {
         format!(
             "{}. If you have a snapshot elsewhere, restore it with {}",
             live.snapshots.describe_none(),
-            Command::restore_any()
+            Command::restore_with_placeholder()
         )
     });
     Blocked::because(Code::DataGone, reason, help)
@@ -270,7 +271,7 @@ fn join_names(members: &[&Known<'_>]) -> String {
 
 /// Returns advice about any of these members' volumes that no node can reach, or `None` if all are reachable.
 fn unreachable_volume_help(members: &[&Known<'_>]) -> Option<String> {
-    let claims = claims_of(members.iter().copied().filter(|member| member.is_stranded()));
+    let claims = pvc_names_of(members.iter().copied().filter(|member| member.is_stranded()));
     (!claims.is_empty()).then(|| {
         format!(
             "No node can use the volume of {}. Delete the PVC only if the volume is gone for \
@@ -294,7 +295,7 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
     Some(format!(
         "{} saved the members' data to {}. To continue with that data, {resume}pass that file \
          or a copy of it to `--restore`",
-        inert(who),
+        sanitize_untrusted(who),
         backquoted(path)
     ))
 }
@@ -302,7 +303,7 @@ fn saved_snapshot_help(Given { desired, observed: Observed { live, .. }, .. }: G
 /// Describes the data that a recovery chooses from: the revisions of the members, the volumes and the backup. Also
 /// names the data that the recovery leaves out. Each part begins with punctuation, so that the text can be appended to
 /// a sentence.
-pub(super) fn describe_remains(given: Given<'_>) -> String {
+pub(super) fn describe_recoverable_data(given: Given<'_>) -> String {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let revision = |member: &Known<'_>| {
         let revision = member
@@ -312,7 +313,7 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         (Some(revision) != FOREIGN_DATA_REVISION)
             .then(|| format!("; {} is at revision {revision}", member.name))
     };
-    let snapshot = way_back::of_members(desired, live)
+    let snapshot = way_back::newest_backup_of_cluster(desired, live)
         .map(|backup| format!("; {} has {backup}", backup.describe_as_newest()));
     let stranded: Vec<&Known<'_>> = roster.members().filter(|member| member.is_stranded()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
@@ -323,13 +324,13 @@ pub(super) fn describe_remains(given: Given<'_>) -> String {
         .filter_map(revision)
         .chain(snapshot)
         .chain(skipped)
-        .chain(only_in_logs(roster).map(|lost| format!(". {lost}")))
+        .chain(describe_writes_only_in_wal(roster).map(|lost| format!(". {lost}")))
         .collect()
 }
 
 /// Reports how many Raft entries exist only in the write-ahead logs. A recovery loses these entries, because it does
 /// not replay the logs. Returns `None` if a member responds, or if no member has logged that its database is behind.
-pub fn only_in_logs(roster: &Roster<'_>) -> Option<String> {
+pub fn describe_writes_only_in_wal(roster: &Roster<'_>) -> Option<String> {
     let behind = |member: &Known<'_>| member.evidence()?.database_behind;
     let (databases, logs): (Vec<u64>, Vec<u64>) = roster.members().filter_map(behind).unzip();
     let database = databases.into_iter().max()?;
@@ -353,7 +354,7 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
     if desired.names.data_in_pods || roster.has_quorum() {
         return None;
     }
-    let Remains { answering, volumes, .. } = match remains(given) {
+    let Remains { answering, volumes, .. } = match recoverable_data(given) {
         Err(reason) => return Some(reason).filter(|reason| !reason.is(Code::CannotRecover)),
         Ok(remains) => remains,
     };

@@ -42,7 +42,7 @@ pub(super) fn check_volume_capacity(roster: &Roster<'_>, bytes: u64) -> Option<B
 
 /// Blocks the restore if a kubelet reports too little free space on a volume, even counting what the member frees by
 /// stopping. Only applies with a quorum, because a cluster that is down has nothing to lose by trying.
-pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
+pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
     let (member, free) = first_member_short_of_space(
         given,
         snapshot_bytes(intent).saturating_add(NEW_LOG - PREALLOCATED_WAL_BYTES),
@@ -63,7 +63,7 @@ pub fn lacks_room(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
 
 /// Returns a warning that says how much space the restore needs on each volume, and whether that much is free.
 /// Returns `None` if the restore writes no new data directory, or if the first member has no PVC yet.
-pub fn room_needed(given: Given<'_>, intent: &Intent) -> Option<String> {
+pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<String> {
     let claim = given.roster.at(0)?.claim?;
     if !needs_etcdutl(given) {
         return None;

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use super::{
     FOREIGN_DATA_REVISION, pending,
-    recover::{Remains, remains_on_request},
+    recover::{Remains, recoverable_data_on_request},
 };
 use crate::{
     desired::Desired,
@@ -35,7 +35,7 @@ use crate::{
 ///
 /// `is_owed` is true if the plan has to save a snapshot. A recovery always saves the members' data, because that is
 /// what it restores. The error explains why a recovery is not possible.
-pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
+pub fn data_to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Remains, Blocked> {
     let Given { roster, intended, .. } = given;
     // A learner refuses to send a snapshot.
     let can_send = |member: &&Known<'_>| member.answer().is_some_and(|status| status.role == Role::Voter);
@@ -53,13 +53,13 @@ pub fn to_rescue(given: Given<'_>, source: &Source, is_owed: bool) -> Result<Rem
 
 /// Returns true if any of these members has a `ReadWriteOncePod` PVC. Such a volume can only be read once the member's
 /// pod is gone.
-pub fn are_exclusive(roster: &Roster<'_>, volumes: &BTreeSet<usize>) -> bool {
+pub fn has_read_write_once_pod_pvc(roster: &Roster<'_>, volumes: &BTreeSet<usize>) -> bool {
     volumes.iter().filter_map(|ordinal| roster.at(*ordinal)?.claim).any(|claim| claim.is_exclusive)
 }
 
 /// Whether an interrupted restore has to save another snapshot, because its members were not stopped yet and
 /// clients may have written since. A recovery has its own rule, `unsaved_recovery_data`.
-pub fn saves_again(desired: &Desired, live: &Live) -> bool {
+pub fn needs_new_snapshot(desired: &Desired, live: &Live) -> bool {
     interrupted_restore_with_snapshot(desired, live).is_some_and(|(begun, _)| !begun.is_recovery())
         && !is_scaled_to_zero(desired, live)
 }
@@ -69,7 +69,7 @@ pub fn saves_again(desired: &Desired, live: &Live) -> bool {
 /// A recovery restores the saved snapshot, so the interrupted run must have been a recovery too. Other restores reuse
 /// the snapshot if the members are already stopped. Independently of this function, a run that resumes with the same
 /// approval keeps its snapshot until it saves a new snapshot.
-pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
+pub fn reusable_snapshot(given: Given<'_>) -> Option<&Snapshot> {
     let desired = given.desired;
     let live = &given.observed.live;
     let (begun, saved) = interrupted_restore_with_snapshot(desired, live)?;
@@ -85,12 +85,12 @@ pub fn already_saved(given: Given<'_>) -> Option<&Snapshot> {
 /// If the members are already stopped, the only error that still blocks the resumed recovery is a newer backup.
 fn unsaved_recovery_data(given: Given<'_>) -> Result<Remains, Blocked> {
     let Given { desired, observed, roster, intended, .. } = given;
-    let saved = match already_saved(given) {
+    let saved = match reusable_snapshot(given) {
         Some(saved) if !roster.has_quorum() => saved,
-        _ => return remains_on_request(given),
+        _ => return recoverable_data_on_request(given),
     };
     let is_stopped = is_scaled_to_zero(desired, &observed.live);
-    let Remains { mut answering, mut volumes, stops_first } = match remains_on_request(given) {
+    let Remains { mut answering, mut volumes, stops_first } = match recoverable_data_on_request(given) {
         Err(reason) if reason.is(Code::DataGone) || is_stopped && !reason.is(Code::SnapshotIsNewer) => {
             Remains::default()
         }

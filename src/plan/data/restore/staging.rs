@@ -9,7 +9,7 @@
 
 use crate::{
     desired::{
-        DISK, Desired, Staging, holder_claim, restore_pod, restorer, scheduled_pod, staged, with_disk,
+        DISK, Desired, Staging, holder_pvc, pod_from_cron_job, restore_pod, restorer, with_disk, with_staging,
     },
     plan::{
         Blocked, Code, Intent, Restore,
@@ -59,7 +59,7 @@ impl Delivery {
     }
 
     /// Describes the expected downtime, as in "about 30 s". Returns `None` if the snapshot's size is unknown.
-    pub fn downtime(&self) -> Option<String> {
+    pub fn describe_expected_downtime(&self) -> Option<String> {
         if self.bytes == 0 {
             return None;
         }
@@ -73,7 +73,7 @@ impl Delivery {
 
     /// Warns if responding members will be stopped before a snapshot at a URL is downloaded. A corrupt snapshot would
     /// then only be detected once the cluster is down.
-    pub fn unverified(&self, given: Given<'_>) -> Option<String> {
+    pub fn unverified_download_warning(&self, given: Given<'_>) -> Option<String> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
             format!("the snapshot will not be downloaded and verified until the members have stopped. To verify it \
@@ -84,16 +84,16 @@ impl Delivery {
     /// Blocks the plan if the API server rejected a dry run of one of the restore's pods or PVCs. One pod only runs
     /// after the members stop. That pod is allowed to exceed a ResourceQuota if stopping the members frees the
     /// resource.
-    pub fn refused(&self, given: Given<'_>) -> Option<Blocked> {
+    pub fn block_if_dry_run_rejected(&self, given: Given<'_>) -> Option<Blocked> {
         let rejection = |key: &ObjectKey| match given.observed.proposals.get(key)? {
             Proposal::Rejected { message, .. } => Some((key.clone(), message.as_str())),
             _ => None,
         };
         let staged = self.staged.clone().map(|pod| with_disk(pod, self.bytes));
-        let staging_objects = staged.iter().cloned().chain(staged.as_ref().and_then(holder_claim));
+        let staging_objects = staged.iter().cloned().chain(staged.as_ref().and_then(holder_pvc));
         if let Some((key, message)) = staging_objects.into_iter().find_map(|object| rejection(&object.key)) {
-            let refused = admission_help::refused(&key, message);
-            if !admission_help::is_about_room(message) {
+            let refused = admission_help::blocked_by_rejection(&key, message);
+            if !admission_help::is_resource_limit_error(message) {
                 return Some(refused);
             }
             return Some(Blocked {
@@ -108,7 +108,7 @@ impl Delivery {
         if admission_help::is_quota_exceeded(message) && frees {
             return None;
         }
-        let refused = admission_help::refused(&key, message);
+        let refused = admission_help::blocked_by_rejection(&key, message);
         Some(if is_disk {
             Blocked::because(Code::PodRefused, refused.reason, self.resource_limit_help(message))
         } else {
@@ -136,18 +136,22 @@ const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk 
 
 /// Returns the objects to dry-run: the pods that restore snapshots or run on a schedule, and the staging pod's PVC.
 /// Each object requests as much disk space as it would in a real run.
-pub fn snapshot_pods(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
+pub fn snapshot_objects_to_dry_run(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
     let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
     let staged = staged.map(|pod| with_disk(pod, snapshot_bytes(intent)));
-    let claim = staged.as_ref().and_then(holder_claim);
+    let claim = staged.as_ref().and_then(holder_pvc);
     // The staged pod either restores the snapshot itself, or keeps it on a volume that the restoring pod reads.
     let restoring = match &staged {
         Some(_) => claim.as_ref().map(|_| restore_pod(&desired.stack, &desired.names, 0)),
         None => restoring,
     };
     let scheduled = if intent.end.is_none() { changed_cron_jobs(desired, live) } else { Vec::new() };
-    [restoring, staged, claim].into_iter().flatten().chain(scheduled.into_iter().map(scheduled_pod)).collect()
+    [restoring, staged, claim]
+        .into_iter()
+        .flatten()
+        .chain(scheduled.into_iter().map(pod_from_cron_job))
+        .collect()
 }
 
 /// The pod that a requested restore needs once all members have stopped. `None` if the request needs no such pod,
@@ -156,7 +160,7 @@ pub fn restoring_pod(desired: &Desired, live: &Live, intent: &Intent) -> Option<
     live.object(&desired.namespace.key)?;
     let needs_pod =
         matches!(intent.restore, Some(Restore::Snapshot { .. } | Restore::Survivors | Restore::Moved))
-            && !keys::is_asked(desired, intent);
+            && !keys::is_key_restore_requested(desired, intent);
     needs_pod.then(|| with_disk(restore_pod(&desired.stack, &desired.names, 0), snapshot_bytes(intent)))
 }
 
@@ -167,11 +171,11 @@ pub fn recovering_pod(desired: &Desired, observed: &Observed, intent: &Intent) -
         return None;
     }
     let pod = restoring_pod(desired, &observed.live, intent)?;
-    Some(with_disk(pod, largest_database(&Roster::of(&desired.names, observed))?))
+    Some(with_disk(pod, largest_database_bytes(&Roster::of(&desired.names, observed))?))
 }
 
 /// Returns the largest database size that any member reports, in bytes.
-pub fn largest_database(roster: &Roster<'_>) -> Option<u64> {
+pub fn largest_database_bytes(roster: &Roster<'_>) -> Option<u64> {
     u64::try_from(roster.members().filter_map(Known::answer).map(|status| status.db_size).max()?).ok()
 }
 
@@ -202,5 +206,5 @@ fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&s
     }
     let class = claim.and_then(|claim| claim.class.clone()).or_else(|| stack.storage.class.clone());
     let pod = way_back::restore_pod(desired, live, source);
-    Some(staged(pod, stack, names, &Staging { has_node, is_shared, class }))
+    Some(with_staging(pod, stack, names, &Staging { has_node, is_shared, class }))
 }

@@ -35,17 +35,17 @@ pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
 /// down. Returns `None` if all members are down but we cannot tell since when.
 ///
 /// This does not check the clock. Only call it before the time that `recoverable_from` returns.
-pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
+pub fn explain_premature_recovery(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
     let (reason, help) = match recoverable_from(roster) {
         Some(from) => (
             format!(
                 "the members have only been down since {}, and may still come back",
-                time(from - MIN_DOWNTIME_BEFORE_RECOVERY)
+                format_time_of_day(from - MIN_DOWNTIME_BEFORE_RECOVERY)
             ),
             format!(
                 "run `status` to see why the members are down. If they are still down at {}, you can use \
                  `--recover`",
-                time(from)
+                format_time_of_day(from)
             ),
         ),
         None => {
@@ -68,6 +68,6 @@ pub fn too_early(Given { roster, .. }: Given<'_>) -> Option<Blocked> {
 }
 
 /// Formats a moment as a time of day in UTC, without its date.
-pub fn time(at: Timestamp) -> String {
+pub fn format_time_of_day(at: Timestamp) -> String {
     at.strftime("%H:%M:%S UTC").to_string()
 }

@@ -6,7 +6,8 @@ use super::{Deletions, Desired, Live, Members, Observed};
 use crate::{
     desired::{ORDINALS, without_clients},
     plan::{
-        check::placement::room, members::member_state::current_revision, order::end_of_stack::Disconnect,
+        check::placement::find_node_for_member, members::member_state::current_revision,
+        order::end_of_stack::Disconnect,
     },
     value::{field, object::Object},
 };
@@ -16,7 +17,7 @@ const METADATA: [&str; 4] = ["name", "namespace", "labels", "annotations"];
 
 /// Returns true if there is a StatefulSet whose listen address can be changed to shut clients out.
 pub fn can_be_disconnected(desired: &Desired, live: &Live) -> bool {
-    stateful_set(desired, live).and_then(|set| without_clients(&as_unchanged_apply(set))).is_some()
+    stateful_set(desired, live).and_then(|set| without_clients(&no_op_manifest(set))).is_some()
 }
 
 /// Returns true if no client can reach a member. Pods without a StatefulSet count as reachable, because we
@@ -43,18 +44,18 @@ pub fn has_untested_template(desired: &Desired, observed: &Observed) -> bool {
 
 /// Whether members that start from this StatefulSet cannot be reached by clients.
 fn blocks_clients(stateful_set: &Object) -> bool {
-    let current = as_unchanged_apply(stateful_set);
+    let current = no_op_manifest(stateful_set);
     without_clients(&current).as_ref() == Some(&current)
 }
 
 /// Plans the restart that disconnects clients. Returns `None` if they are already disconnected, or cannot be.
-pub fn disconnect(desired: &Desired, observed: &Observed, deletions: &Deletions) -> Option<Disconnect> {
+pub fn plan_disconnect(desired: &Desired, observed: &Observed, deletions: &Deletions) -> Option<Disconnect> {
     let live = &observed.live;
     if is_disconnected(desired, live) {
         return None;
     }
     let set = stateful_set(desired, live)?;
-    let stateful_set = without_clients(&as_unchanged_apply(set))?;
+    let stateful_set = without_clients(&no_op_manifest(set))?;
     let back = deletions
         .pods
         .iter()
@@ -75,7 +76,9 @@ pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) 
     let Members::Read(reading) = &observed.members else { return false };
     let responds = reading.statuses.get(&desired.names.member(ordinal)).is_some_and(Result::is_ok);
     let nodes_are_known = observed.live.nodes.found().is_some();
-    responds && (!nodes_are_known || room(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
+    responds
+        && (!nodes_are_known
+            || find_node_for_member(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
 }
 
 fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
@@ -84,7 +87,7 @@ fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
 
 /// Returns a manifest that changes nothing when applied. It is the live object, minus the status, the server-generated
 /// metadata and other managers' fields.
-fn as_unchanged_apply(live: &Object) -> Object {
+fn no_op_manifest(live: &Object) -> Object {
     let mut object = live.clone();
     let owners = field::owners(&live.body);
     let (ours, others): (Vec<_>, Vec<_>) = owners.iter().partition(|owner| owner.is_us());

@@ -17,7 +17,7 @@ const POLICY: &str = "persistentVolumeClaimRetentionPolicy";
 
 /// Returns the ordinals whose PVCs are kept. Blocks the plan if those PVCs would be deleted anyway or become
 /// unusable.
-pub fn keep(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<usize> {
+pub fn check_kept_pvcs(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<usize> {
     let kept: Vec<&Claim> = kept_pvcs(live, deletions).collect();
     let reasons = [
         retention_policy_reason(desired, live, deletions),

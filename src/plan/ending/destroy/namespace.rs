@@ -2,20 +2,26 @@
 //! the stack, and contain nothing that the plan keeps.
 
 use super::{
-    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_ca_secret, kept_names, known,
+    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_ca_secret, kept_names,
+    recorded_inventory,
 };
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
 use crate::plan::Code;
 
 /// Returns the namespace if it was named with `--delete` and this tool created it. Blocks the plan if it was
 /// named but is not safe to delete.
-pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &Deletions) -> Option<Target> {
+pub fn namespace_to_delete(
+    plan: &mut Plan,
+    desired: &Desired,
+    live: &Live,
+    deletions: &Deletions,
+) -> Option<Target> {
     let key = &desired.namespace.key;
     let found = live.object(key)?;
     if plan.intended.delete.uid(key) != found.uid() {
         return None;
     }
-    let uid_matches = known(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));
+    let uid_matches = recorded_inventory(desired, live).uid(key).is_none_or(|uid| found.uid() == Some(uid));
     let mut block =
         |code: Code, reason: String, help: &str| plan.blocked.push(Blocked::because(code, reason, help));
     if !uid_matches || found.label(MANAGED_BY) != Some(FIELD_MANAGER) {
@@ -24,7 +30,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &De
         return None;
     }
     let mut kept = kept_names(desired, live, deletions);
-    kept.extend(left_alone(desired, live, deletions));
+    kept.extend(objects_of_uncertain_origin(desired, live, deletions));
     if !kept.is_empty() {
         let reason = format!("deleting `{key}` would also delete {}", kept.join(", "));
         block(
@@ -54,7 +60,7 @@ pub fn namespace(plan: &mut Plan, desired: &Desired, live: &Live, deletions: &De
 }
 
 /// Lists the objects that are kept because this stack may not have created them.
-fn left_alone(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
+fn objects_of_uncertain_origin(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
     let found = live.objects.values().filter_map(Lookup::found).map(|object| &object.key);
     let stays =
         found.filter(|key| !deletions.has(key) && key.kind != Kind::Namespace && !is_ca_secret(desired, key));

@@ -16,7 +16,7 @@ pub fn unrecoverable_part(desired: &Desired, live: &Live, object: &Object) -> Op
     if !desired.has(key) {
         return Some("it cannot be created again, because it is not in the stack file".to_owned());
     }
-    if let Some(more) = certificates::other_keys(key, live) {
+    if let Some(more) = certificates::describe_unrelated_keys(key, live) {
         return Some(format!("the Secret's data under {more} cannot be created again"));
     }
     let others = set_by_others(object);

@@ -6,7 +6,7 @@ use super::{
     recorded_cluster,
 };
 use crate::{
-    plan::{Blocked, Code, Command, model::blocked::saves},
+    plan::{Blocked, Code, Command, model::blocked::member_snapshot_command},
     value::member::quorum,
     world::{
         observed::{
@@ -40,7 +40,7 @@ pub fn snapshot(
     }
     let obstacle = match &observed.members {
         Members::Read(reading) if !reading.linearizable => {
-            plan.blocked.push(no_quorum(reading));
+            plan.blocked.push(no_quorum_reason(reading));
             return false;
         }
         Members::Read(_) if desired.names.data_in_pods => return true,
@@ -60,14 +60,14 @@ pub fn snapshot(
     false
 }
 
-fn no_quorum(reading: &EtcdReading) -> Blocked {
+fn no_quorum_reason(reading: &EtcdReading) -> Blocked {
     let responding = reading.statuses.iter().find(|(_, status)| status.is_ok());
     Blocked::because(
         Code::NoSnapshot,
         "no snapshot can be saved, because the members have no quorum: a member that stops now may never answer again",
         format!(
             "first save the remaining data with {}, then continue with `--skip-snapshot`",
-            responding.map(|(name, _)| saves(name)).unwrap_or_default()
+            responding.map(|(name, _)| member_snapshot_command(name)).unwrap_or_default()
         ),
     )
 }
@@ -83,7 +83,7 @@ fn obstacle_to_disconnecting(
     let has_clients = !is_disconnected(desired, &observed.live);
     let restartable =
         deletions.pods.iter().filter(|ordinal| survives_restart(desired, observed, **ordinal)).count();
-    let lost = roster.members().find_map(|known| Some((&known.name, known.doubt_before_last_restart()?)));
+    let lost = roster.members().find_map(|known| Some((&known.name, known.pvc_problem_before_destroy()?)));
     let cannot_restart = |problem: &str, first_step: &str| {
         let reason = format!("members have to restart to disconnect clients, but {problem}");
         Some(Obstacle { reason, first_step: Some(first_step.to_owned()) })
@@ -165,7 +165,7 @@ fn has_never_started(desired: &Desired, observed: &Observed) -> bool {
 
 /// Returns the snapshot that an earlier destroy saved, if the StatefulSet and its pods are gone. The snapshot
 /// has all the data as long as no member has started since.
-pub fn complete<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
+pub fn complete_destroy_snapshot<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Snapshot> {
     let (_, snapshot) = last_destroy_snapshot(live)?;
     let stateful_set = live.objects.get(&desired.names.stateful_set())?;
     (stateful_set.is_absent() && live.pods.found()?.is_empty()).then_some(snapshot)
@@ -197,7 +197,7 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Strin
         return Err("the members are stopping: run this again once their pods are gone".to_owned());
     }
     let path = &snapshot.path;
-    if complete(desired, live).is_none() {
+    if complete_destroy_snapshot(desired, live).is_none() {
         return Err(format!(
             "clients may have written since `{path}` was saved: {restart_advice} first, or delete the data \
              without a newer snapshot: `--skip-snapshot`"

@@ -25,8 +25,8 @@ use crate::{
 };
 
 /// Returns a need for every member that is proven to have lost its data.
-pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
-    context.roster.members().filter_map(|known| need(context, waits, known)).collect()
+pub fn lost_member_needs(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
+    context.roster.members().filter_map(|known| lost_member_need(context, waits, known)).collect()
 }
 
 /// Returns a member's need, or `None` if nothing proves that its data is lost.
@@ -34,8 +34,8 @@ pub fn lost(context: GuardContext<'_>, waits: &mut Waits) -> Vec<Need> {
 /// `lost-pod` deletes no data, so it only requires a quorum, and is exempt from the limits. The other two repairs
 /// delete a PVC, so they require the other voters to be healthy. A volume must also appear lost in more than one pod,
 /// because a failed mount looks empty too.
-fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
-    let (repair, proof) = proof(context, known)?;
+fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Option<Need> {
+    let (repair, proof) = repair_and_proof(context, known)?;
     let subject = known.name.clone();
     if repair == Repair::LostPod {
         let need = Need::new(context, repair, proof);
@@ -48,7 +48,7 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     }
     let claim = known.claim.filter(|claim| !claim.terminating && !context.desired.names.data_in_pods);
     let id = known.id()?;
-    let command = Command::replace(&subject).losing(claim.map(|claim| claim.name.clone()));
+    let command = Command::replace(&subject).with_data_loss_allowance(claim.map(|claim| claim.name.clone()));
     let obstacle = health_obstacle(context, Some(known));
     let need =
         Need { subject, identity: id.to_string(), command, obstacle, ..Need::new(context, repair, proof) };
@@ -59,14 +59,14 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
     let need = Need { pod: Some(pod.clone()), ..need };
     let is_second_pod = waits.is_second_pod(id, pod);
     // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
-    if known.has_another_claim() {
+    if known.has_new_unannotated_pvc() {
         return Some(need);
     }
     if !is_second_pod {
-        return Some(need.recreating(known.ordinal, "only its pod is recreated for now"));
+        return Some(need.with_pod_recreation_only(known.ordinal, "only its pod is recreated for now"));
     }
     let need = Need { proof: format!("{}, also in a second pod", need.proof), ..need };
-    if waits.is_fresh(id, pod, context.now) {
+    if waits.is_proof_fresh(id, pod, context.now) {
         return Some(Need { wait: Default::default(), ..need });
     }
     Some(Need { stale_proof: Some((known.ordinal, id)), ..need })
@@ -75,39 +75,43 @@ fn need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<'_>) -> Opti
 /// Returns the unhealthy members whose data is not proven to be lost, each with a message for the user. Proving
 /// `lost-node` requires reading the nodes and PersistentVolumes. If that read failed and the member's volume is
 /// unreachable, the message mentions the failure.
-pub fn unproven<'a>(context: GuardContext<'a>) -> impl Iterator<Item = (&'a Known<'a>, String)> {
-    context.roster.members().filter(move |known| proof(context, known).is_none()).filter_map(move |known| {
-        let live = &context.observed.live;
-        let what = match (known.listed, known.trouble()) {
-            (None, _) => known.record.map(|_| "is not in etcd's member list".to_owned())?,
-            (_, Some(trouble)) if known.answer().is_none() => {
-                format!("does not run ({})", trouble.describe())
-            }
-            _ => match unreached(context, known) {
-                Some(Unreached { address, error, .. }) => {
-                    format!("does not answer the guard at {address}: {error}")
+pub fn unhealthy_without_proof<'a>(
+    context: GuardContext<'a>,
+) -> impl Iterator<Item = (&'a Known<'a>, String)> {
+    context.roster.members().filter(move |known| repair_and_proof(context, known).is_none()).filter_map(
+        move |known| {
+            let live = &context.observed.live;
+            let what = match (known.listed, known.trouble()) {
+                (None, _) => known.record.map(|_| "is not in etcd's member list".to_owned())?,
+                (_, Some(trouble)) if known.answer().is_none() => {
+                    format!("does not run ({})", trouble.describe())
                 }
-                None => context.roster.complaint(known)?,
-            },
-        };
-        let explanation = match (&live.nodes, &live.volumes) {
-            (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_stranded() => {
-                format!(" ({why})")
-            }
-            _ if known.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
-            _ => String::new(),
-        };
-        Some((
-            known,
-            format!("{} {what}, but there is no proof that its data is lost{explanation}", known.name),
-        ))
-    })
+                _ => match unreached(context, known) {
+                    Some(Unreached { address, error, .. }) => {
+                        format!("does not answer the guard at {address}: {error}")
+                    }
+                    None => context.roster.complaint(known)?,
+                },
+            };
+            let explanation = match (&live.nodes, &live.volumes) {
+                (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_stranded() => {
+                    format!(" ({why})")
+                }
+                _ if known.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
+                _ => String::new(),
+            };
+            Some((
+                known,
+                format!("{} {what}, but there is no proof that its data is lost{explanation}", known.name),
+            ))
+        },
+    )
 }
 
 /// Describes the guard's failure to connect to a member whose pod is running. Returns `None` if there was no
 /// failure, or if the error is unrelated to the network, such as a rejected certificate.
 pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreached> {
-    let pod = known.pod.filter(|pod| pod.runs() && known.mixup().is_none())?;
+    let pod = known.pod.filter(|pod| pod.is_running() && known.mixup().is_none())?;
     let error = match &context.observed.members {
         Members::Failed(why) => why,
         _ => known.status?.as_ref().err()?,
@@ -124,7 +128,7 @@ pub fn unreached(context: GuardContext<'_>, known: &Known<'_>) -> Option<Unreach
 
 /// Returns the repair that a member needs and a description of the proof. Returns `None` if data loss is not
 /// proven, if the member is leaving in a scale-down anyway, or if it has never started.
-fn proof(
+fn repair_and_proof(
     GuardContext { desired, roster, .. }: GuardContext<'_>,
     known: &Known<'_>,
 ) -> Option<(Repair, String)> {
@@ -132,7 +136,7 @@ fn proof(
     let wanted = desired.stack.members.into();
     let in_pods = desired.names.data_in_pods;
     let can_be_replaced = if in_pods {
-        lost_in_pods::lost(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)
+        lost_in_pods::members_to_replace(roster, wanted).any(|(lost, _)| lost.ordinal == known.ordinal)
     } else {
         // If a member has never started, its exit proves nothing: the pod could have read an outdated bootstrap
         // ConfigMap.

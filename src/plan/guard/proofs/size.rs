@@ -15,18 +15,18 @@ use crate::{
     plan::{
         Command, Intent, Plan, Precondition,
         data::unused::is_unused,
-        model::facts::{replicas, scalers, was_scaled_to_zero},
+        model::facts::{foreign_replica_owners, replicas, was_scaled_to_zero},
     },
-    value::{field::Owned, object::Object, repair::Repair, shell::inert},
+    value::{field::Owned, object::Object, repair::Repair, shell::sanitize_untrusted},
     world::roster::Known,
 };
 
 /// Returns the needs caused by an external scale: reset the replica count or resize the cluster, and delete the old
 /// PVCs that block new members. Empty if nobody else has scaled, or if the journal already has the new size.
-pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
+pub fn scaling_needs(context: GuardContext<'_>) -> Vec<Need> {
     let GuardContext { desired, observed, journal, .. } = context;
     let Some(set) = observed.live.object(&desired.names.stateful_set()) else { return Vec::new() };
-    let Some(scaled) = who_has_scaled(set) else { return Vec::new() };
+    let Some(scaled) = describe_external_scaling(set) else { return Vec::new() };
     // The StatefulSet's generation identifies the need. Each scaling therefore gets its own wait and is counted
     // separately, even if it interrupts the repair of an earlier scaling.
     let set_back = |proof: String, take: Option<Owned>| {
@@ -36,10 +36,10 @@ pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
             ..Need::new(context, Repair::Replicas, proof)
         };
         let undoes_a_shrink = journal.guard.size.is_some_and(|size| size < desired.stack.members);
-        let claims = if undoes_a_shrink { old_claims(context, &need) } else { Vec::new() };
+        let claims = if undoes_a_shrink { old_pvc_needs(context, &need) } else { Vec::new() };
         [need].into_iter().chain(claims).collect()
     };
-    let Some(scaler) = scalers(set).into_iter().next() else { return set_back(scaled, None) };
+    let Some(scaler) = foreign_replica_owners(set).into_iter().next() else { return set_back(scaled, None) };
     let scaled_to = replicas(set);
     let wanted = desired.stack.members;
     if scaled_to != usize::from(wanted) {
@@ -58,32 +58,36 @@ pub fn scaled(context: GuardContext<'_>) -> Vec<Need> {
         return vec![Need { obstacle: quorum_obstacle(context), is_exempt_from_limits: true, ..need }];
     }
     // A learner that never starts would keep every other member from being replaced.
-    let not_ready = joining(context).find(|known| !can_join(context, known));
+    let not_ready = members_yet_to_join(context).find(|known| !can_join(context, known));
     let obstacle = not_ready.map(|known| format!("the pod of {} has not started yet", known.name));
     let growth = Need { obstacle: health_obstacle(context, None).or(obstacle), ..need.clone() };
-    [growth].into_iter().chain(old_claims(context, &need)).collect()
+    [growth].into_iter().chain(old_pvc_needs(context, &need)).collect()
 }
 
 /// Returns the members within the desired size that are not in etcd's member list.
-fn joining<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>> {
+fn members_yet_to_join<'a>(context: GuardContext<'a>) -> impl Iterator<Item = &'a Known<'a>> {
     context.roster.members().take(context.desired.stack.members.into()).filter(|known| known.listed.is_none())
 }
 
 /// Returns a `sizes` need for each PVC that a scale-up would delete, so that each PVC is counted against the limit.
 /// The wait and the command are copied from `base`.
-fn old_claims(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
+fn old_pvc_needs(context: GuardContext<'_>, base: &Need) -> Vec<Need> {
     let need_for_claim = |known: &Known<'_>| {
         let subject = known.name.clone();
         let claim = known.claim?;
         let proof = format!("PVC `{}` has the data of a former member", claim.name);
         Some(Need { repair: Repair::Sizes, subject, identity: claim.uid.clone(), proof, ..base.clone() })
     };
-    joining(context).filter(|known| has_old_claim(context, known)).filter_map(need_for_claim).collect()
+    members_yet_to_join(context)
+        .filter(|known| has_former_member_pvc(context, known))
+        .filter_map(need_for_claim)
+        .collect()
 }
 
 /// Describes who set the replica count, and to what. Returns `None` if only this tool has set it.
-fn who_has_scaled(set: &Object) -> Option<String> {
-    let manager = scalers(set).into_iter().next().map(|scaler| inert(&scaler.manager));
+fn describe_external_scaling(set: &Object) -> Option<String> {
+    let manager =
+        foreign_replica_owners(set).into_iter().next().map(|scaler| sanitize_untrusted(&scaler.manager));
     let who = manager.or_else(|| was_scaled_to_zero(set).then(|| "someone".to_owned()))?;
     Some(format!("{who} has set the replicas to {}", replicas(set)))
 }
@@ -97,7 +101,7 @@ pub fn scaled_during(plan: &Plan, before: &Object, now: &Object) -> Option<Strin
     let is_unexpected = |precondition: &Precondition| matches!(precondition, Precondition::Replicas { one_of } if !one_of.contains(&replicas(before)));
     let has_changed =
         generation(before) != generation(now) || plan.steps.first()?.before.iter().any(is_unexpected);
-    if has_changed { who_has_scaled(now) } else { None }
+    if has_changed { describe_external_scaling(now) } else { None }
 }
 
 fn generation(set: &Object) -> u64 {
@@ -106,13 +110,14 @@ fn generation(set: &Object) -> u64 {
 
 /// Returns true if a new member's pod is running and we know what its volume contains.
 fn can_join(context: GuardContext<'_>, known: &Known<'_>) -> bool {
-    let is_known = context.desired.names.data_in_pods || is_unused(known) || has_old_claim(context, known);
+    let is_known =
+        context.desired.names.data_in_pods || is_unused(known) || has_former_member_pvc(context, known);
     is_known && known.pod.is_some_and(|pod| pod.phase == "Running" && !pod.terminating)
 }
 
 /// Returns true if the PVC of `known` has the data of a member that was removed from this cluster: the PVC is
 /// annotated with the cluster's ID, but etcd lists no member at that ordinal.
-pub fn has_old_claim(context: GuardContext<'_>, known: &Known<'_>) -> bool {
+pub fn has_former_member_pvc(context: GuardContext<'_>, known: &Known<'_>) -> bool {
     let is_ours = known
         .claim
         .is_some_and(|claim| claim.cluster_id.is_some() && claim.cluster_id == context.journal.cluster_id);

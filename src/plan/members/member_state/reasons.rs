@@ -8,12 +8,12 @@ use crate::{
     plan::{
         Blocked, Code, Command, Ending, Intent, Restore,
         members::{cluster_health, procedures::due_for_restart},
-        model::{blocked::saves, given::Given},
+        model::{blocked::member_snapshot_command, given::Given},
         ownership::adopt_cluster,
     },
     value::{
         member::{Id, Role, quorum},
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
     world::{
         observed::{Claim, EtcdReading, Journal, Lookup},
@@ -22,7 +22,7 @@ use crate::{
     },
 };
 
-pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
+pub fn block_if_cluster_id_differs(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
     let serves = roster.reading?.membership.cluster_id;
     (serves != id).then(|| {
         Blocked::because(
@@ -33,14 +33,14 @@ pub fn other_cluster(roster: &Roster<'_>, id: Id) -> Option<Blocked> {
                  cluster until you have located the recorded cluster's data. Save the new cluster's \
                  data with `etcdctl-stack backup FILE`. You can then restore a snapshot of either \
                  cluster by running {} with `--skip-snapshot`",
-                Command::restore_any()
+                Command::restore_with_placeholder()
             ),
         )
     })
 }
 
 /// Blocks the plan if the StatefulSet was deleted and we cannot tell how many members it had.
-pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
+pub fn block_if_member_count_unknown(given: Given<'_>, id: Id, state: &State) -> Option<Blocked> {
     let Given { desired, observed, .. } = given;
     state.recreate.gone.as_ref().filter(|gone| gone.replicas == 0)?;
     let claims = observed.live.claims.found().into_iter().flatten();
@@ -49,7 +49,10 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     let journal = desired.names.journal();
     let help = match others.iter().map(|claim| claim.name.as_str()).collect::<Vec<_>>().as_slice() {
         [] if names.is_empty() => {
-            format!("there is no PVC to start from: restore a snapshot with {}", Command::restore_any())
+            format!(
+                "there is no PVC to start from: restore a snapshot with {}",
+                Command::restore_with_placeholder()
+            )
         }
         [] => format!("keep the PVCs, and restore `{journal}` from a backup to recover the member list"),
         // Offer an alternative to restoring the journal, because the journal might never have existed or might have no
@@ -76,7 +79,7 @@ pub fn unknown_member_count(given: Given<'_>, id: Id, state: &State) -> Option<B
     ))
 }
 
-pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
+pub fn no_pods_reason(desired: &Desired, state: &State, id: Id) -> Blocked {
     let help = if !state.members.is_empty() {
         "check the events of the StatefulSet: it has replicas but creates no pods"
     } else {
@@ -92,14 +95,14 @@ pub fn not_running(desired: &Desired, state: &State, id: Id) -> Blocked {
 }
 
 /// Blocks the plan for each member whose peer URL does not belong to this stack, unless that member is being removed.
-pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
+pub fn unknown_member_blockers(given: Given<'_>) -> Vec<Blocked> {
     let Given { desired, roster, intended, .. } = given;
     roster
         .unknown()
         .filter(|member| !intended.remove.contains(&member.id))
         .map(|member| {
-            let urls = inert(&member.peer_urls.join(", "));
-            if let Some(known) = roster.members().find(|known| roster.moved(known) == Some(member)) {
+            let urls = sanitize_untrusted(&member.peer_urls.join(", "));
+            if let Some(known) = roster.members().find(|known| roster.entry_with_changed_peer_url(known) == Some(member)) {
                 let url = desired.names.peer_url(known.ordinal);
                 let help = format!(
                     "`etcdctl-stack connect FILE -- etcdctl member update {} --peer-urls={url}` restores the URL",
@@ -141,16 +144,16 @@ pub fn foreign_members(given: Given<'_>) -> Vec<Blocked> {
 pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usize> {
     let listed = super::listed_members(given);
     let is_returning = given.intended.restore.is_some()
-        && given.observed.live.journal.found().is_some_and(Journal::is_returning);
-    let lost = given.ordinals(|known| match listed.get(&known.ordinal) {
+        && given.observed.live.journal.found().is_some_and(Journal::is_restoring_previous);
+    let lost = given.ordinals_where(|known| match listed.get(&known.ordinal) {
         None => false,
         Some(_) if known.pod.is_some() => known.cannot_start_again(),
         Some((super::UNKNOWN_ID, _)) => known.claim.is_none(),
         // A resumed `--restore previous` accepts replaced volumes, because its original plan already named those
         // members.
-        Some(_) if is_returning && known.lost_claim() == Some(Doubt::Another) => true,
+        Some(_) if is_returning && known.recorded_pvc_problem() == Some(Doubt::Another) => true,
         // Only a missing PVC proves the loss. A recreated PVC may hold older data of this member.
-        Some(_) => known.lost_claim() == Some(Doubt::Absent),
+        Some(_) => known.recorded_pvc_problem() == Some(Doubt::Absent),
     });
     let is_enough = state.voters().saturating_sub(lost.len()) >= quorum(state.voters());
     // A missing bootstrap ConfigMap is recreated as sealed before any pod starts.
@@ -179,7 +182,7 @@ pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<String> {
 }
 
 /// Blocks the plan for each member that has lost its PVC and is not being replaced or removed.
-pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
+pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let names = &given.desired.names;
     let is_leaving = |ordinal: &usize| {
         state.replace.contains_key(ordinal)
@@ -191,12 +194,13 @@ pub fn lost_claims(given: Given<'_>, state: &State) -> Vec<Blocked> {
     let has_logged_loss =
         |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
-    let are_all_recreated =
-        state.quorum && !state.in_pods && listed().all(|known| known.lost_claim() == Some(Doubt::Recreated));
+    let are_all_recreated = state.quorum
+        && !state.in_pods
+        && listed().all(|known| known.recorded_pvc_problem() == Some(Doubt::Recreated));
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
     let lost = listed().filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known)).filter_map(|known| {
-        let what = known.lost_claim()?;
+        let what = known.recorded_pvc_problem()?;
         let member = &known.name;
         Some(Blocked::because(
             Code::ClaimLost,
@@ -228,7 +232,7 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
     let is_mostly_lost =
         state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
     // A member on a NotReady node may have newer data.
-    let are_all_seen = roster.members().all(|known| known.unseen_on().is_none());
+    let are_all_seen = roster.members().all(|known| known.not_ready_node_if_unresponsive().is_none());
     let survivor = roster.newest_voter().filter(|known| known.mixup().is_none());
     if let Some(survivor) = survivor
         && !state.quorum
@@ -239,16 +243,16 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
             "too few members have their data to form a quorum again: save the data of {} with {}, then \
              restore that snapshot with {}",
             survivor.name,
-            saves(&survivor.name),
-            Command::restore_any()
+            member_snapshot_command(&survivor.name),
+            Command::restore_with_placeholder()
         );
     }
     match state.voters() {
         1 => format!(
             "no other member has a copy of the data. If this member is still running, save a snapshot with \
              {}. Otherwise, restore an earlier snapshot with {}",
-            saves(member),
-            Command::restore_any()
+            member_snapshot_command(member),
+            Command::restore_with_placeholder()
         ),
         _ if !state.quorum && may_revive => format!(
             "this member cannot be replaced without a quorum. If your changes to the stack file will let the other \
@@ -266,9 +270,12 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
 }
 
 /// Blocks the plan if members must restart to reload their CAs, but would lose their data by restarting.
-pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -> Option<Blocked> {
+pub fn block_if_restart_loses_data(
+    Given { desired, roster, .. }: Given<'_>,
+    state: &State,
+) -> Option<Blocked> {
     let loses_data =
-        |ordinal: &&usize| state.in_pods || roster.at(**ordinal).is_some_and(Known::claim_is_terminating);
+        |ordinal: &&usize| state.in_pods || roster.at(**ordinal).is_some_and(Known::is_pvc_terminating);
     let names = state.refusing.iter().filter(loses_data).map(|ordinal| desired.names.member(*ordinal));
     let names: Vec<String> = names.collect();
     let first = names.first()?;
@@ -284,7 +291,7 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
                 "do not delete the pods yet. Stop the clients, and save a snapshot with {}. If that fails, \
                  follow \"Copying a member's database\" in docs/runbooks.md. Then delete the pods, and \
                  restore the saved file",
-                saves(first)
+                member_snapshot_command(first)
             ),
         ));
     }
@@ -302,7 +309,7 @@ pub fn cannot_restart(Given { desired, roster, .. }: Given<'_>, state: &State) -
 
 /// Blocks the plan for each member whose crash log shows that its data is gone. Learners that have never started are
 /// skipped. They might simply have read the bootstrap ConfigMap too early, before it allowed them to join.
-pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
+pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let learners = state.members.iter().filter(|(_, listed)| **listed == Listed::Learner);
     let should_run = |ordinal: &&usize| {
         let is_leaving = state.replace.contains_key(ordinal) || (state.quorum && **ordinal >= state.wanted);
@@ -319,16 +326,16 @@ pub fn lost_volumes(roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
 }
 
 /// Blocks the plan if someone added or removed a member by hand, or if a `--replace` is impossible or pointless.
-pub fn invalid_membership(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
-    let mut all = ordinal_gaps(desired, roster, state);
-    all.extend(unstarted_voters(desired, state));
-    all.extend(replacing_only_member(desired, state));
-    all.extend(replacing_departing_members(desired, state));
+pub fn invalid_membership_blockers(Given { desired, roster, .. }: Given<'_>, state: &State) -> Vec<Blocked> {
+    let mut all = ordinal_gap_blockers(desired, roster, state);
+    all.extend(unstarted_voter_blockers(desired, state));
+    all.extend(block_replacing_only_member(desired, state));
+    all.extend(block_replacing_departing_members(desired, state));
     all
 }
 
 /// Blocks the plan for each desired member that is missing from etcd although a higher ordinal is listed.
-fn ordinal_gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
+fn ordinal_gap_blockers(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Blocked> {
     let Some(highest) = state.members.keys().next_back() else { return Vec::new() };
     let missing =
         |ordinal: &usize| !state.members.contains_key(ordinal) && !state.replace.contains_key(ordinal);
@@ -342,11 +349,13 @@ fn ordinal_gaps(desired: &Desired, roster: &Roster<'_>, state: &State) -> Vec<Bl
             format!("{} lets it rejoin on an empty volume", Command::replace(&member)),
         )
     };
-    let is_removed = |ordinal: &usize| roster.at(*ordinal).is_none_or(|known| roster.moved(known).is_none());
+    let is_removed = |ordinal: &usize| {
+        roster.at(*ordinal).is_none_or(|known| roster.entry_with_changed_peer_url(known).is_none())
+    };
     (0..state.wanted.min(*highest)).filter(missing).filter(is_removed).map(gap).collect()
 }
 
-fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
+fn unstarted_voter_blockers(desired: &Desired, state: &State) -> Vec<Blocked> {
     let is_blocking = |(ordinal, listed): &(&usize, &Listed)| {
         let leaves = state.quorum && **ordinal >= state.wanted;
         **listed == Listed::Unstarted && !state.replace.contains_key(ordinal) && !leaves
@@ -370,20 +379,21 @@ fn unstarted_voters(desired: &Desired, state: &State) -> Vec<Blocked> {
     state.members.iter().filter(is_blocking).map(voter).collect()
 }
 
-fn replacing_only_member(desired: &Desired, state: &State) -> Option<Blocked> {
-    let ordinal = state.replace.keys().find(|ordinal| state.quorum && state.listed() == [**ordinal])?;
+fn block_replacing_only_member(desired: &Desired, state: &State) -> Option<Blocked> {
+    let ordinal =
+        state.replace.keys().find(|ordinal| state.quorum && state.listed_ordinals() == [**ordinal])?;
     Some(Blocked::because(
         Code::OnlyMember,
         format!("{} is the only member: there is no copy of its data", desired.names.member(*ordinal)),
         format!(
             "add more members before you replace this member. If its volume is lost, restore a snapshot \
              with {}",
-            Command::restore_any()
+            Command::restore_with_placeholder()
         ),
     ))
 }
 
-fn replacing_departing_members(desired: &Desired, state: &State) -> Vec<Blocked> {
+fn block_replacing_departing_members(desired: &Desired, state: &State) -> Vec<Blocked> {
     let leaves = |(ordinal, replacing): &(&usize, &Replacing)| {
         state.quorum && **ordinal >= state.wanted && **replacing == Replacing::Listed
     };
@@ -465,7 +475,7 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
 
 /// Explains a lost quorum, naming the unresponsive members. Warns against restarting the remaining members, because
 /// without a quorum they would not respond after a restart.
-pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading) -> Blocked {
+pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading) -> Blocked {
     let voters = reading.membership.members.iter().filter(|member| member.role == Role::Voter);
     let mut answer = Vec::new();
     let mut silent = Vec::new();
@@ -473,14 +483,15 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
         match roster.with_id(member.id) {
             Some(known) if known.answer().is_some() => answer.push(known.name.as_str()),
             Some(known) => {
-                let why = known.why_down().or_else(|| known.pod.is_none().then(|| "no pod".to_owned()));
+                let why =
+                    known.describe_why_down().or_else(|| known.pod.is_none().then(|| "no pod".to_owned()));
                 silent.push(why.map_or(known.name.clone(), |why| format!("{} ({why})", known.name)));
             }
             None => silent.push(format!("{} (no pod)", member.peer_urls.join(", "))),
         }
     }
     let voters = answer.len() + silent.len();
-    if roster.is_out_of_reach() {
+    if roster.seems_healthy_but_unreachable() {
         return Blocked::because(
             Code::NoQuorum,
             format!("the quorum is unknown, because this tool got no answer from {}", silent.join(", ")),
@@ -493,10 +504,10 @@ pub fn no_quorum(Given { desired, roster, .. }: Given<'_>, reading: &EtcdReading
         "Until then, do not delete any {holder} whose data may still be usable, and do not restart {}: a \
          member that restarts without a quorum stops answering. Save a snapshot with {}",
         answer.join(" or "),
-        answer.first().map(|name| saves(name)).unwrap_or_default(),
+        answer.first().map(|name| member_snapshot_command(name)).unwrap_or_default(),
     );
     if answer.len() >= quorum(voters) {
-        let cuts: Vec<String> = links::cuts(reading).iter().map(ToString::to_string).collect();
+        let cuts: Vec<String> = links::confirmed_failures(reading).iter().map(ToString::to_string).collect();
         let unproven = "they cannot reach each other, or their disks are too slow for an election".to_owned();
         let why = if cuts.is_empty() { unproven } else { cuts.join("; ") };
         return Blocked::because(

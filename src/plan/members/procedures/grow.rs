@@ -11,7 +11,7 @@ use crate::{
     desired::Window,
     plan::{
         Action, Precondition, Step, Wait,
-        actions::{Inputs, claim_uid, record_member, sized, window},
+        actions::{Inputs, apply_with_replicas, claim_uid, record_member, window},
     },
 };
 
@@ -31,11 +31,11 @@ enum Grow {
 
 pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let unlisted = (0..state.wanted).find(|ordinal| !state.members.contains_key(ordinal))?;
-    (!state.keeps_size()).then(|| invite(state, unlisted))
+    (!state.keeps_size()).then(|| add_as_learner(state, unlisted))
 }
 
 /// Adds `ordinal` as a learner. If its PVC could hold old data, returns the move that deletes the PVC instead.
-pub fn invite(state: &State, ordinal: usize) -> Box<dyn Move> {
+pub fn add_as_learner(state: &State, ordinal: usize) -> Box<dyn Move> {
     match state.claims.get(&ordinal) {
         Some(Volume::Fresh | Volume::Elsewhere) | None => Box::new(Grow::Invite(ordinal)),
         Some(_) => shrink::delete_old_volume(state, ordinal),
@@ -51,16 +51,16 @@ pub fn continue_join(state: &State) -> Option<Box<dyn Move>> {
     // If the learner has never had a pod, its PVC must be left over from an earlier member. Remove the learner so
     // that the PVC can be deleted.
     if is_highest && (*ordinal >= state.wanted || (*listed == Listed::Invited && has_old_pvc)) {
-        return Some(shrink::retire((*ordinal).max(state.replicas.saturating_sub(1))));
+        return Some(shrink::scale_away_member((*ordinal).max(state.replicas.saturating_sub(1))));
     }
     Some(Box::new(match (listed, &state.window) {
-        (Listed::Invited, _) => invite_or_start(state, *ordinal),
+        (Listed::Invited, _) => add_or_start_learner(state, *ordinal),
         (_, Some(Window::Sealed)) => Grow::Promote(*ordinal),
         (..) => Grow::Seal,
     }))
 }
 
-fn invite_or_start(state: &State, ordinal: usize) -> Grow {
+fn add_or_start_learner(state: &State, ordinal: usize) -> Grow {
     let is_open = matches!(&state.window, Some(Window::Joining { ordinal: open, members })
         if *open == ordinal && members.iter().eq(state.members.keys()));
     if is_open { Grow::Start(ordinal) } else { Grow::Invite(ordinal) }
@@ -79,7 +79,7 @@ pub fn start_unstarted_voter(state: &State) -> Option<Box<dyn Move>> {
         **listed == Listed::Unstarted && state.replace.contains_key(ordinal)
     };
     let (ordinal, _) = state.members.iter().find(is_requested)?;
-    Some(Box::new(invite_or_start(state, *ordinal)))
+    Some(Box::new(add_or_start_learner(state, *ordinal)))
 }
 
 /// Seals the cluster, so that no member can start without data.
@@ -101,7 +101,7 @@ impl Move for Grow {
                 if state.quorum {
                     state.replace.remove(ordinal);
                 }
-                state.window = Some(Window::Joining { ordinal: *ordinal, members: state.listed() });
+                state.window = Some(Window::Joining { ordinal: *ordinal, members: state.listed_ordinals() });
             }
             Grow::Start(ordinal) => mark_started(state, *ordinal),
             Grow::Seal => state.window = Some(Window::Sealed),
@@ -117,7 +117,7 @@ impl Move for Grow {
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         let member = |ordinal: usize| inputs.desired.names.member(ordinal);
         match self {
-            Grow::Invite(ordinal) => invite_step(inputs, before, *ordinal, &after.listed()),
+            Grow::Invite(ordinal) => add_learner_step(inputs, before, *ordinal, &after.listed_ordinals()),
             Grow::Start(ordinal) => start_step(inputs, before, *ordinal),
             Grow::Seal => Step::new(
                 "seal the cluster: members without data can no longer start",
@@ -151,7 +151,7 @@ fn mark_started(state: &mut State, ordinal: usize) {
     state.replicas = state.replicas.max(ordinal + 1);
 }
 
-fn invite_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -> Step {
+fn add_learner_step(inputs: &Inputs<'_>, before: &State, ordinal: usize, listed: &[usize]) -> Step {
     let names = &inputs.desired.names;
     let name = names.member(ordinal);
     let peer_url = names.peer_url(ordinal);
@@ -202,7 +202,7 @@ fn start_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     // A pod that existed before the member was allowed to join may be in CrashLoopBackOff.
     let again = Action::StartAgain { ordinal, name, peer_url: peer_url.clone() };
     let is_left_alone = before.keeps_size() && replicas == before.replicas;
-    let scale = (!is_left_alone).then(|| sized(inputs, before.recreate.is_due, replicas));
+    let scale = (!is_left_alone).then(|| apply_with_replicas(inputs, before.recreate.is_due, replicas));
     // Without a quorum there is no member list; starting this member restores the quorum.
     let listed = before.quorum.then(|| Precondition::Listed { peer_url: peer_url.clone() });
     let create = create_pod_directly(inputs, before, ordinal);

@@ -48,12 +48,12 @@ impl Move for Maintain {
         let name = inputs.desired.names.member(*ordinal);
         let leads = before.leader == Some(*ordinal) && before.voters() > 1;
         let first = if leads { ", which transfers leadership first" } else { "" };
-        let hand_over = before.next_leaders(*ordinal);
+        let hand_over = before.leader_candidates(*ordinal);
         let downtime = (can_lose(before.voters()) == 0).then(|| Cost::Downtime { member: name.clone() });
         let title = format!("defragment {name}{first}: the member is unavailable in the meantime");
         let step = Step::new(title, vec![Action::Defragment { ordinal: *ordinal, name, hand_over }])
             .requires([Precondition::MayPause { ordinal: *ordinal }])
             .costing(downtime);
-        Step { tally: Some(before.tally_without_one()), ..step }
+        Step { tally: Some(before.tally_with_one_voter_down()), ..step }
     }
 }

@@ -7,14 +7,14 @@
 
 use super::{
     grow, resize,
-    restart::describe_returning,
+    restart::describe_returning_members,
     state::{Gone, Listed, Move, State, Volume},
 };
 use crate::{
     desired::Window,
     plan::{
         Action, Precondition, Step, Wait,
-        actions::{Inputs, no_new_foreign_fields, sized, uid},
+        actions::{Inputs, apply_with_replicas, no_new_foreign_fields, uid},
         ownership::adopt,
     },
     value::quantity::count,
@@ -149,8 +149,9 @@ fn scale_up_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let voters = |ordinal: &usize| should_wait_for(before, *ordinal);
     // If a member lacks data, the cluster must be sealed, or that member could bootstrap a second cluster.
     let lacks_data = !before.lost.is_empty() || members.len() < ordinals().len();
-    let title = format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning(&members));
-    Step::new(title, vec![sized(inputs, before.recreate.is_due, replicas)])
+    let title =
+        format!("replicas {} -> {replicas}: {}", before.replicas, describe_returning_members(&members));
+    Step::new(title, vec![apply_with_replicas(inputs, before.recreate.is_due, replicas)])
         .requires([Precondition::RecordedClaims { ordinals: ordinals().filter(voters).collect() }])
         .requires([Precondition::Replicas { one_of: vec![before.replicas, replicas] }])
         .requires(lacks_data.then_some(Precondition::Sealed))
@@ -174,7 +175,7 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
     // `FirstListed` only holds if every replica is a member, so it is omitted otherwise. Omitting it is safe: applying
     // the StatefulSet also checks that every member keeps its pod, and that no pod is created for a non-member.
     let all_have_pods = before.members.len() == replicas;
-    Step::new(title, vec![orphan, sized(inputs, after.recreate.is_due, replicas)])
+    Step::new(title, vec![orphan, apply_with_replicas(inputs, after.recreate.is_due, replicas)])
         .requires([Precondition::Sealed, Precondition::Replicas { one_of: vec![replicas] }])
         .requires(all_have_pods.then_some(Precondition::FirstListed { members: replicas }))
         .requires([no_new_foreign_fields(inputs, &key)])
@@ -191,10 +192,10 @@ fn create_missing_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> 
     let members: Vec<String> = with_data.map(|ordinal| names.member(*ordinal)).collect();
     let how = match members.as_slice() {
         [] => " to adopt the running pods".to_owned(),
-        all => format!(": {}", describe_returning(all)),
+        all => format!(": {}", describe_returning_members(all)),
     };
     let title = format!("create {} with {}{how}", names.stateful_set(), count(replicas, "replica"));
-    Step::new(title, vec![sized(inputs, before.recreate.is_due, replicas)])
+    Step::new(title, vec![apply_with_replicas(inputs, before.recreate.is_due, replicas)])
         .requires([Precondition::Sealed, Precondition::RecordedClaims { ordinals: back.clone() }])
         .requires([Precondition::Replicas { one_of: vec![0, replicas] }])
         .waits_for([Wait::Adopted { replicas }])

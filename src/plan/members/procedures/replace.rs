@@ -3,7 +3,7 @@
 
 use super::{
     grow,
-    shrink::{after_snapshot, remove_member, retire},
+    shrink::{remove_member, scale_away_member, with_snapshot_first},
     state::{Move, Replacing, State, Volume},
 };
 use crate::{
@@ -35,13 +35,13 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     let ordinal = state.replace.iter().filter_map(listed).find(may_leave)?;
     let has_volume = state.claims.contains_key(&ordinal) || state.in_pods;
     let removal = if has_volume { Replace::Remove(ordinal) } else { Replace::RecreateWithVolume(ordinal) };
-    Some(after_snapshot(state, Box::new(removal)))
+    Some(with_snapshot_first(state, Box::new(removal)))
 }
 
 /// Replaces a member instead of restarting it. The member keeps its data in its pod, so a restart would delete the
 /// data.
 pub fn instead_of_restart(state: &State, ordinal: usize) -> Box<dyn Move> {
-    after_snapshot(state, Box::new(Replace::Remove(ordinal)))
+    with_snapshot_first(state, Box::new(Replace::Remove(ordinal)))
 }
 
 /// Removes the next member that is in the way: an unknown member, a departing learner, or a departing voter that is
@@ -71,10 +71,10 @@ pub fn remove_dead(state: &State) -> Option<Box<dyn Move>> {
         && unknown.is_none()
         && state.corrupt.is_empty()
     {
-        return Some(after_snapshot(state, retire(*ordinal)));
+        return Some(with_snapshot_first(state, scale_away_member(*ordinal)));
     }
     let removal = unknown.or(ours.map(|ordinal| Replace::Remove(*ordinal)))?;
-    Some(after_snapshot(state, Box::new(removal)))
+    Some(with_snapshot_first(state, Box::new(removal)))
 }
 
 /// Lets a member that was removed for replacement join again.
@@ -84,7 +84,7 @@ pub fn rejoin(state: &State) -> Option<Box<dyn Move>> {
     let may_join =
         |ordinal: &usize| state.bounds.as_ref().is_none_or(|bounds| !bounds.unplaced.contains(ordinal));
     let ordinal = state.replace.iter().filter_map(removed).find(may_join)?;
-    Some(grow::invite(state, ordinal))
+    Some(grow::add_as_learner(state, ordinal))
 }
 
 impl Move for Replace {
@@ -132,7 +132,7 @@ fn remove_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
 /// Recreates a pod with an empty volume. etcd cannot start in it yet, because the cluster is sealed.
 fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
-    let restart = restart_pod(inputs, ordinal, RestartReason::NoVolume, before.next_leaders(ordinal));
+    let restart = restart_pod(inputs, ordinal, RestartReason::NoVolume, before.leader_candidates(ordinal));
     let may_restart = Precondition::MayRestart { ordinal, full: false, unreachable: false };
     Step::new(format!("recreate the pod of {name} with a volume: its data was in the pod"), vec![restart])
         .requires([Precondition::Sealed, may_restart])

@@ -41,13 +41,13 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
 }
 
 /// Restarts a member whose file system is only resized when its pod starts.
-pub fn resizing(state: &State) -> Option<Box<dyn Move>> {
+pub fn for_file_system_resize(state: &State) -> Option<Box<dyn Move>> {
     state.rollout.resizing.first().map(|ordinal| Box::new(Restart::One(*ordinal)) as _)
 }
 
 /// Restarts outdated members that are down, or have been unreachable since their pods changed. These restarts do
 /// not wait for every voter to be healthy.
-pub fn revive(state: &State) -> Option<Box<dyn Move>> {
+pub fn for_unresponsive_members(state: &State) -> Option<Box<dyn Move>> {
     let due = |among| Some(due_for_restart(state, among)).filter(|due| !due.is_empty());
     let restart = due(&state.silent).map(Restart::Revive);
     Some(Box::new(restart.or_else(|| due(&state.unreachable).map(Restart::Unreachable))?))
@@ -68,7 +68,7 @@ pub fn due_for_restart(state: &State, among: &BTreeSet<usize>) -> BTreeSet<usize
 }
 
 /// Restarts all members that have loaded an invalid CA, at the same time.
-pub fn together(state: &State) -> Box<dyn Move> {
+pub fn for_invalid_ca(state: &State) -> Box<dyn Move> {
     Box::new(Restart::Together(state.refusing.clone()))
 }
 
@@ -121,10 +121,10 @@ fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usi
     };
     let step =
         Step::new(format!("restart {member}{leads}{reason}"), vec![restart_action(inputs, before, ordinal)])
-            .requires([may_restart(before, ordinal)])
+            .requires([may_restart_precondition(before, ordinal)])
             .waits_for([wait_for_restart(inputs, ordinal)])
             .costing([cost(member)]);
-    Step { tally: Some(after.tally_without_one()), ..step }
+    Step { tally: Some(after.tally_with_one_voter_down()), ..step }
 }
 
 fn restart_down_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
@@ -133,7 +133,7 @@ fn restart_down_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<us
     let title = format!("restart {}, which currently {serve} no requests", members.join(", "));
     let step =
         Step::new(title, ordinals.iter().map(|ordinal| restart_action(inputs, before, *ordinal)).collect())
-            .requires(ordinals.iter().map(|ordinal| may_restart(before, *ordinal)))
+            .requires(ordinals.iter().map(|ordinal| may_restart_precondition(before, *ordinal)))
             .waits_for(ordinals.iter().map(|ordinal| wait_for_restart(inputs, *ordinal)))
             .costing(members.into_iter().map(|member| Cost::Restart { member }));
     // Report the voter counts from before the restart, because these members stay down until the step finishes.
@@ -180,7 +180,7 @@ fn member_names(inputs: &Inputs<'_>, ordinals: &BTreeSet<usize>) -> Vec<String> 
     ordinals.iter().map(|ordinal| inputs.desired.names.member(*ordinal)).collect()
 }
 
-fn may_restart(before: &State, ordinal: usize) -> Precondition {
+fn may_restart_precondition(before: &State, ordinal: usize) -> Precondition {
     let unreachable = before.unreachable.contains(&ordinal);
     Precondition::MayRestart { ordinal, full: before.space == Space::Regained, unreachable }
 }
@@ -195,7 +195,7 @@ fn restart_action(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Action
         _ if before.rollout.reloading.contains(&ordinal) => RestartReason::Authority,
         _ => RestartReason::Outdated,
     };
-    restart_pod(inputs, ordinal, why, before.next_leaders(ordinal))
+    restart_pod(inputs, ordinal, why, before.leader_candidates(ordinal))
 }
 
 fn wait_for_restart(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
@@ -204,7 +204,7 @@ fn wait_for_restart(inputs: &Inputs<'_>, ordinal: usize) -> Wait {
     Wait::Restarted { ordinal, peer_url: names.peer_url(ordinal), pod_uid }
 }
 
-pub fn describe_returning(members: &[String]) -> String {
+pub fn describe_returning_members(members: &[String]) -> String {
     let whose = if members.len() == 1 { "its" } else { "their" };
     format!("bring {} back with {whose} data", members.join(", "))
 }

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    shrink::after_snapshot,
+    shrink::with_snapshot_first,
     state::{Listed, Move, Restoring, State},
     stop::StopAll,
 };
 use crate::{
-    desired::{FOLDER, Window, reading_pod},
+    desired::{FOLDER, Window, volume_reader_pod},
     plan::{
         Action, Cost, Expects, NewestSnapshot, Precondition, SnapshotFile, Step,
         actions::{Inputs, claim_uid, no_new_foreign_fields, pvc_without_spec, uid, window},
@@ -45,18 +45,18 @@ enum Phase {
 }
 
 pub fn next(state: &State, remaining: &Restoring) -> Box<dyn Move> {
-    let can_read = !(state.runs() && remaining.reads_after_stop);
+    let can_read = !(state.has_or_expects_pods() && remaining.reads_after_stop);
     let phase = match &remaining.earlier {
         // Staging can be slow, so it runs before the current data is saved. The saved data is then as recent as
         // possible.
         _ if remaining.to_stage => Phase::Stage,
         _ if !remaining.to_rescue.is_empty() => Phase::SaveSurvivors,
         _ if !remaining.to_read.is_empty() && can_read => Phase::ReadVolumes,
-        _ if state.runs() => {
+        _ if state.has_or_expects_pods() => {
             let staged = remaining.delivery.staged.as_ref().map(|pod| pod.key.clone());
-            let downtime = remaining.delivery.downtime();
+            let downtime = remaining.delivery.describe_expected_downtime();
             let is_recovery = remaining.restored.is_recovery();
-            return after_snapshot(state, Box::new(StopAll { downtime, staged, is_recovery }));
+            return with_snapshot_first(state, Box::new(StopAll { downtime, staged, is_recovery }));
         }
         _ if !remaining.to_delete.is_empty() => Phase::DeletePvcs,
         _ if state.recreate.is_due => Phase::DeleteStatefulSet,
@@ -147,11 +147,11 @@ fn read_volumes_step(inputs: &Inputs<'_>, remaining: &Restoring, has_pods: bool)
         let is_mounted = has_pods && pod.is_some_and(|pod| pod.node.is_some() && !pod.terminating);
         (
             desired.names.member(*ordinal),
-            reading_pod(&desired.stack, &desired.names, *ordinal, &folder, is_mounted),
+            volume_reader_pod(&desired.stack, &desired.names, *ordinal, &folder, is_mounted),
         )
     };
     let pods: BTreeMap<String, Object> = remaining.to_read.iter().map(pod).collect();
-    let newest = way_back::of_members(desired, live);
+    let newest = way_back::newest_backup_of_cluster(desired, live);
     let newest =
         newest.map(|snapshot| NewestSnapshot { path: snapshot.path.clone(), revision: snapshot.revision });
     let names = pods.keys().cloned().collect::<Vec<_>>().join(", ");

@@ -57,7 +57,7 @@ impl Move for Rotate {
             Rotate::Members(side) | Rotate::Retire(side) => *side,
         };
         let key = inputs.desired.names.authority(side);
-        let next = match (rotation::next(inputs.live, &key), inputs.issues.get(&key)) {
+        let next = match (rotation::incoming_ca(inputs.live, &key), inputs.issues.get(&key)) {
             (Some(next), _) => next.name.clone(),
             (None, Some(IssueReason::Rotation(name))) => name.clone(),
             (None, _) => String::new(),
@@ -71,7 +71,7 @@ impl Move for Rotate {
             Rotate::Clients => {
                 // Skip clients whose certificate is already signed by the new CA.
                 let is_reissued = |secret: &&SecretRequest| {
-                    let next = rotation::next(inputs.live, &key);
+                    let next = rotation::incoming_ca(inputs.live, &key);
                     next.is_some_and(|next| rotation::is_signed_by(inputs.live, &secret.object.key, next))
                 };
                 let actions: Vec<Action> =

@@ -5,7 +5,7 @@ use super::state::{Move, Replacing, State, Volume};
 use crate::{
     plan::{
         Action, Cost, Precondition, Step, Wait,
-        actions::{Inputs, claim_uid, sized},
+        actions::{Inputs, apply_with_replicas, claim_uid},
         data::snapshot::Snapshot,
     },
     world::roster::Known,
@@ -37,15 +37,15 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
     if state.deletes_claims()
         && let Some((ordinal, _)) = state.claims.iter().rev().find(is_leftover)
     {
-        return Some(after_snapshot(state, Box::new(Shrink::DeleteClaim(*ordinal))));
+        return Some(with_snapshot_first(state, Box::new(Shrink::DeleteClaim(*ordinal))));
     }
     if highest < state.wanted {
         return None;
     }
     Some(if state.members.contains_key(&highest) {
-        after_snapshot(state, retire(highest))
+        with_snapshot_first(state, scale_away_member(highest))
     } else {
-        retire(highest)
+        scale_away_member(highest)
     })
 }
 
@@ -57,21 +57,21 @@ pub fn before_replacement_joins(state: &State) -> Option<Box<dyn Move>> {
     if !state.replace.is_empty() && are_removed && state.voters() > min_voters { next(state) } else { None }
 }
 
-pub fn retire(ordinal: usize) -> Box<dyn Move> {
+pub fn scale_away_member(ordinal: usize) -> Box<dyn Move> {
     Box::new(Shrink::Retire(ordinal))
 }
 
 /// Deletes a used volume, so that a member can join on an empty one.
 pub fn delete_old_volume(state: &State, ordinal: usize) -> Box<dyn Move> {
     let has_pod = state.replicas > ordinal;
-    after_snapshot(
+    with_snapshot_first(
         state,
         Box::new(if has_pod { Shrink::Empty(ordinal) } else { Shrink::DeleteClaim(ordinal) }),
     )
 }
 
 /// Returns a move that saves a snapshot if the plan still needs a snapshot. Otherwise returns `next_move`.
-pub fn after_snapshot(state: &State, next_move: Box<dyn Move>) -> Box<dyn Move> {
+pub fn with_snapshot_first(state: &State, next_move: Box<dyn Move>) -> Box<dyn Move> {
     if state.snapshot.is_owed() { Box::new(Shrink::Save) } else { next_move }
 }
 
@@ -101,8 +101,8 @@ impl Move for Shrink {
         match self {
             Shrink::Save => Step::snapshot(),
             Shrink::Retire(ordinal) => scale_down_step(inputs, before, *ordinal),
-            Shrink::DeleteClaim(ordinal) => delete_claim(inputs, *ordinal),
-            Shrink::Empty(ordinal) => delete_claim_and_pod(inputs, *ordinal),
+            Shrink::DeleteClaim(ordinal) => delete_pvc_step(inputs, *ordinal),
+            Shrink::Empty(ordinal) => delete_pvc_and_pod_step(inputs, *ordinal),
         }
     }
 }
@@ -126,13 +126,13 @@ fn scale_down_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step 
         false => format!("replicas {} -> {replicas}: etcd does not list {name}", before.replicas),
     };
     let remove = remove_member(inputs, before, ordinal);
-    let scale = sized(inputs, before.recreate.is_due, replicas);
+    let scale = apply_with_replicas(inputs, before.recreate.is_due, replicas);
     Step::new(title, vec![remove, scale, Action::ForgetMember { name }])
         .requires([Precondition::Removable { peer_url }])
         .waits_for([Wait::Gone { ordinal }])
 }
 
-fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+fn delete_pvc_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let key = names.claim(ordinal);
     let uid = claim_uid(inputs, ordinal);
@@ -148,7 +148,7 @@ fn delete_claim(inputs: &Inputs<'_>, ordinal: usize) -> Step {
         .costing([Cost::DataLoss { claim: key.name }])
 }
 
-fn delete_claim_and_pod(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+fn delete_pvc_and_pod_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let name = names.member(ordinal);
     let key = names.claim(ordinal);
@@ -176,6 +176,6 @@ pub fn remove_member(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Act
         name: names.member(ordinal),
         peer_url: names.peer_url(ordinal),
         id: inputs.roster.at(ordinal).and_then(Known::id),
-        hand_over: if is_left_behind { Vec::new() } else { before.next_leaders(ordinal) },
+        hand_over: if is_left_behind { Vec::new() } else { before.leader_candidates(ordinal) },
     }
 }

@@ -260,7 +260,7 @@ pub enum Replacing {
 
 impl State {
     /// Restricts the state to what a guard's repair may do, dropping any pending rollout.
-    pub fn within(self, bounds: RepairBounds) -> State {
+    pub fn restricted_to_repair(self, bounds: RepairBounds) -> State {
         State { bounds: Some(bounds), rollout: Rollout::default(), ..self }
     }
 
@@ -275,7 +275,7 @@ impl State {
     }
 
     /// Returns the voter counts while one voter is restarting or paused.
-    pub fn tally_without_one(&self) -> Tally {
+    pub fn tally_with_one_voter_down(&self) -> Tally {
         let all = self.tally();
         Tally { can_lose: all.can_lose.saturating_sub(1), ..all }
     }
@@ -302,7 +302,7 @@ impl State {
     }
 
     /// Returns the ordinals in etcd's member list, in ascending order.
-    pub fn listed(&self) -> Vec<usize> {
+    pub fn listed_ordinals(&self) -> Vec<usize> {
         self.members.keys().copied().collect()
     }
 
@@ -336,7 +336,7 @@ impl State {
     }
 
     /// Whether any member has a pod, or is about to get one.
-    pub fn runs(&self) -> bool {
+    pub fn has_or_expects_pods(&self) -> bool {
         self.replicas > 0 || self.has_pods
     }
 
@@ -362,7 +362,7 @@ impl State {
     pub fn mark_restarted(&mut self, ordinal: usize) {
         self.mark_responsive(ordinal);
         if self.leader == Some(ordinal) {
-            self.leader = self.next_leaders(ordinal).first().copied();
+            self.leader = self.leader_candidates(ordinal).first().copied();
         }
     }
 
@@ -389,7 +389,7 @@ impl State {
 
     /// Ranks the voters that could take over leadership from `ordinal`. Prefers healthy voters, and then those that
     /// will not be removed or restarted.
-    pub fn next_leaders(&self, ordinal: usize) -> Vec<usize> {
+    pub fn leader_candidates(&self, ordinal: usize) -> Vec<usize> {
         let votes = |(other, listed): (&usize, &Listed)| {
             (*other != ordinal && *listed == Listed::Voter).then_some(*other)
         };

@@ -1,14 +1,14 @@
 //! Stops all members, for hibernation or a restore.
 
 use super::{
-    shrink::after_snapshot,
+    shrink::with_snapshot_first,
     state::{Move, State},
 };
 use crate::{
     desired::with_replicas,
     plan::{
         Action, Cost, Precondition, Step, Tally, Wait,
-        actions::{Inputs, as_between_moves, expects},
+        actions::{Inputs, expected_identity, with_live_membership_fields},
         ownership::field_owner,
     },
     value::object::ObjectKey,
@@ -25,9 +25,9 @@ pub struct StopAll {
 }
 
 /// Stops the members for hibernation. Saves a snapshot first, unless there is no quorum.
-pub fn to_hibernate(state: &State) -> Option<Box<dyn Move>> {
+pub fn for_hibernation(state: &State) -> Option<Box<dyn Move>> {
     let stop: Box<dyn Move> = Box::new(StopAll::default());
-    state.runs().then(|| if state.quorum { after_snapshot(state, stop) } else { stop })
+    state.has_or_expects_pods().then(|| if state.quorum { with_snapshot_first(state, stop) } else { stop })
 }
 
 impl Move for StopAll {
@@ -45,16 +45,16 @@ impl Move for StopAll {
         let members: Vec<String> = ordinals.iter().map(|ordinal| names.member(*ordinal)).collect();
         let has_quorum = inputs.roster.has_quorum()
             || inputs.roster.serves_unseen()
-            || inputs.roster.members().any(|known| known.is_only_ready());
+            || inputs.roster.members().any(|known| known.is_ready_without_client_port());
         let cost = |member| if has_quorum { Cost::Downtime { member } } else { Cost::Restart { member } };
         let how_long =
             self.downtime.as_ref().map_or("until they start again".to_owned(), |time| format!("for {time}"));
         let tail =
             if has_quorum { format!(": the cluster is unavailable {how_long}") } else { String::new() };
         let staged = self.staged.clone().map(|pod| Precondition::SnapshotStaged { pod });
-        let object = with_replicas(&as_between_moves(inputs, &inputs.desired.stateful_set), 0);
-        let take = field_owner::taken(inputs.live, inputs.intended, &object.key);
-        let expects = expects(inputs, &object.key);
+        let object = with_replicas(&with_live_membership_fields(inputs, &inputs.desired.stateful_set), 0);
+        let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
+        let expects = expected_identity(inputs, &object.key);
         let pods = if members.len() == 1 { "its pod is" } else { "their pods are" };
         let title = format!("stop {}, and wait until {pods} gone{tail}", members.join(", "));
         let step = Step::new(title, vec![Action::StopMembers { object, expects, take }])

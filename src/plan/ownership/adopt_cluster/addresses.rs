@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use serde_json::{Value, json};
 
-use super::is_new;
+use super::is_adoption_unstarted;
 use crate::{
     desired::Desired,
     plan::{Action, Step},
@@ -108,8 +108,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
 }
 
 /// Returns `observed` with the peer URLs corrected, or unchanged if correcting them is unnecessary or unsafe.
-pub fn corrected<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Observed> {
-    if observed.live.former.found().is_none() || !is_new(desired, &observed.live) {
+pub fn with_corrected_peer_urls<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Observed> {
+    if observed.live.former.found().is_none() || !is_adoption_unstarted(desired, &observed.live) {
         return Cow::Borrowed(observed);
     }
     let roster = Roster::of(&desired.names, observed);
@@ -130,8 +130,8 @@ pub fn corrected<'a>(desired: &Desired, observed: &'a Observed) -> Cow<'a, Obser
     Cow::Owned(changed)
 }
 
-/// Returns the steps that give etcd the peer URLs chosen by `corrected`.
-pub fn steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
+/// Returns the steps that give etcd the peer URLs chosen by `with_corrected_peer_urls`.
+pub fn update_peer_url_steps(live: &Live, roster: &Roster<'_>) -> Vec<Step> {
     let step = |known: &Known<'_>| {
         let before = live.former.found()?.listed_elsewhere.get(&known.name)?;
         let name = known.name.clone();

@@ -11,7 +11,7 @@ use crate::{
     desired::Desired,
     value::{
         object::{Object, items},
-        options::{Refusal, data_outside, data_path, holding_volume, with_a_shell},
+        options::{Refusal, data_outside, data_path, data_volume_name, debug_shell_commands},
     },
     world::observed::Live,
 };
@@ -50,7 +50,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
             "do not delete or restart its pods, because they may hold the only copy of the cluster's data. \
              To locate the data, add a debug container, which needs no restart: {}. Then plan again with \
              the permissions in deploy/adopt.yaml. Alternatively, {INTO_A_NEW_STACK}",
-            with_a_shell(&desired.names.namespace, container, &pods)
+            debug_shell_commands(&desired.names.namespace, container, &pods)
         ),
     })
 }
@@ -66,7 +66,7 @@ pub fn describe_without_pvc(set: &Object) -> String {
 
 /// Returns the path of the `hostPath` volume that holds the data, if any.
 fn data_host_path<'a>(set: &'a Object, etcd: &Value) -> Option<&'a str> {
-    let name = holding_volume(etcd)?;
+    let name = data_volume_name(etcd)?;
     let volume =
         items(&set.body["spec"]["template"]["spec"]["volumes"]).find(|volume| volume["name"] == name)?;
     volume["hostPath"]["path"].as_str()

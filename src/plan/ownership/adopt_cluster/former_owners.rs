@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{is_new, parent_charts, theirs};
+use super::{is_adoption_unstarted, parent_charts, stateful_set_to_adopt};
 use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
     plan::{Action, Blocked, Code, Fact, Step, model::given::Given},
@@ -15,18 +15,18 @@ use crate::{
         git_ops::{ARGO_INSTANCE, Applier, Mark, TRACKING_ID, is_written_by_argo},
         object::Object,
         references,
-        shell::{backquoted, inert, quoted},
+        shell::{backquoted, quoted, sanitize_untrusted},
     },
     world::observed::{GitOps, HelmRelease, Live, Observed},
 };
 
-fn release(live: &Live) -> Option<&HelmRelease> {
+fn former_helm_release(live: &Live) -> Option<&HelmRelease> {
     live.former.found()?.release.as_ref()
 }
 
 /// Returns the step that stops Helm from changing or deleting the cluster, if one is needed.
 pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
-    let HelmRelease { namespace, name: release, part, .. } = release(live)?.clone();
+    let HelmRelease { namespace, name: release, part, .. } = former_helm_release(live)?.clone();
     let Some(part) = part else {
         let title =
             format!("set Helm release `{release}` aside, so that `helm uninstall` cannot delete the cluster");
@@ -49,14 +49,14 @@ pub fn detach_from_helm_step(live: &Live) -> Option<Step> {
 }
 
 fn join_names(objects: &BTreeSet<String>) -> String {
-    Vec::from_iter(objects.iter().map(|object| inert(object))).join(", ")
+    Vec::from_iter(objects.iter().map(|object| sanitize_untrusted(object))).join(", ")
 }
 
 /// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
 pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
     let live = &observed.live;
-    let Some(set) = theirs(desired, live, &intended.adopt) else { return Vec::new() };
-    let is_release_missing = release(live).is_none() && is_new(desired, live);
+    let Some(set) = stateful_set_to_adopt(desired, live, &intended.adopt) else { return Vec::new() };
+    let is_release_missing = former_helm_release(live).is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
         format!(
@@ -82,13 +82,15 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         .into_iter()
         .chain(from_git)
         .chain(
-            release(live).into_iter().flat_map(|release| parent_release_warnings(desired, observed, release)),
+            former_helm_release(live)
+                .into_iter()
+                .flat_map(|release| parent_release_warnings(desired, observed, release)),
         )
         .collect()
 }
 
 /// Returns true if the release is etcd's own chart, whose only other workloads are its Jobs and CronJobs.
-fn has_no_application(release: &HelmRelease) -> bool {
+fn is_standalone_etcd_chart(release: &HelmRelease) -> bool {
     let is_job = |name: &String| name.split('/').next().is_some_and(|kind| kind.ends_with("Job"));
     release.part.as_ref().is_none_or(|part| part.switch.is_none()) && release.runs.iter().all(is_job)
 }
@@ -96,13 +98,13 @@ fn has_no_application(release: &HelmRelease) -> bool {
 fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &HelmRelease) -> Vec<String> {
     let HelmRelease { name, part: Some(part), .. } = release else { return Vec::new() };
     let upgrade = part.is_current.then(|| {
-        if has_no_application(release) {
+        if is_standalone_etcd_chart(release) {
             format!(
                 "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
                 backquoted(name)
             )
         } else {
-            parent_charts::with_helm(desired, observed, release, part.switch.as_deref())
+            parent_charts::describe_helm_upgrade(desired, observed, release, part.switch.as_deref())
         }
     });
     let shared = (!part.shared.is_empty()).then(|| {
@@ -128,10 +130,10 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
 }
 
 /// Blocks the adoption if Argo CD or Flux would undo it, and lists the steps that detach the cluster.
-pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
+pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> Option<Blocked> {
     let live = &observed.live;
     let mark = Mark::of(set)?;
-    let part = release(live).and_then(|release| release.part.as_ref());
+    let part = former_helm_release(live).and_then(|release| release.part.as_ref());
     let git_ops_state = live.former.found().and_then(|former| former.git_ops.as_ref());
     let is_switched_off = mark.applier == Applier::HelmRelease && part.is_some_and(|part| !part.is_current);
     let is_detached = is_switched_off || git_ops_state == Some(&GitOps::HasLetGo);
@@ -148,7 +150,7 @@ pub fn still_applied(desired: &Desired, observed: &Observed, set: &Object) -> Op
         _ if is_detached => None,
         Some(GitOps::Unknown(why)) => Some(why.as_str()),
         None => Some("it was not asked"),
-        _ if mark.applier == Applier::HelmRelease && release(live).is_none() => {
+        _ if mark.applier == Applier::HelmRelease && former_helm_release(live).is_none() => {
             Some("its Helm release is not in any Secret that you have permission to list")
         }
         Some(_) => None,
@@ -223,13 +225,13 @@ fn detach_instructions(
     let without_commands = |text: &str| (text.to_owned(), Vec::new());
     let rest = match mark.applier {
         Applier::Application => vec![
-            without_commands(&parent_charts::with_git_ops(desired, observed, None)),
+            without_commands(&parent_charts::describe_git_ops_commit(desired, observed, None)),
             without_commands(
                 "wait until Argo CD has synced that commit. If the Application has no other objects, delete it",
             ),
         ],
         Applier::Kustomization => vec![
-            without_commands(&parent_charts::with_git_ops(desired, observed, None)),
+            without_commands(&parent_charts::describe_git_ops_commit(desired, observed, None)),
             without_commands("wait until Flux has applied that commit"),
         ],
         Applier::HelmRelease => helm_release_instructions(desired, observed, mark),
@@ -244,9 +246,9 @@ fn helm_release_instructions(
     observed: &Observed,
     mark: &Mark,
 ) -> Vec<(String, Vec<String>)> {
-    let release = release(&observed.live);
+    let release = former_helm_release(&observed.live);
     let key = release.and_then(|release| release.part.as_ref()?.switch.as_deref());
-    let switch_off = parent_charts::with_git_ops(desired, observed, key);
+    let switch_off = parent_charts::describe_git_ops_commit(desired, observed, key);
     let wait = "wait until Flux has upgraded the release, and don't delete the HelmRelease before that";
     let suspend = format!(
         "kubectl --namespace {} patch helmrelease {} --type=merge --patch '{{\"spec\":{{\"suspend\":true}}}}'",
@@ -257,7 +259,7 @@ fn helm_release_instructions(
          there too";
     let delete = "delete the HelmRelease, in Git if it comes from there, and wait until it is gone";
     match release {
-        Some(release) if has_no_application(release) => {
+        Some(release) if is_standalone_etcd_chart(release) => {
             vec![(suspend_advice.to_owned(), vec![suspend]), (delete.to_owned(), Vec::new())]
         }
         Some(_) => vec![(switch_off, Vec::new()), (wait.to_owned(), Vec::new())],

@@ -12,7 +12,7 @@ use crate::{
     desired::Desired,
     value::{
         certificate::Side,
-        shell::{backquoted, inert, quoted},
+        shell::{backquoted, quoted, sanitize_untrusted},
     },
     world::observed::{HelmRelease, Members, Observed},
 };
@@ -97,7 +97,7 @@ impl<'a> ParentValues<'a> {
         }
         let Members::Read(reading) = &observed.members else { return None };
         let login = if reading.auth.found()?.enabled { chart.with_password } else { chart.without_password };
-        let address = address(desired, observed);
+        let address = stable_service_address(desired, observed);
         let mut values = Vec::new();
         for (key, setting) in chart.always.iter().chain(login) {
             let value = match setting {
@@ -114,12 +114,12 @@ impl<'a> ParentValues<'a> {
     }
 
     /// Formats the values as one line of JSON, which is also a valid values file.
-    fn document(&self) -> String {
+    fn to_values_json(&self) -> String {
         let mut document = json!({});
         for (key, value) in &self.values {
             *key.split('.').fold(&mut document, |table, name| &mut table[name]) = value.clone();
         }
-        inert(&document.to_string())
+        sanitize_untrusted(&document.to_string())
     }
 
     fn helm_flags(&self) -> String {
@@ -140,7 +140,7 @@ fn known_chart(name_and_version: &str) -> Option<(&'static KnownChart, &str)> {
 }
 
 /// Returns the `HOST:PORT` of a Service that exists both before and after the adoption.
-fn address(desired: &Desired, observed: &Observed) -> String {
+fn stable_service_address(desired: &Desired, observed: &Observed) -> String {
     let names = &desired.names;
     let has_client_service = observed.live.object(&names.client_service()).is_some();
     let service = if has_client_service { names.client_service() } else { names.peer_service() };
@@ -148,7 +148,7 @@ fn address(desired: &Desired, observed: &Observed) -> String {
 }
 
 /// Explains how to upgrade a Helm release after the adoption. `switch` is the value that disables the subchart.
-pub fn with_helm(
+pub fn describe_helm_upgrade(
     desired: &Desired,
     observed: &Observed,
     release: &HelmRelease,
@@ -167,7 +167,7 @@ pub fn with_helm(
              For later upgrades, merge the same values into your values file: {}",
             quoted(&parent.version.replace('_', "+")),
             parent.helm_flags(),
-            parent.document()
+            parent.to_values_json()
         ),
         None => format!(
             "{rule}{}. {} Before you upgrade, compare the application's settings in `{helm} get manifest {name}` with \
@@ -179,14 +179,14 @@ pub fn with_helm(
 }
 
 /// Describes the commit that makes Argo CD or Flux stop applying etcd.
-pub fn with_git_ops(desired: &Desired, observed: &Observed, switch: Option<&str>) -> String {
+pub fn describe_git_ops_commit(desired: &Desired, observed: &Observed, switch: Option<&str>) -> String {
     match ParentValues::of(desired, observed) {
         Some(parent) => format!(
             "in a single commit, switch etcd off in the chart and give the application the cluster's \
              address. Merge this into the values of chart {0} (under the key `{0}`, if your own chart \
              wraps it): {1}",
             parent.chart,
-            parent.document()
+            parent.to_values_json()
         ),
         None => format!(
             "remove etcd from Git, or switch it off in the chart's values{}. {} Before you commit, render the chart with \
@@ -206,6 +206,6 @@ fn address_warning(desired: &Desired, observed: &Observed) -> String {
         "If you change nothing else, the chart usually gives its application the wrong etcd address and \
          reports no error. In the same change, set the application's external etcd to {}, with the \
          credentials that it uses today.",
-        address(desired, observed)
+        stable_service_address(desired, observed)
     )
 }

@@ -3,7 +3,7 @@
 //! Only the data directory's owner can read it. Kubernetes grants access to a new user through `fsGroup`, but
 //! `hostPath` and NFS volumes ignore that setting, so a member on such a volume would not start again.
 
-use super::theirs;
+use super::stateful_set_to_adopt;
 use crate::{
     desired::Desired,
     plan::model::given::Given,
@@ -40,7 +40,7 @@ fn how_to_keep_user(live: &Live, set: &Object) -> String {
 /// Warns that the adoption changes the user.
 pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
     let live = &observed.live;
-    let set = theirs(desired, live, &intended.adopt)?;
+    let set = stateful_set_to_adopt(desired, live, &intended.adopt)?;
     let change = describe_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
     if desired.stack.pod.run_as_user == 0 || set.claim_template().is_none() {

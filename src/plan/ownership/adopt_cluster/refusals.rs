@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::{
-    INTO_A_NEW_STACK, addresses, data_dir_of, data_location, former_owners, is_self_signed, process_user,
-    running_options, theirs,
+    INTO_A_NEW_STACK, addresses, data_dir_of, data_location, former_owners, process_user, running_options,
+    stateful_set_to_adopt, uses_peer_auto_tls,
 };
 use crate::{
     desired::Desired,
@@ -22,7 +22,7 @@ use crate::{
     world::{
         observed::{Former, HelmRelease, Live, Lookup, Members, Observed, Pod},
         roster::{Known, Roster},
-        rules::stop_hooks::{Armed, armed},
+        rules::stop_hooks::{Armed, how_to_disarm},
     },
 };
 
@@ -31,23 +31,23 @@ const RETRY_HELP: &str = "plan again in a moment; if the problem persists, first
 
 /// Returns the reasons that block the adoption, or an empty list if it can proceed. Returns `None` if no cluster is
 /// being adopted.
-pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
+pub fn adoption_blockers(desired: &Desired, observed: &Observed, intent: &Intent) -> Option<Vec<Blocked>> {
     let adopt = adopt::requested(desired, &observed.live, intent);
-    let found = theirs(desired, &observed.live, &adopt)?;
+    let found = stateful_set_to_adopt(desired, &observed.live, &adopt)?;
     let found = &*observed.live.as_started(found);
     let roster = Roster::of(&desired.names, observed);
-    let blocked = |refusal| cannot_adopt(found, refusal);
+    let blocked = |refusal| refusal_to_blocker(found, refusal);
     let unread = running_options::unread(desired, &observed.live, found);
     // The remaining checks are unreliable without the members' options.
     if !unread.is_empty() {
         return Some(unread.into_iter().map(blocked).collect());
     }
-    let folders = running_options::misplaced_data(desired, &observed.live, found).into_iter();
+    let folders = running_options::misplaced_data_refusals(desired, &observed.live, found).into_iter();
     let mut reasons: Vec<Blocked> = name_mismatches(desired, found)
         .into_iter()
-        .map(|(key, refusal)| blocked(refusal).about(key))
+        .map(|(key, refusal)| blocked(refusal).with_stack_key(key))
         .collect();
-    reasons.extend(folders.map(|refusal| blocked(refusal).about("inherited.data_dir")));
+    reasons.extend(folders.map(|refusal| blocked(refusal).with_stack_key("inherited.data_dir")));
     if let Some(refusal) = data_location::refusal(desired, &observed.live, found) {
         // No value of `inherited.data_dir` would help, so drop the advice to change it.
         reasons.retain(|reason| reason.key.as_deref() != Some("inherited.data_dir"));
@@ -55,11 +55,11 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     }
     reasons.extend(
         client_port_refusal(desired, &observed.live)
-            .map(|refusal| blocked(refusal).about("inherited.client_service")),
+            .map(|refusal| blocked(refusal).with_stack_key("inherited.client_service")),
     );
     let other_user = process_user::refusal(desired, &observed.live, found);
-    reasons.extend(other_user.map(|refusal| blocked(refusal).about("pod.run_as_user")));
-    reasons.extend(former_owners::still_applied(desired, observed, found));
+    reasons.extend(other_user.map(|refusal| blocked(refusal).with_stack_key("pod.run_as_user")));
+    reasons.extend(former_owners::git_ops_blocker(desired, observed, found));
     reasons.extend(
         release_and_pdb_refusals(&desired.names.namespace, &observed.live.former).into_iter().map(blocked),
     );
@@ -67,7 +67,7 @@ pub fn refused(desired: &Desired, observed: &Observed, intent: &Intent) -> Optio
     Some(reasons)
 }
 
-pub fn cannot_adopt(set: &Object, Refusal { why, help }: Refusal) -> Blocked {
+pub fn refusal_to_blocker(set: &Object, Refusal { why, help }: Refusal) -> Blocked {
     Blocked::because(Code::AdoptCluster, format!("`{}` cannot be adopted: {why}", set.key), help)
 }
 
@@ -170,7 +170,7 @@ fn member_refusals(
     if let Some(address_refusal) = addresses::refusal(desired, observed, roster) {
         return vec![address_refusal];
     }
-    if found.claim_template().is_none() && is_self_signed(found, &observed.live) {
+    if found.claim_template().is_none() && uses_peer_auto_tls(found, &observed.live) {
         let why = "its members have no volumes, so each must rejoin as a new member, but their self-signed peer \
              certificates prevent new members from joining";
         return vec![refusal(why, INTO_A_NEW_STACK)];
@@ -228,7 +228,7 @@ fn member_problems(roster: &Roster<'_>, replicas: usize) -> Vec<String> {
 }
 
 fn stop_hook_refusal(pod: &Pod) -> Option<Refusal> {
-    let Armed::Unknown { command } = armed(pod)? else { return None };
+    let Armed::Unknown { command } = how_to_disarm(pod)? else { return None };
     Some(refusal(
         format!(
             "{} has a preStop hook ({}) that may remove the member from etcd",

@@ -8,7 +8,7 @@ use crate::{
     desired::Desired,
     value::{
         object::{NOT_SHOWN, Object},
-        options::{Refusal, data_path, log_folder, separate_log, sources_elsewhere, unseen},
+        options::{Refusal, data_path, separate_log, sources_elsewhere, unseen, wal_directory_on_volume},
     },
     world::observed::{Live, Lookup},
 };
@@ -41,10 +41,10 @@ fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
 
 /// Refuses the adoption if a member would not find all of its data after a restart. Every member is checked,
 /// because their options can differ.
-pub fn misplaced_data(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
+pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> Vec<Refusal> {
     let members = live.as_each_started(set);
     let mut containers = members.iter().map(|(_, set)| set).chain([set]).filter_map(Object::etcd);
-    let log = containers.find_map(|etcd| misplaced_wal(desired, etcd, set.claim_template()));
+    let log = containers.find_map(|etcd| misplaced_wal_refusal(desired, etcd, set.claim_template()));
     let path =
         |set: &Object| set.etcd().and_then(data_path).unwrap_or_else(|| "its default folder".to_owned());
     let other = members.iter().find(|(_, member_set)| data_dir_of(member_set) != data_dir_of(set));
@@ -60,7 +60,7 @@ pub fn misplaced_data(desired: &Desired, live: &Live, set: &Object) -> Vec<Refus
 }
 
 /// Checks that `inherited.wal_dir` matches the location of a member's write-ahead log.
-fn misplaced_wal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option<Refusal> {
+fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option<Refusal> {
     let wanted = desired.names.inherited.wal_dir.as_ref();
     let Some(path) = separate_log(etcd) else {
         return wanted.map(|wanted| Refusal {
@@ -72,7 +72,7 @@ fn misplaced_wal(desired: &Desired, etcd: &Value, claim: Option<&str>) -> Option
         NOT_SHOWN => "its write-ahead log is in a separate folder whose path is set in a Secret".to_owned(),
         path => format!("its write-ahead log is in a separate folder, `{path}`"),
     };
-    match claim.and_then(|claim| log_folder(etcd, claim)) {
+    match claim.and_then(|claim| wal_directory_on_volume(etcd, claim)) {
         Some(folder) if Some(&folder) == wanted => None,
         Some(folder) => Some(Refusal { why, help: format!("set `inherited.wal_dir` to \"{folder}\"") }),
         None => Some(Refusal {

@@ -8,7 +8,11 @@ use crate::{
 };
 
 /// Explains how the field at the given path endangers the members. Returns `None` if it is harmless.
-pub(super) fn danger(desired: &Desired, key: &ObjectKey, segments: &[String]) -> Option<&'static str> {
+pub(super) fn describe_danger(
+    desired: &Desired,
+    key: &ObjectKey,
+    segments: &[String],
+) -> Option<&'static str> {
     let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
     match (key.kind, segments.as_slice()) {
         (_, ["metadata", "ownerReferences", ..]) => {

@@ -8,12 +8,12 @@ use crate::{
     value::{
         field::{self, OURS, Owned, is_in},
         object::Object,
-        shell::{backquoted, inert},
+        shell::{backquoted, sanitize_untrusted},
     },
 };
 
 /// Splits foreign fields into those to remove and those to keep.
-pub fn split(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<Foreign>) {
+pub fn partition_removals(found: Vec<Foreign>, take: &BTreeSet<Owned>) -> (Vec<Removal>, Vec<Foreign>) {
     let field_id = |foreign: &Foreign| (foreign.key.clone(), foreign.field.clone());
     let should_remove =
         |foreign: &Foreign| foreign.removable && !foreign.tolerated && take.contains(&foreign.owned());
@@ -68,7 +68,7 @@ pub fn check_removal(
         Some(other) => {
             let also = Owned { manager: other.clone(), ..request.clone() };
             refuse(
-                &format!("is also set by {}", inert(&other)),
+                &format!("is also set by {}", sanitize_untrusted(&other)),
                 format!("take it from both: add {}", also.take_flag()),
             )
         }

@@ -4,8 +4,8 @@ use serde_json::Value;
 
 use crate::{
     stack::{
-        check::reserved_folder,
-        draft::{Row, inline, row},
+        check::enclosing_reserved_directory,
+        draft::{Row, row, to_inline_toml},
     },
     value::object::items,
 };
@@ -20,7 +20,7 @@ pub fn volume_rows(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
         options.iter().find(|option| option.key != "config-file" && option.value.contains(path))?;
         let volume = items(&pod["spec"]["volumes"]).find(|volume| volume["name"] == mount["name"])?;
         let mut mount = mount.clone();
-        if reserved_folder(path).is_some() {
+        if enclosing_reserved_directory(path).is_some() {
             let moved = format!("/inherited{path}");
             // A path starts either after the value's opening quote or after a `name=` inside the value.
             for option in options.iter_mut() {
@@ -39,13 +39,15 @@ pub fn volume_rows(etcd: &Value, pod: &Value, options: &mut [Row]) -> Vec<Row> {
     let lists = [("extra_volumes", volumes), ("extra_volume_mounts", mounts)].into_iter();
     lists
         .filter(|(_, entries)| !entries.is_empty())
-        .map(|(key, entries)| row(key, inline(&entries.into()), "holds a file that an etcd option refers to"))
+        .map(|(key, entries)| {
+            row(key, to_inline_toml(&entries.into()), "holds a file that an etcd option refers to")
+        })
         .collect()
 }
 
 /// Keeps the user and group that own the data, because Kubernetes cannot change ownership on every kind of
 /// volume.
-pub fn owner_rows(etcd: &Value, pod: &Value) -> Vec<Row> {
+pub fn user_and_group_rows(etcd: &Value, pod: &Value) -> Vec<Row> {
     let id_row = |(key, field): (&str, &str)| {
         let id = [etcd, &pod["spec"]].into_iter().find_map(|spec| spec["securityContext"][field].as_i64())?;
         (id > 0).then(|| row(key, id.to_string(), "owns the data"))

@@ -4,7 +4,7 @@
 use serde_json::Value;
 
 use crate::{
-    stack::draft::{Row, inline, quoted, row},
+    stack::draft::{Row, quoted, row, to_inline_toml},
     value::{object::items, version::Version},
 };
 
@@ -30,7 +30,7 @@ const PUBLIC_REGISTRIES: [&str; 14] = [
 const THIRD_PARTY_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "rancher"];
 
 /// Builds the `[image]` table.
-pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
+pub fn image_rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     let official =
         if version.is_on_the_way() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
     let repository = match private_repository(etcd["image"].as_str().unwrap_or_default()) {
@@ -50,7 +50,7 @@ pub fn rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     };
     let names: Vec<Value> =
         items(&pod["spec"]["imagePullSecrets"]).map(|secret| secret["name"].clone()).collect();
-    let secrets = (!names.is_empty()).then(|| row("pull_secrets", inline(&Value::from(names)), ""));
+    let secrets = (!names.is_empty()).then(|| row("pull_secrets", to_inline_toml(&Value::from(names)), ""));
     repository.into_iter().chain(secrets).collect()
 }
 

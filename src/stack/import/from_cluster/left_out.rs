@@ -5,7 +5,9 @@ use serde_json::Value;
 use crate::stack::draft::Options;
 use crate::value::{
     object::{items, other_containers},
-    options::{log_folder, runs_etcd_directly, separate_log, sources_elsewhere, variable_name},
+    options::{
+        runs_etcd_directly, separate_log, sources_elsewhere, variable_for_option, wal_directory_on_volume,
+    },
 };
 
 /// Pod spec fields that are carried over or do not affect a member. All other fields are reported, so that
@@ -30,7 +32,7 @@ const HANDLED_POD_FIELDS: [&str; 16] = [
 ];
 
 /// Lists the containers and settings that the new pods will not have.
-pub fn pod_settings(spec: &Value) -> Vec<String> {
+pub fn describe_dropped_pod_settings(spec: &Value) -> Vec<String> {
     let is_default =
         |value: &Value| value == false || value == "ClusterFirst" || value == "default-scheduler";
     let fields = spec.as_object().into_iter().flatten();
@@ -43,7 +45,7 @@ pub fn pod_settings(spec: &Value) -> Vec<String> {
 }
 
 /// Lists the unread sources that might set etcd options. Sources stay unread if no member could be queried.
-pub fn unread_sources(etcd: &Value) -> Vec<String> {
+pub fn describe_unread_sources(etcd: &Value) -> Vec<String> {
     // The start script in Bitnami's image looks for a configuration file in `/opt/bitnami/etcd/conf`.
     let mounts = items(&etcd["volumeMounts"]).filter(|mount| mount["name"] != "empty-dir");
     let file = mounts
@@ -91,7 +93,7 @@ pub fn take_script_settings(options: &mut Options) -> Vec<String> {
     for (name, replacement) in SCRIPT_FEATURES {
         let Some((value, _)) = options.remove(name) else { continue };
         if !["no", "false", "0"].contains(&value.to_lowercase().as_str()) {
-            lost.push(format!("{}: {replacement}", variable_name(name)));
+            lost.push(format!("{}: {replacement}", variable_for_option(name)));
         }
     }
     lost
@@ -103,9 +105,10 @@ pub fn describe_secret_option(name: String) -> String {
 }
 
 /// Reports a write-ahead log outside the data volume, which members would not find after a restart.
-pub fn wal_on_other_volume(etcd: &Value, pvc_template: Option<&str>) -> Vec<String> {
+pub fn describe_wal_on_other_volume(etcd: &Value, pvc_template: Option<&str>) -> Vec<String> {
     let why = "--wal-dir: the cluster cannot be adopted while its write-ahead log is on another volume";
-    let is_on_data_volume = pvc_template.and_then(|pvc_template| log_folder(etcd, pvc_template)).is_some();
+    let is_on_data_volume =
+        pvc_template.and_then(|pvc_template| wal_directory_on_volume(etcd, pvc_template)).is_some();
     if separate_log(etcd).is_some() && !is_on_data_volume { vec![why.to_owned()] } else { Vec::new() }
 }
 

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::{
-    stack::draft::{Row, inline, quoted, row},
+    stack::draft::{Row, quoted, row, to_inline_toml},
     value::{
         object::items,
         options::{has_self_signed_peers, option},
@@ -22,7 +22,7 @@ pub struct ClusterFacts {
 
 /// Builds the `[tls.*]` tables. The existing certificates are kept, because a new CA would lock out every
 /// client.
-pub fn tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static str, Vec<Row>)> {
+pub fn tls_tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static str, Vec<Row>)> {
     let ClusterFacts { has_volumes, asks_for_certificates, has_long_names } = facts;
     let is_plaintext =
         |name: &str| option(etcd, name).map(|urls| urls.contains("http://") && !urls.contains("https://"));
@@ -56,7 +56,7 @@ pub fn tables(etcd: &Value, pod: &Value, facts: ClusterFacts) -> Vec<(&'static s
     vec![
         ("tls.client", client_rows),
         ("tls.peer", peer_rows),
-        ("tls.existing", existing_rows(client, if is_self_signed { None } else { peer })),
+        ("tls.existing", existing_certificate_rows(client, if is_self_signed { None } else { peer })),
         (
             "tls.existing",
             Vec::from_iter(has_long_names.then(|| {
@@ -78,7 +78,7 @@ impl Certificate {
     /// Finds the certificate that etcd's options refer to. The option prefix is `peer-`, or empty for the
     /// client port.
     fn from_options(etcd: &Value, pod: &Value, option_prefix: &str) -> Option<Self> {
-        let secret_file = |name: &str| secret_file(etcd, pod, &format!("{option_prefix}{name}"));
+        let secret_file = |name: &str| resolve_secret_file(etcd, pod, &format!("{option_prefix}{name}"));
         let (secret, cert) = secret_file("cert-file")
             .or_else(|| Some((only_mounted_secret(etcd, pod)?, "tls.crt".to_owned())))?;
         let key_in_secret =
@@ -93,7 +93,7 @@ impl Certificate {
     }
 }
 
-fn existing_rows(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> {
+fn existing_certificate_rows(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<Row> {
     let mut rows = Vec::new();
     let mut implied_keys = json!({ "ca": "ca.crt", "cert": "tls.crt", "key": "tls.key" });
     let peer_table = if client.is_some() { "peer_keys" } else { "keys" };
@@ -103,7 +103,9 @@ fn existing_rows(client: Option<Certificate>, peer: Option<Certificate>) -> Vec<
         rows.extend(
             trust.map(|name| row(format!("{side}_trust"), quoted(&format!("Secret/{name}")), "as before")),
         );
-        rows.extend((keys != implied_keys).then(|| row(table, inline(&keys), "taken from etcd's options")));
+        rows.extend(
+            (keys != implied_keys).then(|| row(table, to_inline_toml(&keys), "taken from etcd's options")),
+        );
         implied_keys = keys;
     }
     rows
@@ -117,7 +119,7 @@ pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
     let reference = match named.find_map(|variable| variable.pointer("/valueFrom/secretKeyRef")) {
         Some(reference) => format!("{}/{}", reference["name"].as_str()?, reference["key"].as_str()?),
         None => {
-            let (secret, key) = secret_file(etcd, pod, "root-password-file")?;
+            let (secret, key) = resolve_secret_file(etcd, pod, "root-password-file")?;
             format!("{secret}/{key}")
         }
     };
@@ -125,7 +127,7 @@ pub fn root_password(etcd: &Value, pod: &Value) -> Option<Row> {
 }
 
 /// Resolves the file path in option `name` to a Secret's name and a key in that Secret.
-fn secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
+fn resolve_secret_file(etcd: &Value, pod: &Value, name: &str) -> Option<(String, String)> {
     let path = option(etcd, name)?;
     let with_relative_path = |mount| {
         Some((mount, path.strip_prefix(Value::get(mount, "mountPath")?.as_str()?)?.trim_start_matches('/')))

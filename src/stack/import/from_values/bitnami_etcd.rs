@@ -3,14 +3,15 @@
 mod carry;
 
 use carry::{
-    annotations, client_auth, defragment, domain, memory_limit, metrics_port, network, options, placement,
-    pull_secrets, service_account, snapshots, storage, user_and_group, version,
+    choose_memory_limit, convert_annotations, convert_client_auth, convert_domain, convert_metrics_port,
+    convert_network_policy, convert_placement, convert_pull_secrets, convert_service_account,
+    convert_snapshots, convert_storage, convert_user_and_group, defragment, options, version,
 };
 
 use super::{
     Chart,
-    tls::peers,
-    typed::{budget, first, limits, seconds, storage_class, unchanged},
+    tls::convert_peer_tls,
+    typed::{budget, convert_limits, convert_storage_class, first_list_item, seconds_to_duration, unchanged},
 };
 
 const PROBES: &str = "a stack defines its own probes; see `[probes]`";
@@ -26,12 +27,12 @@ pub const CHART: Chart = Chart {
         ("replicaCount", "cluster.members", unchanged),
         ("image.pullPolicy", "image.pull_policy", unchanged),
         ("persistence.size", "storage.size", unchanged),
-        ("global.storageClass", "storage.class", storage_class),
-        ("persistence.storageClass", "storage.class", storage_class),
-        ("global.defaultStorageClass", "storage.class", storage_class),
-        ("persistence.accessModes", "storage.access_mode", first),
+        ("global.storageClass", "storage.class", convert_storage_class),
+        ("persistence.storageClass", "storage.class", convert_storage_class),
+        ("global.defaultStorageClass", "storage.class", convert_storage_class),
+        ("persistence.accessModes", "storage.access_mode", first_list_item),
         ("resources.requests", "resources.requests", unchanged),
-        ("resources.limits", "resources.limits", limits),
+        ("resources.limits", "resources.limits", convert_limits),
         ("service.ports.client", "ports.client", unchanged),
         ("containerPorts.peer", "ports.peer", unchanged),
         ("service.type", "service.type", unchanged),
@@ -43,7 +44,7 @@ pub const CHART: Chart = Chart {
         ("priorityClassName", "placement.priority_class", unchanged),
         ("topologySpreadConstraints", "placement.topology_spread", unchanged),
         ("podLabels", "pod.labels", unchanged),
-        ("terminationGracePeriodSeconds", "pod.termination_grace", seconds),
+        ("terminationGracePeriodSeconds", "pod.termination_grace", seconds_to_duration),
         ("extraVolumes", "pod.extra_volumes", unchanged),
         ("extraVolumeMounts", "pod.extra_volume_mounts", unchanged),
         ("livenessProbe.enabled", "probes.liveness", unchanged),
@@ -54,7 +55,7 @@ pub const CHART: Chart = Chart {
         ("metrics.prometheusRule.enabled", "monitoring.rules", unchanged),
         ("metrics.prometheusRule.additionalLabels", "monitoring.labels", unchanged),
     ],
-    converters: &[version, domain, pull_secrets, memory_limit, storage, client_auth, peers, placement, user_and_group, service_account, options, metrics_port, annotations, network, defragment, snapshots],
+    converters: &[version, convert_domain, convert_pull_secrets, choose_memory_limit, convert_storage, convert_client_auth, convert_peer_tls, convert_placement, convert_user_and_group, convert_service_account, options, convert_metrics_port, convert_annotations, convert_network_policy, defragment, convert_snapshots],
     unsupported: &[
         (&["auth.rbac", "usePasswordFiles", "auth.existingSecret"], "clients authenticate with a certificate instead of a password"),
         (&["auth.token"], "clients authenticate with a certificate instead of a token"),

@@ -30,12 +30,12 @@ pub const CHART: Chart = Chart {
         ("tolerations", "placement.tolerations", unchanged),
     ],
     converters: &[
-        image,
+        convert_image,
         keep_memory_unlimited,
-        custom_ca,
-        extra_sans,
+        convert_custom_ca,
+        convert_extra_sans,
         allow_shared_nodes,
-        hard_coded_settings,
+        convert_hard_coded_settings,
     ],
     unsupported: &[],
     renamed: &[],
@@ -54,7 +54,7 @@ pub const CHART: Chart = Chart {
     ",
 };
 
-fn image(values: &mut Transfer) {
+fn convert_image(values: &mut Transfer) {
     let mut take = |name: &str| values.take(&format!("image.{name}")).map(|value| text(&value));
     let parts = [take("registry"), take("repo"), take("image")];
     let tag = take("tag").unwrap_or_default();
@@ -65,7 +65,7 @@ fn image(values: &mut Transfer) {
 }
 
 /// Carries over a custom CA as a reference to a Secret, so that its private key stays out of the stack file.
-fn custom_ca(values: &mut Transfer) {
+fn convert_custom_ca(values: &mut Transfer) {
     let certificate = values.take("tls.ca.cert");
     let key = values.take("tls.ca.key");
     match (certificate, key) {
@@ -77,19 +77,22 @@ fn custom_ca(values: &mut Transfer) {
                 quoted(&secret)
             );
             values.set("tls.ca.secret", secret, "tls.ca.cert, tls.ca.key", "create this Secret first");
-            values.leave_out("tls.ca.cert, tls.ca.key", &format!("put them into a Secret with {create}"));
+            values.report_not_carried_over(
+                "tls.ca.cert, tls.ca.key",
+                &format!("put them into a Secret with {create}"),
+            );
         }
         (None, None) => {}
-        _ => values.leave_out("tls.ca", "has no effect unless both `cert` and `key` are set"),
+        _ => values.report_not_carried_over("tls.ca", "has no effect unless both `cert` and `key` are set"),
     }
 }
 
 /// Adds the extra SANs to both the server and the peer certificate, because the chart uses one certificate
 /// for both.
-fn extra_sans(values: &mut Transfer) {
+fn convert_extra_sans(values: &mut Transfer) {
     let mut dns_names = values.take("tls.server.extraDnsNames");
     // The default, `*.io`, is not the name of any member.
-    let domain = values.take_changed("baseDomain");
+    let domain = values.take_non_default("baseDomain");
     if let Some(domain) = domain {
         let names = dns_names.get_or_insert_with(|| Value::Array(Vec::new()));
         if let Some(names) = names.as_array_mut() {
@@ -109,7 +112,7 @@ fn extra_sans(values: &mut Transfer) {
 }
 
 /// Carries over the settings that the chart hard-codes.
-fn hard_coded_settings(values: &mut Transfer) {
+fn convert_hard_coded_settings(values: &mut Transfer) {
     values.set("ports.metrics", 9963, "", "as in the chart");
     use_volume_storage(values, "");
 }

@@ -15,7 +15,7 @@ const FROZEN_REGISTRIES: [&str; 2] = ["k8s.gcr.io/", "gcr.io/google_containers/"
 pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2]) {
     let (tag, digest) = tag.split_once('@').unwrap_or((tag, ""));
     if !digest.is_empty() {
-        values.leave_out(from[1], "only its tag is carried over, not its digest");
+        values.report_not_carried_over(from[1], "only its tag is carried over, not its digest");
     }
     let is_frozen = FROZEN_REGISTRIES.iter().any(|registry| repository.starts_with(registry));
     let is_custom = !is_frozen && ![DEFAULT_REPOSITORY, ""].contains(&repository);
@@ -47,7 +47,7 @@ pub fn choose(values: &mut Transfer, repository: &str, tag: &str, from: [&str; 2
 }
 
 /// Splits `registry/name:tag`. A digest stays with the tag.
-pub fn split(image: &str) -> (&str, &str) {
+pub fn split_repository_and_tag(image: &str) -> (&str, &str) {
     let name = image.split('@').next().unwrap_or(image);
     match name.rsplit_once(':') {
         Some((repository, tag)) if !tag.contains('/') => (repository, &image[repository.len() + 1..]),

@@ -3,12 +3,12 @@
 use super::{
     Chart, image,
     pods::{
-        affinity, allow_shared_nodes, keep_memory_unlimited, report_safeguards, use_memory_storage,
-        use_volume_storage, variables,
+        allow_shared_nodes, convert_affinity, keep_memory_unlimited, report_added_probes_and_budget,
+        use_memory_storage, use_volume_storage, variables,
     },
-    tls::{clients, peers},
+    tls::{clients, convert_peer_tls},
     transfer::Transfer,
-    typed::{limits, storage_class, text, unchanged},
+    typed::{convert_limits, convert_storage_class, text, unchanged},
 };
 
 pub const CHART: Chart = Chart {
@@ -19,28 +19,28 @@ pub const CHART: Chart = Chart {
         ("replicas", "cluster.members", unchanged),
         ("image.pullPolicy", "image.pull_policy", unchanged),
         ("persistentVolume.storage", "storage.size", unchanged),
-        ("persistentVolume.storageClass", "storage.class", storage_class),
+        ("persistentVolume.storageClass", "storage.class", convert_storage_class),
         // The next three paths come from the chart's README. Its templates use different names.
         ("storage", "storage.size", unchanged),
-        ("storageClass", "storage.class", storage_class),
+        ("storageClass", "storage.class", convert_storage_class),
         ("peerPorts", "ports.peer", unchanged),
         ("resources.requests", "resources.requests", unchanged),
-        ("resources.limits", "resources.limits", limits),
+        ("resources.limits", "resources.limits", convert_limits),
         ("clientPort", "ports.client", unchanged),
         ("peerPort", "ports.peer", unchanged),
         ("nodeSelector", "placement.node_selector", unchanged),
         ("tolerations", "placement.tolerations", unchanged),
     ],
     converters: &[
-        image,
+        convert_image,
         keep_memory_unlimited,
-        storage,
+        convert_storage,
         clients,
-        peers,
-        affinity,
+        convert_peer_tls,
+        convert_affinity,
         allow_shared_nodes,
-        options,
-        report_safeguards,
+        convert_extra_env,
+        report_added_probes_and_budget,
     ],
     unsupported: &[
         (&["component"], "the chart also ignores this value"),
@@ -81,11 +81,11 @@ pub const CHART: Chart = Chart {
     ",
 };
 
-fn options(values: &mut Transfer) {
+fn convert_extra_env(values: &mut Transfer) {
     variables(values, "extraEnv");
 }
 
-fn image(values: &mut Transfer) {
+fn convert_image(values: &mut Transfer) {
     let from = ["image.repository", "image.tag"];
     let [repository, tag] = from.map(|path| values.take(path).map(|value| text(&value)).unwrap_or_default());
     image::choose(values, &repository, &tag, from);
@@ -93,17 +93,16 @@ fn image(values: &mut Transfer) {
 
 /// Chooses the storage kind. By default, the chart loses a member's data when its pod is deleted. We therefore give
 /// members a volume, unless `memoryMode` explicitly asks for memory.
-fn storage(values: &mut Transfer) {
-    let has_volume = values.take_switch("persistentVolume.enabled");
-    let in_memory = values.take_switch("memoryMode");
+fn convert_storage(values: &mut Transfer) {
+    let has_volume = values.take_bool("persistentVolume.enabled");
+    let in_memory = values.take_bool("memoryMode");
     match (has_volume, in_memory) {
         (true, false) => {}
-        (true, true) => {
-            values.leave_out("memoryMode", "has no effect while `persistentVolume.enabled` is true")
-        }
+        (true, true) => values
+            .report_not_carried_over("memoryMode", "has no effect while `persistentVolume.enabled` is true"),
         (false, true) => use_memory_storage(values, "memoryMode"),
         // Before chart version 0.4, members always had a volume.
-        (false, false) if values.has_older_paths() => {}
+        (false, false) if values.uses_old_value_names() => {}
         (false, false) => use_volume_storage(values, "persistentVolume.enabled"),
     }
 }

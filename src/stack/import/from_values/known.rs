@@ -4,8 +4,8 @@ use serde_json::Value;
 
 use super::{
     CHARTS, Chart,
-    switched_off::is_switch,
-    values::{at, holds_anchors, is_empty, is_within, leaves},
+    switched_off::is_chart_condition,
+    values::{at, is_empty, is_within, is_yaml_anchor_key, leaves},
 };
 
 /// The set of values that a chart accepts.
@@ -51,7 +51,10 @@ impl<'c> KnownValues<'c> {
     /// Splits a table's keys into known and unknown ones.
     pub fn keys<'v>(&self, table: &'v Value) -> Keys<'v> {
         let is_significant = |(name, value): &(&String, &Value)| {
-            !is_empty(value) && !holds_anchors(name) && *name != "global" && !is_switch(name, value)
+            !is_empty(value)
+                && !is_yaml_anchor_key(name)
+                && *name != "global"
+                && !is_chart_condition(name, value)
         };
         let names = table.as_object().into_iter().flatten().filter(is_significant);
         let (known, unknown) =
@@ -85,7 +88,7 @@ impl<'c> KnownValues<'c> {
         // A key named `etcd` usually holds a subchart's values. Only accept it as the etcd chart's own key if the rest
         // of the table clearly belongs to that chart.
         if name == "etcd" {
-            return self.has_only_retired(table, name)
+            return self.has_only_retired_values(table, name)
                 && (self.is_etcd_specific(table) || self.has_old_member_count(table));
         }
         let is_known =
@@ -94,7 +97,7 @@ impl<'c> KnownValues<'c> {
     }
 
     /// Returns true if every value below the key `name` is in the chart's `retired` list.
-    pub fn has_only_retired(&self, table: &Value, name: &str) -> bool {
+    pub fn has_only_retired_values(&self, table: &Value, name: &str) -> bool {
         leaves(name, &table[name]).iter().all(|leaf| self.chart.retired.contains(&leaf.as_str()))
     }
 
@@ -135,15 +138,15 @@ impl<'c> KnownValues<'c> {
             CHARTS.into_iter().flat_map(member_count_paths).any(|count| leaf.ends_with(&format!(".{count}")))
         };
         // Skip keys that merely wrap this chart's values.
-        let is_foreign = |name: &&&str| !self.has_values_below(&table[**name]);
+        let is_foreign = |name: &&&str| !self.has_member_count_at_any_depth(&table[**name]);
         let nested =
             keys.unknown.iter().filter(is_foreign).flat_map(|name| leaves(name, &table[name])).find(is_count);
         if keys.are_mostly_known() || self.has_member_count(table) { None } else { nested }
     }
 
-    fn has_values_below(&self, table: &Value) -> bool {
+    fn has_member_count_at_any_depth(&self, table: &Value) -> bool {
         let mut inner = table.as_object().into_iter().flat_map(|fields| fields.values());
-        self.has_member_count(table) || inner.any(|value| self.has_values_below(value))
+        self.has_member_count(table) || inner.any(|value| self.has_member_count_at_any_depth(value))
     }
 }
 

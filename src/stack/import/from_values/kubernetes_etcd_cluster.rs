@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::{
     Chart, image,
-    pods::{allow_shared_nodes, keep_memory_unlimited, report_safeguards},
+    pods::{allow_shared_nodes, keep_memory_unlimited, report_added_probes_and_budget},
     tls::PLAINTEXT_NOTE,
     transfer::Transfer,
     typed::{text, unchanged},
@@ -23,13 +23,13 @@ pub const CHART: Chart = Chart {
         ("cron.commandtimeout", "maintenance.timeout", unchanged),
     ],
     converters: &[
-        preamble,
-        image,
+        copy_preamble,
+        convert_image,
         keep_memory_unlimited,
-        node_placement,
-        options,
-        hard_coded_settings,
-        report_safeguards,
+        convert_node_placement,
+        convert_etcd_options,
+        convert_hard_coded_settings,
+        report_added_probes_and_budget,
     ],
     unsupported: &[],
     renamed: &[("datasize", "storage.datasize")],
@@ -40,37 +40,39 @@ pub const CHART: Chart = Chart {
     defaults: "{ preamble: '', image: '', affinity_key: '', affinity_selector: '', args: {} }",
 };
 
-fn preamble(values: &mut Transfer) {
+fn copy_preamble(values: &mut Transfer) {
     let preamble = values.take("preamble").map(|preamble| text(&preamble)).unwrap_or_default();
     values.draft.head.extend(preamble.lines().map(str::to_owned));
 }
 
-fn image(values: &mut Transfer) {
+fn convert_image(values: &mut Transfer) {
     let image = values.take("image").map(|image| text(&image)).unwrap_or_default();
-    let (repository, tag) = image::split(&image);
+    let (repository, tag) = image::split_repository_and_tag(&image);
     image::choose(values, repository, tag, ["image", "image"]);
 }
 
 /// Converts `affinity_key` and `affinity_selector` to a node selector. If both are set, the chart also puts each member
 /// on its own node. A stack does that by default.
-fn node_placement(values: &mut Transfer) {
+fn convert_node_placement(values: &mut Transfer) {
     let names = ["affinity_key", "affinity_selector"];
     match names.map(|name| values.take(name)) {
         [Some(key), Some(value)] => {
             let selector = json!({ text(&key): value });
             return values.set("placement.node_selector", selector, &names.join(", "), "");
         }
-        [Some(_), None] => values.leave_out(names[0], "has no effect without `affinity_selector`"),
-        [None, Some(_)] => values.leave_out(names[1], "has no effect without `affinity_key`"),
+        [Some(_), None] => {
+            values.report_not_carried_over(names[0], "has no effect without `affinity_selector`")
+        }
+        [None, Some(_)] => values.report_not_carried_over(names[1], "has no effect without `affinity_key`"),
         [None, None] => {}
     }
     allow_shared_nodes(values);
 }
 
-fn options(values: &mut Transfer) {
+fn convert_etcd_options(values: &mut Transfer) {
     // The chart overrides `args.data-dir` with a later argument.
     if values.take("args.data-dir").is_some_and(|directory| directory != "/var/run/etcd/default.etcd") {
-        values.leave_out("args.data-dir", "the chart also ignores this value");
+        values.report_not_carried_over("args.data-dir", "the chart also ignores this value");
     }
     for (name, value) in &values.take_table("args") {
         values.set_option(name, value, &format!("args.{name}"));
@@ -78,7 +80,10 @@ fn options(values: &mut Transfer) {
 }
 
 /// Handles the settings that the chart hard-codes.
-fn hard_coded_settings(values: &mut Transfer) {
+fn convert_hard_coded_settings(values: &mut Transfer) {
     values.set("tls.client.accept_plain", true, "", PLAINTEXT_NOTE);
-    values.leave_out("annotations for Datadog", "add them to `pod.annotations`; metrics are on port 2381");
+    values.report_not_carried_over(
+        "annotations for Datadog",
+        "add them to `pod.annotations`; metrics are on port 2381",
+    );
 }

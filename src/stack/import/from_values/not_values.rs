@@ -10,13 +10,13 @@ const CONFIG_FILE_OPTIONS: [&str; 5] =
 
 /// Returns an error if the file is an etcd operator's resource, a Compose file, or etcd's own configuration
 /// or environment.
-pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
+pub fn wrong_file_type_error(file: &ValuesFile) -> Option<UnusableValues> {
     let what = match yaml::parse(&file.text) {
         Ok(parsed) => {
             let documents: Vec<Value> =
                 parsed.documents.into_iter().flat_map(resources::flatten_list).collect();
             let has_release = |document: &Value| {
-                resources::installations(document, &[]).is_ok_and(|releases| !releases.is_empty())
+                resources::chart_installations(document, &[]).is_ok_and(|releases| !releases.is_empty())
             };
             let description = documents.iter().find_map(describe_document)?;
             if documents.iter().any(has_release) {
@@ -36,7 +36,7 @@ pub fn refusal(file: &ValuesFile) -> Option<UnusableValues> {
 }
 
 fn describe_document(document: &Value) -> Option<&'static str> {
-    if resources::is_object(document) {
+    if resources::is_kubernetes_object(document) {
         return document["kind"].as_str()?.starts_with("Etcd").then_some("the resource of an etcd operator");
     }
     if is_compose(document) {

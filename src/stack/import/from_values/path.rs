@@ -41,7 +41,7 @@ impl ValuePath {
     }
 
     /// Builds a path from dot-separated keys, without interpreting escapes or indexes.
-    pub fn of_keys(path: &str) -> Self {
+    pub fn from_dotted_keys(path: &str) -> Self {
         Self(path.split('.').map(|key| Step::Key(key.to_owned())).collect())
     }
 

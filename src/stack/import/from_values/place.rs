@@ -12,7 +12,7 @@ use super::{
     known::{KnownValues, image},
     path::ValuePath,
     switched_off,
-    values::{at, holds_anchors},
+    values::{at, is_yaml_anchor_key},
 };
 use crate::value::shell;
 
@@ -60,7 +60,7 @@ struct Section<'v> {
 
 /// Returns the path of etcd's values. `chart` is the name, path or URL of the release's chart, and may be
 /// empty.
-pub fn find(known: &KnownValues, tree: &Value, chart: &str) -> Result<ValuePath, SearchFailure> {
+pub fn find_values_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<ValuePath, SearchFailure> {
     let found = most_likely_path(known, tree, chart);
     let places = match &found {
         Ok(path) => std::slice::from_ref(path),
@@ -137,14 +137,20 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
 /// the table is named after etcd.
 fn other_chart_count_key(known: &KnownValues, path: &ValuePath, table: &Value) -> Option<String> {
     let nested = || if is_etcd_name(path.name()) { known.nested_count_key(table) } else { None };
-    known.other_chart_count_key(table).map(str::to_owned).or_else(nested).map(|key| shell::inert(&key))
+    known
+        .other_chart_count_key(table)
+        .map(str::to_owned)
+        .or_else(nested)
+        .map(|key| shell::sanitize_untrusted(&key))
 }
 
 fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<ValuePath, SearchFailure> {
     let top = ValuePath::default();
     let sections = collect_sections(known, tree, &top, false);
-    let candidates: Vec<&Section> =
-        sections.iter().filter(|section| section.is_named_after_etcd() || section.is_etcd(known)).collect();
+    let candidates: Vec<&Section> = sections
+        .iter()
+        .filter(|section| section.is_named_after_etcd() || section.looks_like_etcd_values(known))
+        .collect();
     if candidates.is_empty() {
         return try_top_level(known, tree, chart, &sections);
     }
@@ -152,8 +158,8 @@ fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<Va
     if could_be_top_level(known, tree, &candidates) {
         return Err(SearchFailure::Ambiguous([vec![top], paths(&candidates)].concat()));
     }
-    let disabled_by = |section: &Section| switched_off::cause(tree, &section.path);
-    let places = || candidates.iter().copied().filter(|section| section.is_etcd(known));
+    let disabled_by = |section: &Section| switched_off::describe_disabling_value(tree, &section.path);
+    let places = || candidates.iter().copied().filter(|section| section.looks_like_etcd_values(known));
     match places().filter(|section| disabled_by(section).is_none()).collect::<Vec<_>>().as_slice() {
         [only] => Ok(only.path.clone()),
         [] => {
@@ -181,7 +187,7 @@ fn suggested_paths(known: &KnownValues, candidates: &[&Section], all: &[Section]
         section.path.parents().any(|parent| candidates.iter().any(|candidate| candidate.path == parent))
     };
     let inside: Vec<&Section> =
-        all.iter().filter(is_inside).filter(|section| section.could_be_alias(known)).collect();
+        all.iter().filter(is_inside).filter(|section| section.could_be_aliased_subchart(known)).collect();
     let suggested = if inside.is_empty() { candidates } else { inside.as_slice() };
     suggested.iter().map(|section| section.path.clone()).collect()
 }
@@ -189,7 +195,7 @@ fn suggested_paths(known: &KnownValues, candidates: &[&Section], all: &[Section]
 /// Returns true if the top level could hold etcd's values, even though there are nested candidates.
 fn could_be_top_level(known: &KnownValues, tree: &Value, candidates: &[&Section]) -> bool {
     let keys = known.keys(tree);
-    let is_retired = |name: &&str| known.has_only_retired(tree, name);
+    let is_retired = |name: &&str| known.has_only_retired_values(tree, name);
     let may_be_older =
         candidates.len() == 1 && !keys.unknown.is_empty() && keys.unknown.iter().all(is_retired);
     !keys.known.is_empty() && keys.are_mostly_known() && (known.is_etcd_specific(tree) || may_be_older)
@@ -205,7 +211,7 @@ fn try_top_level(
     let top = ValuePath::default();
     let keys = known.keys(tree);
     let has_values = !keys.known.is_empty();
-    if let Some(cause) = switched_off::cause(tree, &top) {
+    if let Some(cause) = switched_off::describe_disabling_value(tree, &top) {
         let is_about_etcd = cause.to_lowercase().contains("etcd");
         if is_about_etcd || known.is_etcd_specific(tree) || chart.is_empty() || is_etcd_name(chart) {
             return Err(SearchFailure::SwitchedOff { cause, place: (!is_about_etcd).then_some(top) });
@@ -213,7 +219,7 @@ fn try_top_level(
     }
     let aliases: Vec<ValuePath> = sections
         .iter()
-        .filter(|section| section.could_be_alias(known))
+        .filter(|section| section.could_be_aliased_subchart(known))
         .map(|section| section.path.clone())
         .collect();
     let suggests_parent = |name: &&str| tree[*name].is_object() || name.to_lowercase().contains("etcd");
@@ -248,7 +254,7 @@ fn collect_sections<'v>(
             "etcd" => (value.is_object() || value.is_null()) && !known.accepts_key(table, name),
             _ => value.is_object(),
         };
-        if is_table && name != "global" && !holds_anchors(name) {
+        if is_table && name != "global" && !is_yaml_anchor_key(name) {
             let path = path.join(name);
             let is_chart_value = is_chart_value || known.accepts_key(table, name);
             inner.extend(collect_sections(known, value, &path, is_chart_value));
@@ -264,7 +270,7 @@ impl Section<'_> {
         !self.is_chart_value && is_etcd_name(self.path.name())
     }
 
-    fn could_be_alias(&self, known: &KnownValues) -> bool {
+    fn could_be_aliased_subchart(&self, known: &KnownValues) -> bool {
         !self.is_chart_value
             && known.has_member_count(self.table)
             && known.keys(self.table).are_mostly_known()
@@ -272,7 +278,7 @@ impl Section<'_> {
 
     /// Returns true if the table looks like etcd's values. Some unknown keys are tolerated, because parent charts add
     /// their own settings to the table, such as a prefix for their etcd keys.
-    fn is_etcd(&self, known: &KnownValues) -> bool {
+    fn looks_like_etcd_values(&self, known: &KnownValues) -> bool {
         let keys = known.keys(self.table);
         let fits = if keys.is_empty() {
             // At deeper levels, `etcd: {enabled: true}` is more likely an application's option.

@@ -11,7 +11,7 @@ use crate::value::{
 /// Leaves memory unlimited, as in the chart, unless limits are already set. The stack's default limit could
 /// get members with a large database OOM-killed.
 pub fn keep_memory_unlimited(values: &mut Transfer) {
-    values.set_missing("resources.limits", json!({ "memory": "none" }), "the chart sets no limit");
+    values.set_if_missing("resources.limits", json!({ "memory": "none" }), "the chart sets no limit");
 }
 
 /// Gives persistent volumes to members that had none under the chart, and adds a guard if possible.
@@ -62,18 +62,18 @@ fn add_guard(values: &mut Transfer, repairs: &[&str]) -> bool {
 /// Lets members share a node if necessary. Used for charts that have no anti-affinity by default.
 pub fn allow_shared_nodes(values: &mut Transfer) {
     if values.draft.get("placement", "affinity").is_none() {
-        values.set_missing("placement.nodes", "preferred", "the chart lets members share a node");
+        values.set_if_missing("placement.nodes", "preferred", "the chart lets members share a node");
     }
 }
 
 /// Reports that a stack has probes and a disruption budget, which the chart lacks.
-pub fn report_safeguards(values: &mut Transfer) {
+pub fn report_added_probes_and_budget(values: &mut Transfer) {
     let stack_behaviour = "a stack adds probes and a PodDisruptionBudget; see `[probes]` and `[disruption]`";
-    values.leave_out("the chart's default (no probes, no disruption budget)", stack_behaviour);
+    values.report_not_carried_over("the chart's default (no probes, no disruption budget)", stack_behaviour);
 }
 
 /// Carries over `affinity`.
-pub fn affinity(values: &mut Transfer) {
+pub fn convert_affinity(values: &mut Transfer) {
     let Some(mut affinity) = values.take("affinity") else { return };
     if let Some(anti_affinity) = affinity.get_mut("podAntiAffinity") {
         rewrite_member_selectors(anti_affinity, &values.name());
@@ -106,23 +106,23 @@ const SECRET_NAME_PARTS: [&str; 5] = ["PASSWORD", "SECRET", "TOKEN", "CREDENTIAL
 /// Carries over a list of environment variables. Those that etcd reads become etcd options.
 pub fn variables(values: &mut Transfer, path: &str) {
     let Some(variables) = values.take(path) else { return };
-    let Value::Array(variables) = variables else { return values.leave_out(path, WRONG_FORM) };
+    let Value::Array(variables) = variables else { return values.report_not_carried_over(path, WRONG_FORM) };
     for variable in variables {
         let Some(name) = variable["name"].as_str().map(str::to_owned) else {
-            values.leave_out(path, "one of its variables has no name");
+            values.report_not_carried_over(path, "one of its variables has no name");
             continue;
         };
         let from = format!("{path}.{name}");
         let flag = flag_of_variable(&name);
         let is_known = flag.as_ref().is_some_and(|flag| flag_known(values.version, flag) != Known::No);
         match (variable.get("value"), flag) {
-            (None, _) => values.leave_out(
+            (None, _) => values.report_not_carried_over(
                 &from,
                 "only literal values are supported; mount the variable's source \
                     with `pod.extra_volumes`",
             ),
             _ if !is_known && SECRET_NAME_PARTS.iter().any(|part| name.contains(part)) => {
-                values.leave_out(
+                values.report_not_carried_over(
                     &from,
                     "a stack file cannot contain secrets; mount a Secret with \
                     `pod.extra_volumes`",

@@ -122,7 +122,7 @@ fn suggest_other_chart(known: &KnownValues, release: &Release, path: &ValuePath)
     let fits = |other: &KnownValues| {
         other.chart.name != known.chart.name
             && other.keys(table).unknown.is_empty()
-            && place::find(other, &release.values, &release.chart).is_ok()
+            && place::find_values_path(other, &release.values, &release.chart).is_ok()
     };
     let other = CHARTS.into_iter().map(KnownValues::of).find(fits)?;
     Some(format!("if the values are for a different chart, try `--chart {}`. Otherwise, ", other.chart.name))
@@ -145,7 +145,7 @@ fn suggest_path_flags(places: &[ValuePath], flags: &str) -> String {
 }
 
 /// Returns an error that asks the user to choose a release with `--values-of`.
-pub fn choose_release(reason: String, releases: &[&Release]) -> UnusableValues {
+pub fn ambiguous_release_error(reason: String, releases: &[&Release]) -> UnusableValues {
     let suggestion = |release: &&Release| {
         let flag = format!("`--values-of {}`", shell::quoted(&release.id));
         match &release.resource {

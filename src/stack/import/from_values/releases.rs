@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 
 use super::{
     NOT_VALUES_HELP, UnusableValues, ValuesFile,
-    resources::{self, InFile, Resource, may_be_same},
+    resources::{self, InFile, Resource, are_equal_or_unset},
     values::merge,
     yaml,
 };
@@ -41,7 +41,7 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
         notes.extend(yaml.duplicate_key_line.map(|line| {
             format!("Line {line} of {name} repeats a key. As in Helm, only its last value counts.")
         }));
-        if yaml.documents.iter().filter(|document| !resources::is_object(document)).count() > 1 {
+        if yaml.documents.iter().filter(|document| !resources::is_kubernetes_object(document)).count() > 1 {
             notes
                 .push(format!("{name} has several documents with values. Later ones override earlier ones."));
         }
@@ -82,7 +82,7 @@ fn collect_parts(
     let read = |in_object: &dyn Fn(&Value) -> Result<Vec<Resource>, String>| {
         let mut parts = Vec::new();
         for InFile { file, content } in documents {
-            let found = if resources::is_object(content) {
+            let found = if resources::is_kubernetes_object(content) {
                 in_object(content).map_err(|reason| file_error(&files[*file].name, reason))?
             } else {
                 vec![Resource { values: vec![content.clone()], ..Resource::default() }]
@@ -91,31 +91,32 @@ fn collect_parts(
         }
         Ok(parts)
     };
-    let mut parts: Vec<InFile<Resource>> = read(&|object| resources::installations(object, documents))?;
-    if parts.iter().all(is_plain) {
-        parts = read(&|object| Ok(resources::config_map(object)?.into_iter().collect()))?;
+    let mut parts: Vec<InFile<Resource>> = read(&|object| resources::chart_installations(object, documents))?;
+    if parts.iter().all(is_plain_values) {
+        parts = read(&|object| Ok(resources::read_values_config_map(object)?.into_iter().collect()))?;
     }
-    parts.sort_by_key(is_override);
+    parts.sort_by_key(is_k3s_override);
     Ok(parts)
 }
 
-fn is_plain(part: &InFile<Resource>) -> bool {
+fn is_plain_values(part: &InFile<Resource>) -> bool {
     part.content.kind.is_empty()
 }
 
 /// In k3s, a HelmChartConfig overrides the HelmChart of the same name, regardless of file order.
-fn is_override(part: &InFile<Resource>) -> bool {
+fn is_k3s_override(part: &InFile<Resource>) -> bool {
     part.content.kind == "HelmChartConfig"
 }
 
 /// Groups the parts by release, keeping their order. Plain values are added to every group.
 fn group_by_release(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
     let (plain, resources): (Vec<usize>, Vec<usize>) =
-        (0..parts.len()).partition(|index| is_plain(&parts[*index]));
+        (0..parts.len()).partition(|index| is_plain_values(&parts[*index]));
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for index in resources {
-        let is_same_release =
-            |group: &&mut Vec<usize>| group.iter().all(|other| extends(&parts[index], &parts[*other]));
+        let is_same_release = |group: &&mut Vec<usize>| {
+            group.iter().all(|other| patches_same_release(&parts[index], &parts[*other]))
+        };
         match groups.iter_mut().find(is_same_release) {
             Some(group) => group.push(index),
             None => groups.push(vec![index]),
@@ -131,14 +132,14 @@ fn group_by_release(parts: &[InFile<Resource>]) -> Vec<Vec<&InFile<Resource>>> {
 }
 
 /// Returns true if `later` patches or overrides the release that `earlier` describes.
-fn extends(later: &InFile<Resource>, earlier: &InFile<Resource>) -> bool {
+fn patches_same_release(later: &InFile<Resource>, earlier: &InFile<Resource>) -> bool {
     let patch = &later.content;
     let base = &earlier.content;
     let is_patch = patch.kind == base.kind && later.file != earlier.file;
-    (is_patch || is_override(later) && base.kind == "HelmChart")
+    (is_patch || is_k3s_override(later) && base.kind == "HelmChart")
         && (patch.name == base.name && patch.source == base.source)
-        && may_be_same(&patch.namespace, &base.namespace)
-        && may_be_same(&patch.chart, &base.chart)
+        && are_equal_or_unset(&patch.namespace, &base.namespace)
+        && are_equal_or_unset(&patch.chart, &base.chart)
 }
 
 fn merge_release(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Release {

@@ -5,9 +5,9 @@ use serde_json::Value;
 
 use super::{
     path::{ValuePath, parse_set_value},
-    typed::{is_on, text},
+    typed::{is_truthy, text},
     values::{at, is_empty},
-    yaml::embedded,
+    yaml::parse_embedded_values,
 };
 use crate::value::shell;
 
@@ -58,12 +58,12 @@ impl Resource {
         format!("{} `{}{slash}{}`", self.kind, self.namespace, self.name)
     }
 
-    fn read(&mut self, table: &Value, field: &str) -> Result<(), String> {
-        self.values.push(embedded(&table[field], field)?);
+    fn add_embedded_values(&mut self, table: &Value, field: &str) -> Result<(), String> {
+        self.values.push(parse_embedded_values(&table[field], field)?);
         Ok(())
     }
 
-    fn set(&mut self, name: &str, value: &Value) -> Result<(), String> {
+    fn add_set_value(&mut self, name: &str, value: &Value) -> Result<(), String> {
         let path = ValuePath::parse(name).filter(|path| path.depth() > 0);
         let path = path.ok_or_else(|| format!("{} is not the path of a value", shell::backquoted(name)))?;
         self.settings.push((path, value.as_str().map_or_else(|| value.clone(), parse_set_value)));
@@ -77,7 +77,7 @@ impl Resource {
 
 /// Returns true if a document is a Kubernetes object. `kind` alone is not enough, because some charts have a
 /// value with that name.
-pub fn is_object(document: &Value) -> bool {
+pub fn is_kubernetes_object(document: &Value) -> bool {
     document["kind"].is_string() && (document["apiVersion"].is_string() || document["metadata"].is_object())
 }
 
@@ -86,7 +86,7 @@ pub fn flatten_list(mut document: Value) -> Vec<Value> {
     let is_list = document["kind"].as_str().is_some_and(|kind| kind.ends_with("List"));
     match document.get_mut("items") {
         Some(Value::Array(items)) if is_list => {
-            items.drain(..).filter(is_object).flat_map(flatten_list).collect()
+            items.drain(..).filter(is_kubernetes_object).flat_map(flatten_list).collect()
         }
         _ => vec![document],
     }
@@ -94,7 +94,7 @@ pub fn flatten_list(mut document: Value) -> Vec<Value> {
 
 /// Returns the chart installations that an object describes. References to other objects are resolved in
 /// `all`.
-pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, String> {
+pub fn chart_installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resource>, String> {
     let resource = Resource::of(object);
     let spec = &object["spec"];
     let name = resource.describe();
@@ -111,13 +111,13 @@ pub fn installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<Resour
 }
 
 /// Reads the `values.yaml` key of a standalone ConfigMap. Returns `None` for any other object.
-pub fn config_map(object: &Value) -> Result<Option<Resource>, String> {
+pub fn read_values_config_map(object: &Value) -> Result<Option<Resource>, String> {
     let mut resource = Resource::of(object);
     if resource.kind != "ConfigMap" || !object["data"][DEFAULT_VALUES_KEY].is_string() {
         return Ok(None);
     }
     resource
-        .read(&object["data"], DEFAULT_VALUES_KEY)
+        .add_embedded_values(&object["data"], DEFAULT_VALUES_KEY)
         .map_err(|why| format!("{}: {why}", resource.describe()))?;
     Ok(Some(resource))
 }
@@ -132,9 +132,9 @@ fn read_flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Resu
         Some(source) => first_text(&source.content, &["spec.url", "spec.chart"]),
         None => first_text(spec, &["chart.spec.chart", "chartRef.name", "chart.name", "chart.path"]),
     };
-    release.record_unread_files(items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
+    release.record_unread_files(non_null_items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
     release.record_unread_files(at(spec, "chart.spec.valuesFile").into_iter(), "valuesFile");
-    for reference in items(&spec["valuesFrom"]) {
+    for reference in non_null_items(&spec["valuesFrom"]) {
         let kind = first_text(reference, &["kind"]);
         let name = first_text(reference, &["name"]);
         let key = reference["valuesKey"].as_str().unwrap_or(DEFAULT_VALUES_KEY);
@@ -143,13 +143,15 @@ fn read_flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Resu
         release.referenced_files.extend(object.map(|object| object.file));
         let values = object.and_then(|object| object.content["data"].get(key));
         match (values, reference["targetPath"].as_str()) {
-            (Some(value), Some(path)) => release.set(path, value)?,
-            (Some(values), None) => release.values.push(embedded(values, &format!("{kind}/{name}"))?),
+            (Some(value), Some(path)) => release.add_set_value(path, value)?,
+            (Some(values), None) => {
+                release.values.push(parse_embedded_values(values, &format!("{kind}/{name}"))?)
+            }
             (None, _) if name.is_empty() => release.unread.push("an entry of `valuesFrom`".to_owned()),
             (None, _) => release.unread.push(format!("{kind} `{name}` (`valuesFrom`)")),
         }
     }
-    release.read(spec, "values")?;
+    release.add_embedded_values(spec, "values")?;
     if !is_empty(&spec["postRenderers"]) {
         release.notes.push("Changes made by `postRenderers` are not carried over.".to_owned());
     }
@@ -169,7 +171,7 @@ fn resolve_reference<'a>(
         !name.is_empty()
             && other.kind == kind
             && other.name == name
-            && may_be_same(&other.namespace, namespace)
+            && are_equal_or_unset(&other.namespace, namespace)
     })
 }
 
@@ -177,7 +179,8 @@ fn resolve_reference<'a>(
 fn read_argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String> {
     // With `sources`, Argo CD ignores `source`.
     let sources = at(spec, "sources").or(at(spec, "source"));
-    let mut sources: Vec<(usize, &Value)> = sources.into_iter().flat_map(items).enumerate().collect();
+    let mut sources: Vec<(usize, &Value)> =
+        sources.into_iter().flat_map(non_null_items).enumerate().collect();
     let is_chart = |source: &Value| ["chart", "helm"].iter().any(|field| at(source, field).is_some());
     if sources.iter().any(|(_, source)| is_chart(source)) {
         sources.retain(|(_, source)| is_chart(source));
@@ -195,20 +198,23 @@ fn read_argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, S
 }
 
 fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, String> {
-    release.record_unread_files(items(&helm["valueFiles"]), "valueFiles");
-    release.record_unread_files(items(&helm["fileParameters"]).map(|file| &file["path"]), "fileParameters");
+    release.record_unread_files(non_null_items(&helm["valueFiles"]), "valueFiles");
+    release.record_unread_files(
+        non_null_items(&helm["fileParameters"]).map(|file| &file["path"]),
+        "fileParameters",
+    );
     // Argo CD does not merge `valuesObject` with `values`.
     let has_object = !helm["valuesObject"].is_null();
-    release.read(helm, if has_object { "valuesObject" } else { "values" })?;
+    release.add_embedded_values(helm, if has_object { "valuesObject" } else { "values" })?;
     if has_object && !is_empty(&helm["values"]) {
         release
             .notes
             .push("`values` was not read: Argo CD ignores it when `valuesObject` is set.".to_owned());
     }
-    for parameter in items(&helm["parameters"]) {
-        release.set(parameter["name"].as_str().unwrap_or_default(), &parameter["value"])?;
+    for parameter in non_null_items(&helm["parameters"]) {
+        release.add_set_value(parameter["name"].as_str().unwrap_or_default(), &parameter["value"])?;
         if let Some((_, value)) = release.settings.last_mut()
-            && is_on(&parameter["forceString"])
+            && is_truthy(&parameter["forceString"])
         {
             *value = parameter["value"].clone();
         }
@@ -219,31 +225,31 @@ fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, 
 /// <https://docs.k3s.io/add-ons/helm>
 fn read_k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
     chart.chart = first_text(spec, &["chart"]);
-    chart.read(spec, "valuesContent")?;
-    chart.read(spec, "values")?;
-    let secrets = items(&spec["valuesSecrets"]).map(|secret| first_text(secret, &["name"]));
+    chart.add_embedded_values(spec, "valuesContent")?;
+    chart.add_embedded_values(spec, "values")?;
+    let secrets = non_null_items(&spec["valuesSecrets"]).map(|secret| first_text(secret, &["name"]));
     chart.unread.extend(secrets.map(|name| format!("Secret `{name}` (`valuesSecrets`)")));
-    for (name, value) in embedded(&spec["set"], "set")?.as_object().into_iter().flatten() {
-        chart.set(name, value)?;
+    for (name, value) in parse_embedded_values(&spec["set"], "set")?.as_object().into_iter().flatten() {
+        chart.add_set_value(name, value)?;
     }
     Ok(chart)
 }
 
 /// Returns true if the names are equal or either is empty. An empty name matches because a patch omits the fields that
 /// it does not change.
-pub fn may_be_same(left: &str, right: &str) -> bool {
+pub fn are_equal_or_unset(left: &str, right: &str) -> bool {
     left == right || left.is_empty() || right.is_empty()
 }
 
 /// Returns the first of `paths` that is set, as text that is safe to print. Empty if none is set.
 fn first_text(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
-    value.map(|value| shell::inert(&text(value))).unwrap_or_default()
+    value.map(|value| shell::sanitize_untrusted(&text(value))).unwrap_or_default()
 }
 
 /// Iterates over a list's non-null items. Any other value is treated as a single item, so that it is not
 /// lost.
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
+fn non_null_items(list: &Value) -> impl Iterator<Item = &Value> {
     let all = list.as_array().map_or(std::slice::from_ref(list), Vec::as_slice);
     all.iter().filter(|item| !item.is_null())
 }

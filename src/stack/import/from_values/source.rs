@@ -31,7 +31,7 @@ pub struct EtcdValues {
 }
 
 /// Finds etcd's values. Fails if they are missing or their location is ambiguous.
-pub fn find(
+pub fn find_etcd_values(
     chart: &Chart,
     files: &[ValuesFile],
     choice: &ValuesChoice,
@@ -48,10 +48,11 @@ pub fn find(
     }
     let (release, path) = match &choice.path {
         Some(path_argument) => release_with_path(&known, &releases, path_argument)?,
-        None => search(&known, &releases)?,
+        None => find_etcd_release(&known, &releases)?,
     };
-    let table = yaml::embedded(path.get(&release.values).unwrap_or(&Value::Null), &path.to_string())
-        .map_err(|reason| UnusableValues::new(reason, values_path_help(&known, release)))?;
+    let table =
+        yaml::parse_embedded_values(path.get(&release.values).unwrap_or(&Value::Null), &path.to_string())
+            .map_err(|reason| UnusableValues::new(reason, values_path_help(&known, release)))?;
     if let Some(why) = place::other_chart_evidence(&known, &release.values, &path) {
         let failure =
             SearchFailure::NotFound { why: Rejection::OtherEtcdChart(path, why), guesses: Vec::new() };
@@ -89,7 +90,7 @@ fn filter_by_name<'r>(all: &'r [Release], name: Option<&str>) -> Result<Vec<&'r 
     } else if all.iter().all(|release| release.resource.is_none()) {
         Err(UnusableValues::new(reason, "remove --values-of"))
     } else {
-        Err(refusal::choose_release(reason, &all))
+        Err(refusal::ambiguous_release_error(reason, &all))
     }
 }
 
@@ -115,7 +116,7 @@ fn release_with_path<'r>(
         )),
         (several, _) => {
             let reason = format!("{} releases have values {}", several.len(), path.describe());
-            Err(refusal::choose_release(reason, several))
+            Err(refusal::ambiguous_release_error(reason, several))
         }
     }
 }
@@ -126,7 +127,7 @@ fn values_path_help(known: &KnownValues, release: &Release) -> String {
 }
 
 fn suggested_paths(known: &KnownValues, release: &Release) -> Vec<ValuePath> {
-    match place::find(known, &release.values, &release.chart) {
+    match place::find_values_path(known, &release.values, &release.chart) {
         Ok(place) if place.get(&release.values).is_some_and(|table| !known.is_importable(table)) => {
             Vec::new()
         }
@@ -145,7 +146,7 @@ enum Likelihood {
 }
 
 /// Returns the only release that runs etcd, and the path of etcd's values in it.
-fn search<'r>(
+fn find_etcd_release<'r>(
     known: &KnownValues,
     releases: &[&'r Release],
 ) -> Result<(&'r Release, ValuePath), UnusableValues> {
@@ -154,7 +155,7 @@ fn search<'r>(
     }
     let mut found: Vec<_> = releases
         .iter()
-        .map(|release| (*release, place::find(known, &release.values, &release.chart)))
+        .map(|release| (*release, place::find_values_path(known, &release.values, &release.chart)))
         .collect();
     let likelihood = |place: &Result<ValuePath, SearchFailure>| match place {
         Ok(_) | Err(SearchFailure::Ambiguous(_)) => Likelihood::Found,
@@ -182,7 +183,7 @@ fn search<'r>(
                 Likelihood::Found => "values for etcd",
             };
             let several: Vec<&Release> = several.iter().map(|(release, _)| *release).collect();
-            Err(refusal::choose_release(format!("{} releases have {what}", several.len()), &several))
+            Err(refusal::ambiguous_release_error(format!("{} releases have {what}", several.len()), &several))
         }
     }
 }
@@ -215,7 +216,7 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
             refusal::describe_unread(release)
         ));
     }
-    if let Some(cause) = switched_off::cause(&release.values, path) {
+    if let Some(cause) = switched_off::describe_disabling_value(&release.values, path) {
         notes.push(format!("In these values, etcd is switched off: {cause}."));
     }
     if keys.is_empty() {
@@ -248,7 +249,7 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
 /// Only globals that the chart reads are copied, and the outermost parent wins.
 fn subchart_values(chart: &Chart, tree: &Value, path: &ValuePath, mut table: Value) -> Values {
     if let Some(fields) = table.as_object_mut() {
-        fields.retain(|name, value| !switched_off::is_switch(name, value));
+        fields.retain(|name, value| !switched_off::is_chart_condition(name, value));
     }
     let mut values = Values::new(table);
     let globals = chart.default_values().paths();

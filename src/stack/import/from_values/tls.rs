@@ -9,8 +9,8 @@ pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove this line 
 
 /// Carries over `auth.client`.
 pub fn clients(values: &mut Transfer) {
-    let is_secure = values.take_switch("auth.client.secureTransport");
-    let requires_certificate = values.take_switch("auth.client.enableAuthentication");
+    let is_secure = values.take_bool("auth.client.secureTransport");
+    let requires_certificate = values.take_bool("auth.client.enableAuthentication");
     // Certificates from the stack's own CA replace self-signed ones.
     values.take("auth.client.useAutoTLS");
     match (is_secure, requires_certificate) {
@@ -26,25 +26,25 @@ pub fn clients(values: &mut Transfer) {
             }
         }
     }
-    existing_certificates(values, "client", is_secure);
+    convert_existing_certificates(values, "client", is_secure);
 }
 
 /// Carries over `auth.peer`. `useAutoTLS` and `enableAuthentication` need no keys in the stack file, because peers use
 /// mutual TLS with a generated CA by default.
-pub fn peers(values: &mut Transfer) {
-    let is_secure = values.take_switch("auth.peer.secureTransport");
+pub fn convert_peer_tls(values: &mut Transfer) {
+    let is_secure = values.take_bool("auth.peer.secureTransport");
     let tls_features =
-        ["useAutoTLS", "enableAuthentication"].map(|name| values.take_switch(&format!("auth.peer.{name}")));
+        ["useAutoTLS", "enableAuthentication"].map(|name| values.take_bool(&format!("auth.peer.{name}")));
     if !is_secure && tls_features == [false, false] {
         let from = "auth.peer.secureTransport";
         values.set("tls.peer.mode", "off", from, "remove this line to enable TLS between members");
     }
-    existing_certificates(values, "peer", is_secure);
+    convert_existing_certificates(values, "peer", is_secure);
 }
 
 /// Carries over `existingSecret` for `side`, which is `client` or `peer`. Returns true if the Secret is in
 /// use.
-pub fn existing_certificates(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
+pub fn convert_existing_certificates(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
     let path = |name: &str| format!("auth.{side}.{name}");
     let secret = values.take(&path("existingSecret"));
     let files = [("caFilename", "ca.crt"), ("certFilename", "cert.pem"), ("certKeyFilename", "key.pem")];
@@ -69,5 +69,5 @@ pub fn existing_certificates(values: &mut Transfer, side: &str, is_secure: bool)
 }
 
 fn report_no_effect(values: &mut Transfer, path: &str, needs: &str) {
-    values.leave_out(path, &format!("has no effect without `{needs}`"));
+    values.report_not_carried_over(path, &format!("has no effect without `{needs}`"));
 }

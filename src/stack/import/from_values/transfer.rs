@@ -6,11 +6,11 @@ use serde_json::{Map, Value};
 
 use super::{
     Chart,
-    typed::{Convert, coerce_for_key, is_default, is_on, parse_bool, text},
+    typed::{Convert, coerce_for_key, is_default, is_truthy, parse_bool, text},
     values::{Values, is_within},
 };
 use crate::{
-    stack::draft::{Draft, Options, Row, etcd_rows, inline, other_options},
+    stack::draft::{Draft, Options, Row, convert_remaining_options, take_etcd_rows, to_inline_toml},
     value::version::Version,
 };
 
@@ -80,13 +80,15 @@ impl Transfer {
                 self.renamed.push((older, newer));
             }
             Some(present) if text(present) == text(&value) => {}
-            Some(_) => self
-                .leave_out(older, &format!("`{}` replaces it in newer releases", self.original_path(newer))),
+            Some(_) => self.report_not_carried_over(
+                older,
+                &format!("`{}` replaces it in newer releases", self.original_path(newer)),
+            ),
         }
     }
 
     /// Returns true if the user set any value under its name from an older chart version.
-    pub fn has_older_paths(&self) -> bool {
+    pub fn uses_old_value_names(&self) -> bool {
         !self.renamed.is_empty()
     }
 
@@ -116,7 +118,7 @@ impl Transfer {
     }
 
     /// Returns the paths below `table` that the user set, except those listed in the chart's defaults.
-    pub fn unknown_below(&self, table: &str) -> Vec<String> {
+    pub fn unknown_paths_below(&self, table: &str) -> Vec<String> {
         let known = self.defaults.paths();
         let mut paths = self.given.paths();
         paths.retain(|path| is_within(path, table) && self.is_given(path) && !known.contains(path));
@@ -146,16 +148,19 @@ impl Transfer {
     }
 
     /// Consumes a value, and returns it only if it differs from the chart's default.
-    pub fn take_changed(&mut self, path: &str) -> Option<Value> {
+    pub fn take_non_default(&mut self, path: &str) -> Option<Value> {
         self.given.take(path).filter(|value| self.defaults.get(path).map(text) != Some(text(value)))
     }
 
     /// Consumes a boolean. An invalid value is reported, and the chart's default is used instead.
-    pub fn take_switch(&mut self, path: &str) -> bool {
+    pub fn take_bool(&mut self, path: &str) -> bool {
         let Some(value) = self.take(path) else { return false };
         parse_bool(&value).unwrap_or_else(|| {
-            self.leave_out(path, "it is neither true nor false, so the chart's default was used");
-            self.take(path).is_some_and(|default| is_on(&default))
+            self.report_not_carried_over(
+                path,
+                "it is neither true nor false, so the chart's default was used",
+            );
+            self.take(path).is_some_and(|default| is_truthy(&default))
         })
     }
 
@@ -163,17 +168,17 @@ impl Transfer {
     pub fn take_table(&mut self, path: &str) -> Map<String, Value> {
         match self.take(path) {
             Some(Value::Object(table)) => return table,
-            Some(_) => self.leave_out(path, WRONG_FORM),
+            Some(_) => self.report_not_carried_over(path, WRONG_FORM),
             None => {}
         }
         Map::new()
     }
 
     /// Consumes the value at `path`, converts it, and writes it to `key` in the stack file.
-    pub fn carry(&mut self, path: &str, key: &str, convert: Convert) {
+    pub fn carry_over(&mut self, path: &str, key: &str, convert: Convert) {
         match self.take(path).map(convert) {
             Some(Some(value)) => self.set(key, value, path, ""),
-            Some(None) => self.leave_out(path, WRONG_FORM),
+            Some(None) => self.report_not_carried_over(path, WRONG_FORM),
             None => {}
         }
     }
@@ -185,20 +190,20 @@ impl Transfer {
         let (table, name) = key.rsplit_once('.').expect("in a table");
         let value = coerce_for_key(key, value.into());
         if value.to_string().contains("{{") {
-            return self.leave_out(from, UNRENDERED_TEMPLATE);
+            return self.report_not_carried_over(from, UNRENDERED_TEMPLATE);
         }
         // Always write the member count, because readers look for it first.
         let is_redundant = note.is_empty() && key != "cluster.members" && is_default(key, &value);
         if is_redundant || value.is_null() {
             return;
         }
-        let value = inline(&value);
+        let value = to_inline_toml(&value);
         let is_defaulted = self.defaulted.contains(from);
         match self.draft.get(table, name) {
             Some(present) if present.value == value || is_defaulted => {}
             Some(present) => {
                 let why = format!("`{}` already sets `{key}`", present.from);
-                self.leave_out(from, &why);
+                self.report_not_carried_over(from, &why);
             }
             None => {
                 let notes = [if is_defaulted { self.default_label } else { "" }, note];
@@ -215,15 +220,15 @@ impl Transfer {
     pub fn set_option(&mut self, name: &str, value: &Value, from: &str) {
         let value = text(value);
         if value.contains("{{") {
-            return self.leave_out(from, UNRENDERED_TEMPLATE);
+            return self.report_not_carried_over(from, UNRENDERED_TEMPLATE);
         }
         if let Some((_, earlier)) = self.options.insert(name.to_owned(), (value, from.to_owned())) {
-            self.leave_out(&earlier, &format!("`{from}` sets the same option"));
+            self.report_not_carried_over(&earlier, &format!("`{from}` sets the same option"));
         }
     }
 
     /// Sets a key unless the stack file already has it.
-    pub fn set_missing(&mut self, key: &str, value: impl Into<Value>, note: &str) {
+    pub fn set_if_missing(&mut self, key: &str, value: impl Into<Value>, note: &str) {
         let (table, name) = key.rsplit_once('.').expect("in a table");
         if self.draft.get(table, name).is_none() {
             self.set(key, value, "", note);
@@ -231,7 +236,7 @@ impl Transfer {
     }
 
     /// Adds a value to the stack file's "Not carried over" list.
-    pub fn leave_out(&mut self, from: &str, why: &str) {
+    pub fn report_not_carried_over(&mut self, from: &str, why: &str) {
         self.draft.left.push(format!("{}: {why}", self.original_path(from)));
     }
 
@@ -247,14 +252,17 @@ impl Transfer {
             );
             self.options.entry("quota-backend-bytes".to_owned()).or_insert(default);
         }
-        self.draft.add("etcd", etcd_rows(&mut self.options));
-        let (extra, left) = other_options(std::mem::take(&mut self.options), self.version);
+        self.draft.add("etcd", take_etcd_rows(&mut self.options));
+        let (extra, left) = convert_remaining_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);
         self.draft.left.extend(left);
         self.report_unconsumed(chart, has_parent);
         for (table, key, chart_behaviour, stack_behaviour) in DIFFERENT_DEFAULTS {
             if self.draft.get(table, key).is_none() {
-                self.leave_out(&format!("the chart's default ({chart_behaviour})"), stack_behaviour);
+                self.report_not_carried_over(
+                    &format!("the chart's default ({chart_behaviour})"),
+                    stack_behaviour,
+                );
             }
         }
         // Invalid rows are dropped and reported, except for the name and namespace, which a stack requires.
@@ -265,15 +273,18 @@ impl Transfer {
     }
 
     fn report_unconsumed(&mut self, chart: &Chart, has_parent: bool) {
-        for name in self.given.take_dotted() {
-            self.leave_out(&name, "the chart ignores a key with dots; write it as nested keys");
+        for name in self.given.take_dotted_keys() {
+            self.report_not_carried_over(&name, "the chart ignores a key with dots; write it as nested keys");
         }
         for path in chart.retired {
             if self.given.take(path).is_some() {
-                self.leave_out(path, "only used by older chart versions; a stack does not need it");
+                self.report_not_carried_over(
+                    path,
+                    "only used by older chart versions; a stack does not need it",
+                );
             }
         }
-        let mut rest = self.given.rest(&self.defaults);
+        let mut rest = self.given.remaining_non_defaults(&self.defaults);
         let tables = chart.unsupported.iter();
         for (table, why) in tables.flat_map(|(tables, why)| tables.iter().map(move |table| (table, why))) {
             let below: Vec<String> = rest
@@ -284,12 +295,12 @@ impl Transfer {
             match below.as_slice() {
                 [] => {}
                 _ if why.is_empty() => {}
-                [only] => self.leave_out(only, why),
-                _ => self.leave_out(table, why),
+                [only] => self.report_not_carried_over(only, why),
+                _ => self.report_not_carried_over(table, why),
             }
         }
         let parent = if has_parent { "; the parent chart may use it" } else { "" };
         let why = format!("the chart has no such value{parent}");
-        rest.iter().for_each(|(path, _)| self.leave_out(path, &why));
+        rest.iter().for_each(|(path, _)| self.report_not_carried_over(path, &why));
     }
 }

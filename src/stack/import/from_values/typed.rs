@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use crate::stack::schema::{SCHEMA, resolve};
+use crate::stack::schema::{SCHEMA, resolve_ref};
 
 /// Coerces a value to the type that the schema gives `key`. Returns it unchanged if that is not possible.
 pub fn coerce_for_key(key: &str, value: Value) -> Value {
@@ -11,12 +11,12 @@ pub fn coerce_for_key(key: &str, value: Value) -> Value {
 }
 
 fn property_schema<'s>(table: &'s Value, name: &str) -> &'s Value {
-    let table = resolve(table);
+    let table = resolve_ref(table);
     table["properties"].get(name).unwrap_or(&table["additionalProperties"])
 }
 
 fn coerce(schema: &Value, value: Value) -> Value {
-    let schema = resolve(schema);
+    let schema = resolve_ref(schema);
     match (schema["type"].as_str(), value) {
         (Some("string"), value @ (Value::Number(_) | Value::Bool(_))) => text(&value).into(),
         (Some("integer"), Value::String(text)) => text.parse::<i64>().map_or(text.into(), Value::from),
@@ -39,7 +39,7 @@ pub fn is_default(key: &str, value: &Value) -> bool {
 }
 
 /// Returns true if a value parses as the boolean true.
-pub fn is_on(value: &Value) -> bool {
+pub fn is_truthy(value: &Value) -> bool {
     parse_bool(value) == Some(true)
 }
 
@@ -65,24 +65,24 @@ pub fn unchanged(value: Value) -> Option<Value> {
 }
 
 /// Converts a StorageClass name. Charts use `-` to mean no StorageClass.
-pub fn storage_class(value: Value) -> Option<Value> {
+pub fn convert_storage_class(value: Value) -> Option<Value> {
     Some(if value == "-" { "".into() } else { value })
 }
 
 /// Converts resource limits. A missing memory limit becomes `none`, so that the stack's default does not
 /// apply.
-pub fn limits(mut value: Value) -> Option<Value> {
+pub fn convert_limits(mut value: Value) -> Option<Value> {
     value.as_object_mut()?.entry("memory").or_insert_with(|| "none".into());
     Some(value)
 }
 
 /// Converts a number of seconds to a duration such as `30s`.
-pub fn seconds(value: Value) -> Option<Value> {
+pub fn seconds_to_duration(value: Value) -> Option<Value> {
     Some(format!("{}s", text(&value)).into())
 }
 
 /// Returns the first item of a list.
-pub fn first(value: Value) -> Option<Value> {
+pub fn first_list_item(value: Value) -> Option<Value> {
     value.get(0).cloned()
 }
 

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::path::ValuePath;
 // Helm combines files in the same way as `extends` does.
-pub(in crate::stack) use crate::stack::merged::add as merge;
+pub(in crate::stack) use crate::stack::merged::merge_into as merge;
 
 /// A tree of values. Each value is removed when it is used, so that the leftovers can be reported.
 #[derive(Clone, Debug)]
@@ -36,13 +36,13 @@ impl Values {
 
     /// Sets a value, creating its parent tables as needed.
     pub fn put(&mut self, path: &str, value: Value) {
-        ValuePath::of_keys(path).set(&mut self.0, value);
+        ValuePath::from_dotted_keys(path).set(&mut self.0, value);
     }
 
     /// Removes the top-level keys that contain a dot. Returns their names, omitting keys that only hold YAML anchors.
-    pub fn take_dotted(&mut self) -> Vec<String> {
+    pub fn take_dotted_keys(&mut self) -> Vec<String> {
         let Some(table) = self.0.as_object_mut() else { return Vec::new() };
-        let dotted = table.keys().filter(|name| name.contains('.') && !holds_anchors(name));
+        let dotted = table.keys().filter(|name| name.contains('.') && !is_yaml_anchor_key(name));
         let dotted = dotted.cloned().collect();
         table.retain(|name, _| !name.contains('.'));
         dotted
@@ -54,7 +54,7 @@ impl Values {
     }
 
     /// Returns the remaining paths and values, except those that equal their default.
-    pub fn rest(&self, defaults: &Self) -> Vec<(String, Value)> {
+    pub fn remaining_non_defaults(&self, defaults: &Self) -> Vec<(String, Value)> {
         let mut rest = Vec::new();
         collect_changed("", &self.0, Some(&defaults.0), &mut rest);
         rest
@@ -86,7 +86,7 @@ pub fn is_within(path: &str, outer: &str) -> bool {
 }
 
 /// Returns true if a key starts with `.`, `_` or `x-`. By convention, such keys only hold YAML anchors.
-pub fn holds_anchors(name: &str) -> bool {
+pub fn is_yaml_anchor_key(name: &str) -> bool {
     name.starts_with(['.', '_']) || name.starts_with("x-")
 }
 
@@ -109,7 +109,7 @@ fn join_path(path: &str, name: &str) -> String {
 /// skipped.
 fn collect_changed(path: &str, value: &Value, default: Option<&Value>, rest: &mut Vec<(String, Value)>) {
     match value {
-        _ if is_empty(value) || Some(value) == default || holds_anchors(path) => {}
+        _ if is_empty(value) || Some(value) == default || is_yaml_anchor_key(path) => {}
         Value::Object(fields) if fields.get("enabled") == Some(&Value::Bool(false)) => {}
         Value::Object(fields) => {
             for (name, value) in fields {

@@ -52,24 +52,27 @@ pub fn parse(text: &str) -> Result<Yaml, String> {
 }
 
 /// Parses plain values, merging all documents into one table.
-pub fn table(text: &str) -> Result<Value, String> {
+pub fn parse_merged_table(text: &str) -> Result<Value, String> {
     let mut table = Value::from(Map::new());
     parse(text)?.documents.into_iter().for_each(|document| merge(&mut table, document));
     Ok(table)
 }
 
 /// Reads Helm values from a field that holds a table or a YAML string. `field` is the field's name, for errors.
-pub fn embedded(value: &Value, field: &str) -> Result<Value, String> {
+pub fn parse_embedded_values(value: &Value, field: &str) -> Result<Value, String> {
     match value {
         Value::Null => Ok(Map::new().into()),
         Value::Object(_) => Ok(value.clone()),
-        Value::String(text) => table(text).map_err(|reason| format!("in the text of `{field}`, {reason}")),
+        Value::String(text) => {
+            parse_merged_table(text).map_err(|reason| format!("in the text of `{field}`, {reason}"))
+        }
         _ => Err(format!("`{field}` is not a table of values")),
     }
 }
 
 fn has_invisible_in_key(value: &Value) -> bool {
-    let has_invisible = |name: &str| invisible::all(name).any(invisible::OddCharacter::is_blank);
+    let has_invisible =
+        |name: &str| invisible::find_odd_characters(name).any(invisible::OddCharacter::is_blank);
     match value {
         Value::Object(fields) => {
             fields.iter().any(|(name, value)| has_invisible(name) || has_invisible_in_key(value))
@@ -82,11 +85,11 @@ fn has_invisible_in_key(value: &Value) -> bool {
 /// Describes the first copy-and-paste artifact in `text`: a Markdown code fence or an invisible character.
 fn find_paste_artifact(text: &str) -> Option<String> {
     (1..).zip(text.lines()).find_map(|(number, line)| {
-        if invisible::is_fence(line) {
+        if invisible::is_code_fence(line) {
             return Some(format!("line {number} is a Markdown code fence; delete it"));
         }
         // YAML strings need no quotes, so an unusual visible character may be intentional.
-        let odd = invisible::in_syntax(line).filter(|odd| odd.is_blank())?;
+        let odd = invisible::find_syntax_breaking_character(line).filter(|odd| odd.is_blank())?;
         let column = line[..odd.at].chars().count() + 1;
         Some(format!("line {number} contains {odd} in column {column}; {}", odd.help()))
     })

@@ -55,29 +55,35 @@ const PROCESSES: &[State] = &[
     ("answers, corrupt", |case| {
         case.reading().alarms.push(Alarm { member_id: Id(1), name: "CORRUPT".into() })
     }),
-    ("answers after an exit", |case| case.ended(1, EMPTY).pod().ready = false),
-    ("answers after a full disk", |case| case.ended(1, "no space left on device").pod().ready = false),
-    ("answers, held", |case| case.held().pod().ready = false),
+    ("answers after an exit", |case| case.set_exit_status(1, EMPTY).pod().ready = false),
+    ("answers after a full disk", |case| {
+        case.set_exit_status(1, "no space left on device").pod().ready = false
+    }),
+    ("answers, held", |case| case.block_pod_deletion().pod().ready = false),
     ("answers, node silent", |case| case.nodes[0].ready = false),
-    ("silent", |case| case.down().pod().ready = false),
-    ("silent, Ready", |case| case.down().pod().ready = true),
-    ("silent, Ready after an exit", |case| case.down().ended(1, EMPTY).pod().ready = true),
-    ("silent, node silent", |case| case.down().nodes[0].ready = false),
-    ("silent, node unknown", |case| case.down().nodes.clear()),
-    ("silent, nobody answers", |case| case.down().reading = None),
-    ("exits, empty", |case| case.exits(1, EMPTY)),
-    ("exits, damaged", |case| case.exits(1, "walpb: crc mismatch")),
-    ("exits, removed", |case| case.exits(1, "the member has been permanently removed")),
-    ("exits, disk full", |case| case.exits(1, "no space left on device")),
-    ("exits otherwise", |case| case.exits(1, "address already in use")),
-    ("killed, damaged", |case| case.exits(137, "walpb: crc mismatch")),
-    ("terminating, empty", |case| case.down().ended(1, EMPTY).pod().terminating = true),
-    ("terminating, held", |case| case.down().held().pod().ready = false),
-    ("waits", |case| case.waits("Insufficient cpu", "node")),
-    ("stranded", |case| case.waits("had volume node affinity conflict", "node")),
-    ("node deleted", |case| case.waits("had volume node affinity conflict", "deleted")),
-    ("no pod", |case| case.down().pod = None),
-    ("no pod, refused", |case| (case.down().pod, case.is_refused) = (None, true)),
+    ("silent", |case| case.make_unresponsive().pod().ready = false),
+    ("silent, Ready", |case| case.make_unresponsive().pod().ready = true),
+    ("silent, Ready after an exit", |case| {
+        case.make_unresponsive().set_exit_status(1, EMPTY).pod().ready = true
+    }),
+    ("silent, node silent", |case| case.make_unresponsive().nodes[0].ready = false),
+    ("silent, node unknown", |case| case.make_unresponsive().nodes.clear()),
+    ("silent, nobody answers", |case| case.make_unresponsive().reading = None),
+    ("exits, empty", |case| case.crash_with(1, EMPTY)),
+    ("exits, damaged", |case| case.crash_with(1, "walpb: crc mismatch")),
+    ("exits, removed", |case| case.crash_with(1, "the member has been permanently removed")),
+    ("exits, disk full", |case| case.crash_with(1, "no space left on device")),
+    ("exits otherwise", |case| case.crash_with(1, "address already in use")),
+    ("killed, damaged", |case| case.crash_with(137, "walpb: crc mismatch")),
+    ("terminating, empty", |case| {
+        case.make_unresponsive().set_exit_status(1, EMPTY).pod().terminating = true
+    }),
+    ("terminating, held", |case| case.make_unresponsive().block_pod_deletion().pod().ready = false),
+    ("waits", |case| case.make_unschedulable("Insufficient cpu", "node")),
+    ("stranded", |case| case.make_unschedulable("had volume node affinity conflict", "node")),
+    ("node deleted", |case| case.make_unschedulable("had volume node affinity conflict", "deleted")),
+    ("no pod", |case| case.make_unresponsive().pod = None),
+    ("no pod, refused", |case| (case.make_unresponsive().pod, case.is_refused) = (None, true)),
 ];
 
 #[test]
@@ -108,18 +114,18 @@ fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
         flag("replace", it.should_be_replaced() && is_listed && !in_pod),
         flag("may-hold-data", it.may_hold_data()),
         flag("data-in-pod", it.has_data_in_pod() && in_pod),
-        it.lost_claim().map(|doubt| format!("apply={doubt:?}")),
-        it.doubt_before_last_restart().map(|doubt| format!("destroy={doubt:?}")),
-        flag("another-claim", it.has_another_claim()),
+        it.recorded_pvc_problem().map(|doubt| format!("apply={doubt:?}")),
+        it.pvc_problem_before_destroy().map(|doubt| format!("destroy={doubt:?}")),
+        flag("another-claim", it.has_new_unannotated_pvc()),
         flag("volume-gone", it.volume_is_gone()),
         flag("may-serve", it.may_be_serving()),
-        flag("unseen", it.unseen_on().is_some()),
+        flag("unseen", it.not_ready_node_if_unresponsive().is_some()),
         flag("stranded", it.is_stranded()),
-        flag("more-disk", it.is_out_of_disk() && !it.is_full_for_good()),
-        flag("full-for-good", it.is_full_for_good()),
-        flag("held-up", it.held_up().is_some()),
-        flag("dead-pod-held", it.hold_to_lift(roster.has_quorum()).is_some()),
-        flag("refused", it.is_refused()),
+        flag("more-disk", it.is_out_of_disk() && !it.is_full_and_unexpandable()),
+        flag("full-for-good", it.is_full_and_unexpandable()),
+        flag("held-up", it.describe_finalizer_or_rejection().is_some()),
+        flag("dead-pod-held", it.finalizers_to_remove(roster.has_quorum()).is_some()),
+        flag("refused", it.is_pod_rejected()),
     ]
 }
 
@@ -129,7 +135,7 @@ fn stack(rest: &str) -> Desired {
 }
 
 /// Returns an arbitrary observed state to start from. Each case overwrites every field that the diagnosis reads.
-fn base() -> Observed {
+fn base_observed_state() -> Observed {
     let mut observed =
         Recording::read(include_str!("../../../../tests/fixtures/recordings/1.4.json")).unwrap().observed();
     observed.live.objects.clear();
@@ -137,7 +143,8 @@ fn base() -> Observed {
 }
 
 fn table() -> Vec<String> {
-    let (on_volumes, in_pods, base) = (stack(""), stack("[storage]\nkind = \"memory\"\n"), base());
+    let (on_volumes, in_pods, base) =
+        (stack(""), stack("[storage]\nkind = \"memory\"\n"), base_observed_state());
     let mut rows = Vec::new();
     for (claim, change_claim) in CLAIMS {
         for (process, change_process) in PROCESSES {
@@ -165,7 +172,7 @@ struct Case {
     node_of_volume: &'static str,
 }
 
-fn from<T: DeserializeOwned>(value: Value) -> T {
+fn from_json<T: DeserializeOwned>(value: Value) -> T {
     serde_json::from_value(value).unwrap()
 }
 
@@ -185,15 +192,15 @@ impl Case {
         let members = [(NAME.to_owned(), RecordedMember { peer_url, id, claim_uid: "claim".into() })].into();
         let traits = Some(Traits::default());
         Case {
-            claims: Lookup::Found(vec![from(claim)]),
+            claims: Lookup::Found(vec![from_json(claim)]),
             in_pod: false,
             journal: Journal { cluster_id: Some(cluster), members, ..Journal::default() },
-            pod: from(json!({
+            pod: from_json(json!({
                 "name": NAME, "uid": "pod", "node": "node", "phase": "Running", "ready": true,
                 "terminating": false, "restarts": 0,
             })),
             is_refused: false,
-            reading: from(json!({
+            reading: from_json(json!({
                 "membership": { "cluster_id": cluster, "members": [member] }, "linearizable": true,
                 "statuses": { NAME: { "Ok": status } }, "alarms": [], "due": 0, "auth": "absent",
             })),
@@ -205,12 +212,12 @@ impl Case {
     fn observed(self, desired: &Desired, Observed { mut live, .. }: Observed) -> Observed {
         let names = &desired.names;
         let tie = json!({ "key": "metadata.name", "operator": "In", "values": [self.node_of_volume] });
-        live.volumes = Lookup::Found(from(json!([{
+        live.volumes = Lookup::Found(from_json(json!([{
             "name": "volume", "claim": format!("ns/{}", names.claim(0).name), "free": false, "emptied": true,
             "access_modes": [], "mode": "Filesystem", "nodes": { "nodeSelectorTerms": [{ "matchFields": [tie] }] },
         }])));
         let class = json!({ "name": "grows", "is_default": true, "expandable": true, "binding_mode": "" });
-        live.storage_classes = Lookup::Found(vec![from(class)]);
+        live.storage_classes = Lookup::Found(vec![from_json(class)]);
         let mut set = desired.stateful_set.clone();
         set.body["spec"]["replicas"] = json!(3);
         live.objects.insert(names.stateful_set(), Lookup::Found(set));
@@ -244,33 +251,33 @@ impl Case {
         self.reading.as_mut().unwrap()
     }
 
-    fn down(&mut self) -> &mut Self {
+    fn make_unresponsive(&mut self) -> &mut Self {
         self.reading().statuses.insert(NAME.into(), Err("nobody listens".into()));
         self.pod().ready = false;
         self
     }
 
-    fn held(&mut self) -> &mut Self {
+    fn block_pod_deletion(&mut self) -> &mut Self {
         (self.pod().terminating, self.pod().finalizers) = (true, vec!["mesh".into()]);
         self
     }
 
     /// Sets the pod's status to show that etcd exited with this code and output.
-    fn ended(&mut self, code: i64, words: &str) -> &mut Self {
+    fn set_exit_status(&mut self, code: i64, words: &str) -> &mut Self {
         let (reason, message, last_words) = ("Error".into(), String::new(), Some(words.into()));
         self.pod().trouble = Some(Trouble { reason, message, last_words, exit_code: Some(code) });
         self
     }
 
-    fn exits(&mut self, code: i64, words: &str) {
-        self.down().ended(code, words);
+    fn crash_with(&mut self, code: i64, words: &str) {
+        self.make_unresponsive().set_exit_status(code, words);
     }
 
     /// Makes the pod unschedulable, with this message from the scheduler.
-    fn waits(&mut self, message: &str, node_of_volume: &'static str) {
+    fn make_unschedulable(&mut self, message: &str, node_of_volume: &'static str) {
         self.node_of_volume = node_of_volume;
-        let pod = self.down().pod();
+        let pod = self.make_unresponsive().pod();
         (pod.node, pod.phase) = (None, "Pending".into());
-        pod.trouble = from(json!({ "reason": "Unschedulable", "message": message }));
+        pod.trouble = from_json(json!({ "reason": "Unschedulable", "message": message }));
     }
 }

@@ -17,7 +17,7 @@ use crate::{
 /// after the pod's name. The second argument is the container's status.
 pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> {
     termination_message(failed_container)
-        .filter(|message| crash_log::hindrance(message) == Some(Hindrance::DiskFull))?;
+        .filter(|message| crash_log::find_os_error(message) == Some(Hindrance::DiskFull))?;
     let named =
         |list: &'static str, name: &Value| items(&pod.body["spec"][list]).find(|item| item["name"] == *name);
     let container = named("containers", &failed_container["name"])?;

@@ -73,7 +73,7 @@ pub struct Lineage<'a> {
 
 /// A snapshot's name without its folder and its extensions. That name is the same wherever the snapshot is kept,
 /// and whether or not it is compressed or encrypted.
-pub fn name_of(path: &str) -> &str {
+pub fn snapshot_base_name(path: &str) -> &str {
     snapshot_name::plain(path.rsplit('/').next().unwrap_or_default()).trim_end_matches(".db")
 }
 
@@ -134,7 +134,7 @@ impl<'a> Lineage<'a> {
             let moment = (backup.revision, backup.saved_at);
             Copy {
                 known: Some(backup),
-                ..Copy::new(name_of(&backup.path), backup.cluster_id, moment, moment)
+                ..Copy::new(snapshot_base_name(&backup.path), backup.cluster_id, moment, moment)
             }
         });
         let mut lineage = Lineage { copies: logs.chain(snapshots).collect() };
@@ -157,7 +157,7 @@ impl<'a> Lineage<'a> {
 
     /// Returns, for each copy, whether `copies[index]` contains it. Only the part of `copies[index]` up to `revision`
     /// counts. Pass `i64::MAX` to compare against all of `copies[index]`.
-    pub fn within(&self, index: usize, revision: i64) -> Vec<bool> {
+    pub fn copies_contained_in(&self, index: usize, revision: i64) -> Vec<bool> {
         self.shared_revisions(index, revision)
             .into_iter()
             .zip(&self.copies)
@@ -172,7 +172,7 @@ impl<'a> Lineage<'a> {
 
     /// Whether two copies are known to have the same data at `revision`. `false` can mean that the data differs,
     /// that one copy ends earlier, or that we cannot tell.
-    pub fn agree(&self, first: usize, second: usize, revision: i64) -> bool {
+    pub fn have_same_data_at(&self, first: usize, second: usize, revision: i64) -> bool {
         self.shared_revisions(first, revision)[second] >= revision
     }
 
@@ -197,7 +197,7 @@ impl<'a> Lineage<'a> {
             Reverse((copy.end.revision, copy.known.is_some(), copy.timeline.is_some(), copy.end.time, *index))
         });
         while let Some(&(head, copy)) = remaining.first() {
-            let within = self.within(head, copy.end.revision);
+            let within = self.copies_contained_in(head, copy.end.revision);
             remaining.retain(|(index, _)| !within[*index]);
             heads.push(head);
         }
@@ -214,7 +214,7 @@ impl<'a> Lineage<'a> {
             let is_continued = || {
                 heads.iter().any(|head| {
                     self.copies[*head].start.time > copy.start.time
-                        && self.agree(*head, *index, copy.end.revision)
+                        && self.have_same_data_at(*head, *index, copy.end.revision)
                 })
             };
             heads.contains(index)
@@ -292,7 +292,8 @@ impl<'a> Lineage<'a> {
                 let is_branch = [log, other_log]
                     .iter()
                     .any(|timeline| copies[*timeline].origin() == Some(&Origin::Branch));
-                log == other_log || !is_branch && self.agree(log, other_log, snapshot.end.revision)
+                log == other_log
+                    || !is_branch && self.have_same_data_at(log, other_log, snapshot.end.revision)
             };
             // Use the first non-empty list. From strongest evidence to weakest: the streamer recorded the snapshot,
             // it is the first snapshot of a format 1 timeline, or the timeline merely covers it.
@@ -344,7 +345,7 @@ impl<'a> Lineage<'a> {
                 // A timeline that starts after a gap is already linked to `parent`, the timeline before the gap. Also
                 // link it to a snapshot saved during the gap. Such a snapshot contains `parent`.
                 (_, Some(parent)) => {
-                    grows && before.timeline.is_none() && self.within(previous, i64::MAX)[parent]
+                    grows && before.timeline.is_none() && self.copies_contained_in(previous, i64::MAX)[parent]
                 }
                 // Once a cluster has branches, timestamps cannot show which timeline continues which.
                 (Some(_), _) if before.timeline.is_some() && self.has_branches(copy.cluster_id) => false,

@@ -55,7 +55,7 @@ pub fn restored_data_is_still_offered(judge: &Judge<'_>, rehearsal: &Choice) -> 
     others.any(|backup| {
         judge
             .locate(&backup.path)
-            .is_some_and(|(index, _)| judge.lineage.agree(index, source, point.revision))
+            .is_some_and(|(index, _)| judge.lineage.have_same_data_at(index, source, point.revision))
     })
 }
 

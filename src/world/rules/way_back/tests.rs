@@ -115,8 +115,8 @@ fn only_the_restored_cluster_contains_the_restored_snapshot() {
     let mut all = backups(std::slice::from_ref(&saved), &[]);
     all.ancestry.choice = Some(choice(2, JUMP + 100, Some("a.db"), &[("a", 100)]));
     let judge = Judge::of(&all);
-    assert!(judge.beyond(Id(2), JUMP + 100).is_empty());
-    assert_eq!(judge.beyond(Id(3), JUMP + 100), [&saved]);
+    assert!(judge.candidates_ahead_of(Id(2), JUMP + 100).is_empty());
+    assert_eq!(judge.candidates_ahead_of(Id(3), JUMP + 100), [&saved]);
 }
 
 #[test]
@@ -128,7 +128,11 @@ fn duplicate_backup_name_resolves_to_the_higher_revision() {
 #[test]
 fn restoring_keys_abandons_earlier_snapshots_but_keeping_volumes_does_not() {
     let all = backups(&[snapshot("a.db", 100, 0)], &[]);
-    let left = |source| Vec::from_iter(Judge::of(&all).settle(choice(1, 150, source, &[])).left.into_keys());
+    let left = |source| {
+        Vec::from_iter(
+            Judge::of(&all).fill_in_abandoned_backups(choice(1, 150, source, &[])).left.into_keys(),
+        )
+    };
     assert_eq!(left(Some("old.db")), ["a"]);
     assert!(left(None).is_empty());
 }
@@ -139,6 +143,6 @@ fn rollback_abandons_the_old_timeline_but_keeps_the_new_branch() {
     branch.same.push(("log".to_owned(), 400));
     let all =
         backups(&[snapshot("a.db", 400, 5)], &[timeline("log", Origin::First, (1, 0), (500, 10)), branch]);
-    let given_up = abandoned(&Lineage::of(&all, None), &choice(1, 400, None, &[("log", 500)]));
+    let given_up = mark_abandoned_copies(&Lineage::of(&all, None), &choice(1, 400, None, &[("log", 500)]));
     assert_eq!(given_up, [true, false, true]);
 }

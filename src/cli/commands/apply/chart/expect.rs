@@ -33,8 +33,9 @@ pub async fn apply(
     let deadline = Instant::now() + arguments.how.lock_timeout;
     let mut refused = None;
     loop {
-        let idle =
-            wait_until_idle(cluster, loaded, deadline).await.map_err(|error| output.cluster_error(&error))?;
+        let idle = wait_until_idle(cluster, loaded, deadline)
+            .await
+            .map_err(|error| output.report_cluster_error(&error))?;
         let Some(idle) = idle else {
             output.error(
                 "another run still holds the lock",
@@ -75,7 +76,7 @@ async fn wait_until_idle(
     let mut was_locked = false;
     loop {
         let Planned { plan, observed, .. } = cluster.plan(loaded, &Intent::default()).await?;
-        let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_at(cluster.now()));
+        let is_locked = observed.live.lease.found().is_some_and(|holder| holder.holds_lock_at(cluster.now()));
         if is_locked && Instant::now() >= deadline {
             return Ok(None);
         }

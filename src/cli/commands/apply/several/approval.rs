@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::stacks::{Stack, Stage, Terms};
 use crate::{
     cli::{
-        approval::{can_ask, subject},
+        approval::{can_prompt, stack_and_cluster_hash},
         arguments::{Applies as Arguments, Global},
         commands::plan::{self, PlanOfFile},
         exit::Exit,
@@ -41,7 +41,7 @@ impl<'a> Approver<'a> {
         let ready = if files.is_empty() { Vec::new() } else { self.plan(files).await? };
         if self.needs_prompt() && !ready.is_empty() {
             let plans: Vec<&Plan> = ready.iter().map(|(_, planned)| &planned.plan).collect();
-            if !consent::says(&consent::question_for_several(&plans), "yes", self.output) {
+            if !consent::prompt_for_answer(&consent::prompt_for_several_plans(&plans), "yes", self.output) {
                 self.output.say("None of these stacks was changed.");
                 return Err(Exit::Error);
             }
@@ -49,18 +49,18 @@ impl<'a> Approver<'a> {
         for (stack, planned) in ready {
             let shown = planned.plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default();
             let terms = if self.arguments.how.auto_approve {
-                Terms::Any { shown, subject: subject(planned.loaded, &planned.plan) }
+                Terms::Any { shown, subject: stack_and_cluster_hash(planned.loaded, &planned.plan) }
             } else {
                 Terms::Digest(shown)
             };
-            stack.set_stage(self.approval_stage(stack, terms).await?);
+            stack.set_stage(self.approve_stack(stack, terms).await?);
             self.reviewed.extend(self.arguments.approved.then(|| planned.for_document()));
         }
         for stack in plans {
             if stack.saved.as_ref().is_some_and(|saved| !saved.has_work) && self.arguments.approved {
                 stack.set_stage(Stage::Unchanged);
             } else {
-                stack.set_stage(self.approval_stage(stack, Terms::Saved).await?);
+                stack.set_stage(self.approve_stack(stack, Terms::Saved).await?);
             }
         }
         Ok(())
@@ -73,7 +73,7 @@ impl<'a> Approver<'a> {
     /// Shows the plans, and returns those that can be applied now.
     async fn plan<'s>(&self, stacks: Vec<&'s Stack>) -> Result<Vec<(&'s Stack, PlanOfFile<'s>)>, Exit> {
         let Approver { arguments, global, output, .. } = *self;
-        if self.needs_prompt() && !can_ask() {
+        if self.needs_prompt() && !can_prompt() {
             let help = "pass --auto-approve or --approved, or apply plans saved with `plan --out`";
             return Err(
                 output.error("apply asks for approval, but there is no terminal to ask on", Some(help))
@@ -91,7 +91,7 @@ impl<'a> Approver<'a> {
                 continue;
             };
             let Plan { namespace_exists, namespace, target, .. } = &planned.plan;
-            match plan::exit(&planned.plan, &allowances, false) {
+            match plan::exit_code_for_plan(&planned.plan, &allowances, false) {
                 Exit::Success if !planned.has_work() => stack.set_stage(Stage::Unchanged),
                 Exit::Success
                     if *namespace_exists
@@ -119,7 +119,7 @@ impl<'a> Approver<'a> {
     }
 
     /// Approves a stack on the given `terms`. With `--approved`, uses the pull request's decision instead.
-    async fn approval_stage(&mut self, stack: &Stack, terms: Terms) -> Result<Stage, Exit> {
+    async fn approve_stack(&mut self, stack: &Stack, terms: Terms) -> Result<Stage, Exit> {
         if !self.arguments.approved {
             return Ok(Stage::Approved(terms));
         }
@@ -129,7 +129,7 @@ impl<'a> Approver<'a> {
         };
         // Let the child check the approved digest. Comparing digests here would keep an interrupted run from resuming,
         // because the plan for its remaining steps has a different digest.
-        Ok(match reviews.digest(&stack.sources(), self.output).await {
+        Ok(match reviews.approved_digest(&stack.source_files(), self.output).await {
             Ok(Some(digest)) => Stage::Approved(Terms::Digest(digest)),
             Ok(None) => Stage::Refused(Exit::Blocked, "is not approved"),
             Err(exit) => Stage::Refused(exit, "could not be checked for approval"),
@@ -137,7 +137,7 @@ impl<'a> Approver<'a> {
     }
 
     /// Marks the applied plans in the pull request.
-    pub async fn finish(mut self, stacks: &[Stack]) {
+    pub async fn mark_applied_plans(mut self, stacks: &[Stack]) {
         let Some(reviews) = self.reviews else { return };
         let files = |stage: Stage| -> Vec<String> {
             stacks.iter().filter(|stack| stack.stage() == stage).map(Stack::stack_file).collect()
@@ -150,6 +150,8 @@ impl<'a> Approver<'a> {
         self.reviewed.extend(saved.filter_map(|stack| plan_file::peek(&stack.entry.found.path)?.ok()));
         let snapshots =
             stacks.iter().map(|stack| (stack.stack_file(), stack.run.borrow().snapshots().to_vec()));
-        reviews.mark(&self.reviewed, &snapshots.collect(), &files(Stage::Unchanged), self.output).await;
+        reviews
+            .mark_applied(&self.reviewed, &snapshots.collect(), &files(Stage::Unchanged), self.output)
+            .await;
     }
 }

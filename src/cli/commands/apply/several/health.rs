@@ -28,10 +28,14 @@ pub async fn soak(earlier: &[Stack], time: Duration, global: &Global, output: &O
     let mut previous = Vec::new();
     loop {
         let is_last = started.elapsed() >= time;
-        let statuses =
-            contexts::each(stacks.iter().copied(), status::AT_ONCE, global, async |stack, look| {
-                status::of_entry(&stack.entry, look, global).await.map(|(status, _)| status)
-            });
+        let statuses = contexts::run_per_context(
+            stacks.iter().copied(),
+            status::AT_ONCE,
+            global,
+            async |stack, look| {
+                status::read_entry_status(&stack.entry, look, global).await.map(|(status, _)| status)
+            },
+        );
         let mut now = Vec::new();
         for (index, (stack, status)) in stacks.iter().zip(statuses.await).enumerate() {
             let status =

@@ -37,7 +37,7 @@ pub struct Job<'a> {
 }
 
 /// Explains the exit code of a failed child and what to do next.
-pub fn describe(exit: Exit) -> &'static str {
+pub fn describe_failed_exit(exit: Exit) -> &'static str {
     match exit.code() {
         4 => {
             "nothing was changed, because the plan has changed since it was shown; run `plan` to see the \
@@ -57,7 +57,7 @@ pub fn command(
     global: &Global,
     output: &Output,
 ) -> io::Result<Command> {
-    let program = process::this_program().map_or_else(std::env::current_exe, Ok)?;
+    let program = process::own_executable().map_or_else(std::env::current_exe, Ok)?;
     let color = if output.progress.color { "always" } else { "never" };
     let mut flags: Vec<OsString> = ["apply", "--child", "--color", color].map(OsString::from).to_vec();
     let mut flag = |name: &str, value: Option<OsString>| {
@@ -76,7 +76,7 @@ pub fn command(
     flag("--record", job.record.as_ref().map(OsString::from));
     flags.extend(matches!(job.terms, Terms::Any { .. }).then(|| "--auto-approve".into()));
     flags.extend(job.warnings_shown.then(|| "--warned".into()));
-    flags.extend(arguments.for_each_run());
+    flags.extend(arguments.child_process_flags());
     let mut command = Command::new(program);
     command
         .arg0(process::NAME)
@@ -94,7 +94,7 @@ pub fn print_event(line: &str, label: &str, output: &Output) {
     // Every event is an object; anything else did not come from apply.
     if let Ok(Value::Object(mut event)) = serde_json::from_str(line) {
         event.insert("@stack".to_owned(), json!(label));
-        output.answer(&format!("{}\n", Value::Object(event)));
+        output.print_result(&format!("{}\n", Value::Object(event)));
     }
 }
 

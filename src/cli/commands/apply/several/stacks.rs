@@ -156,7 +156,7 @@ impl Stack {
     }
 
     /// Returns the stack file and the shared files that it inherits values from.
-    pub fn sources(&self) -> Vec<String> {
+    pub fn source_files(&self) -> Vec<String> {
         let shared = self.entry.loaded.iter().flat_map(|loaded| loaded.checked.places.shared.values());
         std::iter::once(self.stack_file()).chain(BTreeSet::from_iter(shared.cloned())).collect()
     }
@@ -173,10 +173,14 @@ impl Stack {
 }
 
 /// Reads the stack files and saved plans of a command, and sorts them by wave.
-pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<Vec<Stack>, Exit> {
+pub fn load_sorted_by_wave(
+    arguments: &Arguments,
+    global: &Global,
+    output: &Output,
+) -> Result<Vec<Stack>, Exit> {
     let mut files = Vec::new();
     let mut plans = Vec::new();
-    for found in folders::files(&arguments.files, Kind::Either, arguments.depth, output)? {
+    for found in folders::collect_files(&arguments.files, Kind::Either, arguments.depth, output)? {
         match plan_file::peek(&found.path) {
             Some(saved) => plans.push(stack_from_saved_plan(found, saved.ok())),
             None => files.push(found),
@@ -184,10 +188,10 @@ pub fn open(arguments: &Arguments, global: &Global, output: &Output) -> Result<V
     }
     files.sort_by_cached_key(Found::name);
     let entries = fleet::open(files, output);
-    clashes::any(&entries).map_err(|why| why.print(output))?;
+    clashes::require_no_clashes(&entries).map_err(|why| why.print(output))?;
     let mut all: Vec<Stack> = entries.into_iter().map(|entry| Stack::new(entry, None)).chain(plans).collect();
-    contexts::check(&all, global, output).map_err(|why| why.print(output))?;
-    contexts::select(&mut all, global, output).map_err(|why| why.print(output))?;
+    contexts::require_unambiguous(&all, global, output).map_err(|why| why.print(output))?;
+    contexts::retain_selected(&mut all, global, output).map_err(|why| why.print(output))?;
     let labels: Vec<String> = all.iter().map(|stack| stack.label.clone()).collect();
     // Use the file's path if labels collide, for example when two contexts have a stack with the same name.
     for stack in
@@ -211,7 +215,7 @@ fn stack_from_saved_plan(found: Found, saved: Option<Saved>) -> Stack {
     });
     // If planning failed, for example because the cluster was unreachable, take the wave and context from the stack
     // file on disk.
-    let loaded = loaded.or_else(|| StackFile::peek(Path::new(&saved.as_ref()?.file)));
+    let loaded = loaded.or_else(|| StackFile::try_load(Path::new(&saved.as_ref()?.file)));
     let saved = SavedPlan {
         has_work: made.is_none_or(|made| plan::has_work(&made.plan, made.unfinished.as_ref())),
         ends_stack: made.is_some_and(|made| made.intent.end.is_some()),

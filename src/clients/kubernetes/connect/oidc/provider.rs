@@ -12,7 +12,7 @@ use super::{REFRESH_TOKEN, Settings, setting};
 use crate::{
     clients::{
         input::{self, Cut},
-        kubernetes::error::innermost,
+        kubernetes::error::root_cause_message,
     },
     value::limit,
 };
@@ -29,7 +29,7 @@ pub struct Tokens {
 /// Exchanges the refresh token for new tokens.
 pub async fn refresh(settings: &Settings) -> Result<Tokens, String> {
     let text = |key| setting(settings, key).unwrap_or_default();
-    let client = client(settings)?;
+    let client = build_client(settings)?;
     let endpoint = token_endpoint(&client, text("idp-issuer-url")).await?;
     let post = |extra_fields: &[(&str, &str)]| {
         let mut form = form_urlencoded::Serializer::new(String::new());
@@ -71,7 +71,7 @@ async fn token_endpoint(client: &Client, issuer: &str) -> Result<Url, String> {
 
 async fn send(request: RequestBuilder) -> Result<(StatusCode, Value), String> {
     let connection_error =
-        |error: reqwest::Error| format!("cannot reach the provider: {}", innermost(&error));
+        |error: reqwest::Error| format!("cannot reach the provider: {}", root_cause_message(&error));
     let response =
         request.header(header::ACCEPT, "application/json").send().await.map_err(connection_error)?;
     let status = response.status();
@@ -83,7 +83,7 @@ async fn send(request: RequestBuilder) -> Result<(StatusCode, Value), String> {
     Ok((status, serde_json::from_slice(&bytes).unwrap_or_default()))
 }
 
-fn client(settings: &Settings) -> Result<Client, String> {
+fn build_client(settings: &Settings) -> Result<Client, String> {
     // This only fails if a crypto provider is already installed.
     let _already = rustls::crypto::ring::default_provider().install_default();
     // A redirect must not take the token to another host.
@@ -92,7 +92,7 @@ fn client(settings: &Settings) -> Result<Client, String> {
         Some(cas) => builder.tls_certs_only(cas),
         None => builder,
     };
-    builder.build().map_err(|error| innermost(&error))
+    builder.build().map_err(|error| root_cause_message(&error))
 }
 
 /// Returns the CAs to trust instead of the system's, or `None` if the kubeconfig sets none.

@@ -47,13 +47,13 @@ impl Saved {
 
     /// Reads the user's current settings from the file.
     pub fn settings(&self) -> Option<Settings> {
-        let kubeconfig = parse_yaml(&self.text()?)?;
+        let kubeconfig = parse_yaml(&self.read_text()?)?;
         let user = kubeconfig["users"].as_array()?.iter().find(|entry| entry["name"] == *self.user)?;
         serde_json::from_value(user.pointer(SETTINGS_POINTER)?.clone()).ok()
     }
 
     /// Replaces the tokens and reads the settings back. Returns `None` if the file cannot be written.
-    pub async fn replace(&self, old: &Settings, new: &Settings) -> Option<Settings> {
+    pub async fn replace_tokens(&self, old: &Settings, new: &Settings) -> Option<Settings> {
         let is_locked = self.acquire_kubectl_lock().await;
         let written = self.write_tokens(old, new);
         if is_locked {
@@ -79,7 +79,7 @@ impl Saved {
     }
 
     fn write_tokens(&self, old: &Settings, new: &Settings) -> Option<()> {
-        let mut text = self.text()?;
+        let mut text = self.read_text()?;
         for key in [REFRESH_TOKEN, ID_TOKEN] {
             let tokens = setting(old, key).zip(setting(new, key));
             text = tokens.and_then(|(old, new)| replace_token(&text, key, old, new)).unwrap_or(text);
@@ -109,7 +109,7 @@ impl Saved {
         file.sync_all()
     }
 
-    fn text(&self) -> Option<String> {
+    fn read_text(&self) -> Option<String> {
         input::peek(&self.path, limit::KUBECONFIG)
     }
 }

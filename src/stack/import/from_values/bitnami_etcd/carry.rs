@@ -4,8 +4,8 @@ use serde_json::{Map, Value, json};
 
 use crate::stack::import::from_values::{
     image,
-    pods::{affinity, keep_memory_unlimited, use_volume_storage, variables},
-    tls::{clients, existing_certificates},
+    pods::{convert_affinity, keep_memory_unlimited, use_volume_storage, variables},
+    tls::{clients, convert_existing_certificates},
     transfer::{Transfer, WRONG_FORM},
     typed::{secret_names, text, unchanged},
 };
@@ -13,7 +13,7 @@ use crate::stack::import::from_values::{
 /// Derives the etcd version from the image tag. Members cannot run Bitnami's image itself, because it starts
 /// etcd through a script.
 pub fn version(values: &mut Transfer) {
-    let unknown = values.unknown_below("image");
+    let unknown = values.unknown_paths_below("image");
     if !values.is_given("image.tag") && !unknown.is_empty() {
         values.notes.push(format!(
             "The values have no `image.tag`, and no version was read from {}. Set `cluster.version` to the version that you run.",
@@ -25,13 +25,15 @@ pub fn version(values: &mut Transfer) {
 }
 
 /// Carries over the cluster domain. Before chart version 4.5, it was part of `service.dnsBase`.
-pub fn domain(values: &mut Transfer) {
-    values.carry("clusterDomain", "cluster.domain", unchanged);
-    values.carry("service.dnsBase", "cluster.domain", |base| Some(text(&base).strip_prefix("svc.")?.into()));
+pub fn convert_domain(values: &mut Transfer) {
+    values.carry_over("clusterDomain", "cluster.domain", unchanged);
+    values.carry_over("service.dnsBase", "cluster.domain", |base| {
+        Some(text(&base).strip_prefix("svc.")?.into())
+    });
 }
 
 /// Merges the global and the per-image pull secrets, as the chart does.
-pub fn pull_secrets(values: &mut Transfer) {
+pub fn convert_pull_secrets(values: &mut Transfer) {
     let mut all = Vec::new();
     let mut from = Vec::new();
     for path in ["global.imagePullSecrets", "image.pullSecrets"] {
@@ -41,7 +43,7 @@ pub fn pull_secrets(values: &mut Transfer) {
                 all.append(&mut secrets);
                 from.push(path);
             }
-            Some(_) => values.leave_out(path, WRONG_FORM),
+            Some(_) => values.report_not_carried_over(path, WRONG_FORM),
             None => {}
         }
     }
@@ -53,10 +55,10 @@ pub fn pull_secrets(values: &mut Transfer) {
 /// Carries over the schedule of `defrag`.
 pub fn defragment(values: &mut Transfer) {
     let schedule = "defrag.cronjob.schedule";
-    if values.take_switch("defrag.enabled") {
-        values.carry(schedule, "maintenance.defragment", unchanged);
-    } else if values.take_changed(schedule).is_some() {
-        values.leave_out(schedule, "has no effect without `defrag.enabled`");
+    if values.take_bool("defrag.enabled") {
+        values.carry_over(schedule, "maintenance.defragment", unchanged);
+    } else if values.take_non_default(schedule).is_some() {
+        values.report_not_carried_over(schedule, "has no effect without `defrag.enabled`");
     }
 }
 
@@ -64,26 +66,27 @@ pub fn defragment(values: &mut Transfer) {
 ///
 /// Without explicit resources, the chart applies a preset. Its limits are low, so we use the stack's default limit
 /// instead. If no preset applies, the members' memory stays unlimited.
-pub fn memory_limit(values: &mut Transfer) {
+pub fn choose_memory_limit(values: &mut Transfer) {
     let has_amounts = ["requests", "limits"].iter().any(|key| values.draft.get("resources", key).is_some());
     match values.take("resourcesPreset").filter(|preset| !has_amounts && preset != "none") {
         Some(_) if values.is_defaulted("resourcesPreset") => {}
-        Some(_) => {
-            values.leave_out("resourcesPreset", "a stack sets its own limit for memory; see `[resources]`")
-        }
+        Some(_) => values.report_not_carried_over(
+            "resourcesPreset",
+            "a stack sets its own limit for memory; see `[resources]`",
+        ),
         None => keep_memory_unlimited(values),
     }
 }
 
 /// Carries over `persistence.enabled` and the PVC retention policy.
-pub fn storage(values: &mut Transfer) {
-    if !values.take_switch("persistence.enabled") {
+pub fn convert_storage(values: &mut Transfer) {
+    if !values.take_bool("persistence.enabled") {
         use_volume_storage(values, "persistence.enabled");
     }
     let path = |name: &str| format!("persistentVolumeClaimRetentionPolicy.{name}");
-    let has_policy = values.take_switch(&path("enabled"));
+    let has_policy = values.take_bool(&path("enabled"));
     for (when, key) in [("whenScaled", "storage.on_scale_down"), ("whenDeleted", "storage.on_destroy")] {
-        if let Some(policy) = values.take_changed(&path(when))
+        if let Some(policy) = values.take_non_default(&path(when))
             && has_policy
         {
             values.set(key, text(&policy).to_lowercase(), &path(when), "");
@@ -92,7 +95,7 @@ pub fn storage(values: &mut Transfer) {
 }
 
 /// Carries over the user and the group, unless the chart leaves them to the image or the platform.
-pub fn user_and_group(values: &mut Transfer) {
+pub fn convert_user_and_group(values: &mut Transfer) {
     let adapt = "global.compatibility.openshift.adaptSecurityContext";
     let is_left_to_platform = values.take(adapt).is_some_and(|adapt| adapt == "force");
     if is_left_to_platform {
@@ -100,7 +103,7 @@ pub fn user_and_group(values: &mut Transfer) {
     }
     // Before chart version 6.0, one flag enabled both security contexts.
     let contexts_enabled =
-        !values.is_given("securityContext.enabled") || values.take_switch("securityContext.enabled");
+        !values.is_given("securityContext.enabled") || values.take_bool("securityContext.enabled");
     let contexts = [
         ("containerSecurityContext", "runAsUser", "pod.run_as_user"),
         ("podSecurityContext", "fsGroup", "pod.fs_group"),
@@ -108,11 +111,11 @@ pub fn user_and_group(values: &mut Transfer) {
     for (context, name, key) in contexts {
         let switch = format!("{context}.enabled");
         let path = format!("{context}.{name}");
-        let is_set = values.take_switch(&switch) && contexts_enabled && !values.is_cleared(&path);
+        let is_set = values.take_bool(&switch) && contexts_enabled && !values.is_cleared(&path);
         if is_set && !is_left_to_platform {
-            values.carry(&path, key, unchanged);
+            values.carry_over(&path, key, unchanged);
         } else if values.take(&path).is_some() && !is_left_to_platform {
-            values.leave_out(
+            values.report_not_carried_over(
                 &path,
                 &format!(
                     "disabled in the values, but a stack sets `{key}` unless `pod.platform_ids` is true"
@@ -123,8 +126,8 @@ pub fn user_and_group(values: &mut Transfer) {
 }
 
 /// Carries over the name of the ServiceAccount, which the chart may have created.
-pub fn service_account(values: &mut Transfer) {
-    let is_created_by_chart = values.take_switch("serviceAccount.create");
+pub fn convert_service_account(values: &mut Transfer) {
+    let is_created_by_chart = values.take_bool("serviceAccount.create");
     let note = if is_created_by_chart {
         "create this ServiceAccount yourself; a stack does not create it"
     } else {
@@ -142,7 +145,7 @@ fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
     let older = "auth.rbac.enabled";
     let newer = "auth.rbac.create";
     let is_older = values.is_given(older) && !values.is_given(newer);
-    let [older_enabled, newer_enabled] = [older, newer].map(|path| values.take_switch(path));
+    let [older_enabled, newer_enabled] = [older, newer].map(|path| values.take_bool(path));
     if is_older && !older_enabled && newer_enabled {
         values.notes.push(format!(
             "`{older}` is false, so clients need no password. Chart 6.13 and later still require a \
@@ -156,15 +159,15 @@ fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
 ///
 /// By default, the chart's clients log in as `root` with a password. A stack reserves `root` for this tool,
 /// so clients get their own user with a certificate.
-pub fn client_auth(values: &mut Transfer) {
+pub fn convert_client_auth(values: &mut Transfer) {
     let Some(from) = take_password_switch(values) else { return clients(values) };
-    let is_secure = values.take_switch("auth.client.secureTransport");
+    let is_secure = values.take_bool("auth.client.secureTransport");
     for part in ["enableAuthentication", "useAutoTLS"] {
         values.take(&format!("auth.client.{part}"));
     }
-    if existing_certificates(values, "client", is_secure) {
+    if convert_existing_certificates(values, "client", is_secure) {
         let why = "set `tls.existing.operator_secret` to a certificate for `root`, then add `[auth]`";
-        return values.leave_out(from, why);
+        return values.report_not_carried_over(from, why);
     }
     let note = "clients need this certificate instead of the password of `root`";
     values.set("tls.users", json!([{ "name": "app" }]), from, note);
@@ -173,17 +176,19 @@ pub fn client_auth(values: &mut Transfer) {
 }
 
 /// Carries over the affinity rules. An explicit `affinity` overrides the anti-affinity preset.
-pub fn placement(values: &mut Transfer) {
+pub fn convert_placement(values: &mut Transfer) {
     let path = "podAntiAffinityPreset";
     let is_cleared = values.is_cleared(path);
-    let preset = values.take_changed(path).map(|preset| text(&preset));
-    affinity(values);
+    let preset = values.take_non_default(path).map(|preset| text(&preset));
+    convert_affinity(values);
     match preset.as_deref() {
         _ if values.draft.get("placement", "affinity").is_some() => {}
         None if is_cleared => values.set("placement.nodes", "off", path, ""),
         None => values.set("placement.nodes", "preferred", path, "`soft` is the chart's default"),
         Some("hard") => values.set("placement.nodes", "required", path, ""),
-        Some(_) => values.leave_out(path, "it is neither `soft` nor `hard`; set `placement.nodes`"),
+        Some(_) => {
+            values.report_not_carried_over(path, "it is neither `soft` nor `hard`; set `placement.nodes`")
+        }
     }
 }
 
@@ -195,35 +200,35 @@ pub fn options(values: &mut Transfer) {
         ("logLevel", "log-level"),
     ];
     for (path, name) in names {
-        if let Some(value) = values.take_changed(path) {
+        if let Some(value) = values.take_non_default(path) {
             values.set_option(name, &value, path);
         }
     }
-    if values.take_switch("image.debug") {
+    if values.take_bool("image.debug") {
         values.set_option("log-level", &json!("debug"), "image.debug");
     }
     variables(values, "extraEnvVars");
 }
 
 /// Carries over the metrics port. The chart's default port only applies with `metrics.useSeparateEndpoint`.
-pub fn metrics_port(values: &mut Transfer) {
+pub fn convert_metrics_port(values: &mut Transfer) {
     let path = "containerPorts.metrics";
-    if values.take_switch("metrics.useSeparateEndpoint") {
-        values.carry(path, "ports.metrics", unchanged);
-    } else if let Some(port) = values.take_changed(path) {
+    if values.take_bool("metrics.useSeparateEndpoint") {
+        values.carry_over(path, "ports.metrics", unchanged);
+    } else if let Some(port) = values.take_non_default(path) {
         values.set("ports.metrics", port, path, "");
     }
 }
 
 /// Carries over pod and Service annotations. With `metrics.enabled`, also adds the `prometheus.io` scrape
 /// annotations, as the chart does.
-pub fn annotations(values: &mut Transfer) {
+pub fn convert_annotations(values: &mut Transfer) {
     let port = values.draft.get("ports", "metrics").map_or("2381", |row| &row.value).to_owned();
     let [mut pod_annotations, metrics_annotations, service_annotations] =
         ["podAnnotations", "metrics.podAnnotations", "service.annotations"]
             .map(|path| values.take_table(path));
     let mut from = if pod_annotations.is_empty() { Vec::new() } else { vec!["podAnnotations"] };
-    if values.take_switch("metrics.enabled") {
+    if values.take_bool("metrics.enabled") {
         pod_annotations.extend(metrics_annotations);
         pod_annotations.insert("prometheus.io/scrape".to_owned(), "true".into());
         pod_annotations.insert("prometheus.io/port".to_owned(), port.as_str().into());
@@ -262,9 +267,9 @@ fn stale_scrape_note(values: &Transfer, annotations: &Map<String, Value>, port: 
 }
 
 /// Carries over `networkPolicy`.
-pub fn network(values: &mut Transfer) {
+pub fn convert_network_policy(values: &mut Transfer) {
     let [is_enabled, is_open] =
-        ["enabled", "allowExternal"].map(|name| values.take_switch(&format!("networkPolicy.{name}")));
+        ["enabled", "allowExternal"].map(|name| values.take_bool(&format!("networkPolicy.{name}")));
     let [namespaces, pods] = ["ingressNSMatchLabels", "ingressNSPodMatchLabels"]
         .map(|name| values.take(&format!("networkPolicy.{name}")));
     if !is_enabled {
@@ -287,9 +292,9 @@ pub fn network(values: &mut Transfer) {
 
 /// Carries over scheduled snapshots. A PVC created by the chart is not reused, because it is deleted with the
 /// Helm release.
-pub fn snapshots(values: &mut Transfer) {
+pub fn convert_snapshots(values: &mut Transfer) {
     let pvc_path = "disasterRecovery.pvc.existingClaim";
-    if !values.take_switch("disasterRecovery.enabled") {
+    if !values.take_bool("disasterRecovery.enabled") {
         return;
     }
     match values.take(pvc_path).filter(|name| name != "") {
@@ -307,6 +312,6 @@ pub fn snapshots(values: &mut Transfer) {
         "",
         "add your registry; `etcdctl-stack image` builds the image",
     );
-    values.carry("disasterRecovery.cronjob.schedule", "backup.schedule", unchanged);
-    values.carry("disasterRecovery.cronjob.snapshotHistoryLimit", "backup.keep", unchanged);
+    values.carry_over("disasterRecovery.cronjob.schedule", "backup.schedule", unchanged);
+    values.carry_over("disasterRecovery.cronjob.snapshotHistoryLimit", "backup.keep", unchanged);
 }
