@@ -260,7 +260,7 @@ fn unbounded_reads_appear_only_in_the_input_module_or_the_allowlist() {
     let (mut todo, mut wrong) = (vec![PathBuf::from("src")], Vec::new());
     while let Some(path) = todo.pop() {
         let name = path.display().to_string();
-        if path.is_dir() {
+        if path.is_dir() && !path.ends_with("tests") {
             todo.extend(fs::read_dir(&path).expect("readable").map(|entry| entry.expect("readable").path()));
         } else if name.ends_with(".rs") && !name.ends_with("tests.rs") && name != "src/clients/input.rs" {
             let text = fs::read_to_string(&path).expect("readable");

@@ -197,7 +197,7 @@ fn etcd_user_name_is_quoted_as_one_shell_argument() {
 
 #[test]
 fn name_from_a_helm_chart_is_quoted_as_one_shell_argument() {
-    stays_text(charts, "harmless=false");
+    stays_text(charts, "secret/harmless");
 }
 
 #[test]

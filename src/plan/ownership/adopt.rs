@@ -206,8 +206,8 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
     };
     if can_adopt && is_policy_of_adopted_cluster(desired, &observed.live, found) {
         let reason = format!(
-            "`{key}` was kept for the members when this cluster was adopted, but does not belong to this \
-             stack"
+            "`{key}` selects the members, but does not belong to this stack. The adoption of a cluster leaves \
+             its previous NetworkPolicy in place"
         );
         let help = "if no chart manages this NetworkPolicy any more, list your clients in \
             `network.allow_clients`, and adopt the policy to replace its rules. To keep the existing \
@@ -221,14 +221,11 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
         .with_facts(origin_facts(found).into_iter().chain([adoption_fact]))
 }
 
-/// Returns true for a NetworkPolicy that already selected the members when the adoption recreated their StatefulSet.
+/// Returns true for a NetworkPolicy that selects the members of an adopted cluster by their inherited labels.
 fn is_policy_of_adopted_cluster(desired: &Desired, live: &Live, found: &Object) -> bool {
     let Some(set) = live.object(&desired.names.stateful_set()) else { return false };
-    let [policy_created, set_created] =
-        [found, set].map(|object| object.body["metadata"]["creationTimestamp"].as_str());
     found.key.kind == Kind::NetworkPolicy
         && !is_foreign(desired, set)
-        && policy_created <= set_created
         && selects(&found.body["spec"]["podSelector"]["matchLabels"], &desired.names.inherited.labels)
 }
 

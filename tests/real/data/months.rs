@@ -64,7 +64,7 @@ fn soak_keep_daily_retains_an_old_snapshot_and_plain_and_zstd_snapshots_restore(
 
     with_keys(&place, "drill", &[new]).expect(0);
     for (flags, value) in
-        [(&["--restore", old][..], "old"), (&["--restore", new, "--prefix", "key"], "second")]
+        [(&["--restore", old][..], "old"), (&["--restore", new, "--prefix", "key", "--overwrite"], "second")]
     {
         with_keys(&place, "apply", &[flags, &["--auto-approve"], &ALLOWED].concat()).expect(0);
         assert_eq!(has(&place, "key"), value);

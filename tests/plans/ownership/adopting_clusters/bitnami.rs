@@ -22,6 +22,8 @@ fn former(world: &mut World) -> &mut Former {
 
 fn subchart_of(chart: &str, mut world: World) -> World {
     former(&mut world).charts = [chart.to_owned()].into();
+    let release = former(&mut world).release.as_mut().unwrap();
+    release.part.as_mut().unwrap().switch = Some("etcd.enabled".to_owned());
     world.reading().auth = Lookup::Found(Auth::default());
     world
 }
@@ -89,17 +91,18 @@ fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
     let key = world.desired.network_policy.as_ref().unwrap().key.clone();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "etcd" } });
-    assert!(world.plan().blocked[0].reason.contains("when this cluster was adopted"));
-    world.body(&key)["metadata"]["creationTimestamp"] = json!("2999-01-01T00:00:00Z");
-    assert!(world.plan().blocked[0].reason.contains("does not belong to this stack"));
-    world.body(&key)["metadata"]["creationTimestamp"] = json!(null);
+    assert!(world.plan().blocked[0].reason.contains("previous NetworkPolicy"));
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "web" } });
-    assert!(world.plan().blocked[0].reason.contains("does not belong to this stack"));
+    assert!(world.plan().blocked[0].reason.contains("exists and does not belong"));
 }
 
 /// Plans the adoption of members that run as `user`, with these keys under `[pod]`.
 fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
     let mut world = theirs();
+    let set = world.desired.names.stateful_set();
+    let spec = &mut world.body(&set)["spec"]["template"]["spec"];
+    spec["securityContext"] = json!({});
+    spec["containers"][0]["securityContext"] = json!({});
     let options = [("data-dir".to_owned(), "/var/run/etcd/default.etcd".to_owned())].into();
     let started = Started { options, user, ..Started::default() };
     world.live.former = Lookup::Found(Former {
