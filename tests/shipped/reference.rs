@@ -11,9 +11,9 @@ use crate::read;
 const HEAD: &str = "\
 # Stack file
 
-One file describes one cluster. `etcdctl-stack init` writes a commented one to start from, [stacks/production.toml](../stacks/production.toml) uses nearly every key, and `etcdctl-stack check` reports every mistake with its line.
+One file describes one cluster. `etcdctl-stack init` writes a commented file to start from. [stacks/production.toml](../stacks/production.toml) uses nearly every setting, and `etcdctl-stack check` reports every mistake with its line.
 
-Editors that support Taplo or Tombi complete and check the file if its first line is `#:schema ./stack.schema.json`; `etcdctl-stack schema` prints that schema. This page is generated from it.
+Editors that support Taplo or Tombi complete and check the file if its first line is `#:schema ./stack.schema.json`; `etcdctl-stack schema` prints that schema. This page is generated from the schema.
 ";
 
 /// A part of the schema, with what it refers to.
