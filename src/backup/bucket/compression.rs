@@ -180,6 +180,14 @@ mod tests {
         }
     }
 
+    #[tokio::test]
+    async fn a_stored_snapshot_of_format_1_opens_whole() {
+        let stored = std::fs::read("tests/fixtures/snapshots/1.db.zst").unwrap();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, decompressed(&stored, 100).await.unwrap()).unwrap();
+        assert_eq!(parse_description(&stored), Some(Described::from_file(file.path()).unwrap()));
+    }
+
     #[test]
     fn a_newer_format_is_not_mistaken_for_damage() {
         let (_, mut stored) = compressed(&data());
