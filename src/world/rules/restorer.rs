@@ -32,6 +32,7 @@ pub(crate) use next::{Next, Task};
 pub use crate::value::transfer::DAMAGED;
 
 /// The error to report when the pod runs an older release of this tool, which rejects the arguments that we pass.
+/// This text is stored with a failed backup test and matched later, so it must not be reworded.
 pub(crate) const OLDER_IMAGE: &str = "`backup.image` is from an earlier release";
 
 /// The progress of a pod that saves, verifies or restores a snapshot.

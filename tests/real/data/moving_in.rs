@@ -296,7 +296,7 @@ fn soak_move_in_migrates_the_three_member_etcd_of_a_running_api_server() {
     place.variables = company.variables(&endpoints.join(","));
     says(
         &place.tool("plan", &["--move-in", "--kubeconfig", &server.1]).expect(3),
-        &["which the fence would freeze"],
+        &["blocking its writes would freeze Kubernetes"],
     );
     company.clients_miss_nothing(|| {
         // A change that a failing command has hidden is not forgotten.

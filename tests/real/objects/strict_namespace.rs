@@ -79,7 +79,8 @@ fn soak_all_helper_pods_run_under_pod_security_quota_and_limit_range() {
         place.put(&["key", "overwritten"]);
         let restored = place.apply(&[&["--restore", &snapshot], flags, &ALLOWED].concat());
         assert!(
-            !restored.stderr.contains("this machine") && !restored.stderr.contains("not recorded"),
+            !restored.stderr.contains("this machine")
+                && !restored.stderr.contains("could not record which data you chose"),
             "{restored:?}"
         );
         assert_eq!(has(&place, "key"), "kept");
