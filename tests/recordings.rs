@@ -78,7 +78,7 @@ fn quickstart_scale_up_is_planned_offline_against_its_recording() {
 }
 
 #[test]
-fn missing_invalid_or_mismatched_recording_is_rejected_with_advice() {
+fn recording_is_rejected_with_advice_if_it_is_missing_or_invalid_or_mismatched() {
     let folder = folder(|stack| stack.replace("etcd-quickstart", "elsewhere"));
     let other = run(folder.path(), &PLAN);
     assert_eq!((other.status.code(), out(&other)), (Some(1), String::new()));
@@ -100,7 +100,7 @@ fn missing_invalid_or_mismatched_recording_is_rejected_with_advice() {
 }
 
 #[test]
-fn apply_drift_and_watch_reject_the_against_flag() {
+fn against_flag_cannot_be_combined_with_apply_or_drift_or_watch() {
     let folder = folder(|stack| stack);
     let refused = run(folder.path(), &["apply", "stacks/quickstart.toml", "--against", "state"]);
     assert_eq!(refused.status.code(), Some(1));
@@ -115,7 +115,7 @@ fn apply_drift_and_watch_reject_the_against_flag() {
 }
 
 #[test]
-fn checked_in_recording_contains_no_host_names_user_names_or_keys() {
+fn committed_recording_contains_no_keys_and_no_names_of_hosts_or_users() {
     let text = fs::read_to_string(Path::new(ROOT).join("state/quickstart.json")).expect("it is checked in");
     let mut own = vec!["/root".to_owned(), "/home".to_owned(), "/tmp".to_owned(), "@".to_owned()];
     own.extend(["HOSTNAME", "USER", "HOME"].iter().filter_map(|name| std::env::var(name).ok()));

@@ -64,7 +64,7 @@ async fn soak_idle_cluster_and_its_clone_get_separate_timelines_after_a_write() 
 /// An empty cluster replaced a lost one, was lost too, and a person chose the first.
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn change_log_format_1_1_keeps_timeline_origins_restore_choice_and_data() {
+async fn change_log_in_format_1_1_can_still_be_listed_and_restored() {
     let rig = Rig::new(&versions()[1], 1).await;
     succeeds(Command::new("cp").args(["-r", "tests/fixtures/log/1.1/."]).arg(rig.path("data/backups")));
     let (file, own) = (rig.path("stack.toml"), fs::read_to_string(rig.path("stack.toml")).unwrap());

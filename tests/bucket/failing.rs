@@ -48,7 +48,7 @@ fn proxy(rig: &Rig, mut reply: impl FnMut(&str, &dyn Fn() -> Vec<u8>) -> Vec<u8>
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn streamer_survives_lost_upload_responses_from_a_write_once_bucket() {
+async fn streamer_continues_when_a_write_once_bucket_loses_the_response_to_an_upload() {
     let (rig, mut stored) = (Rig::new(&versions()[1], 1).await, BTreeSet::new());
     let url = proxy(&rig, move |request, forward| match request.starts_with("PUT") {
         true if stored.insert(request.to_owned()) => forward()[..0].to_vec(),

@@ -166,7 +166,7 @@ async fn snapshot_round_trips_through_s3_without_overwriting_a_local_file() {
 
 #[tokio::test]
 #[ignore = "needs an S3 server: make test-all"]
-async fn wrong_s3_secret_error_omits_the_signed_request() {
+async fn error_about_a_wrong_s3_secret_does_not_quote_the_signed_request() {
     let server = server().await;
     let error = bucket(server.port, "wrong").list(&below()).await.expect_err("it is refused").to_string();
     assert!(error.contains("SignatureDoesNotMatch") && !error.contains("AWS4"), "{error}");

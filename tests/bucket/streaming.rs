@@ -61,7 +61,7 @@ async fn random_history(programs: &Path, seed: u8, rounds: usize) {
 
 #[tokio::test]
 #[ignore = "needs etcd and an S3 server: make test-all"]
-async fn snapshot_built_at_any_revision_matches_the_hash_and_keys_of_etcd() {
+async fn snapshot_built_for_any_revision_has_the_same_keys_and_hash_as_etcd() {
     for (seed, programs) in (1..).zip(versions()) {
         random_history(&programs, seed, 4).await;
     }

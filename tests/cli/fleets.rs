@@ -92,7 +92,7 @@ impl Fleet {
 }
 
 #[test]
-fn subfolders_need_recursive_and_shared_files_are_not_treated_as_stacks() {
+fn subfolders_are_searched_only_on_request_and_shared_files_are_not_stacks() {
     let fleet = Fleet::new();
     fleet.write("stacks/.old/broken.toml", "?");
     std::os::unix::fs::symlink(".", fleet.path().join("stacks/circle")).expect("a link");
@@ -212,7 +212,7 @@ fn stacks_with_the_same_name_cannot_share_a_bucket_prefix() {
 }
 
 #[test]
-fn changed_since_selects_stacks_whose_file_or_merged_settings_changed() {
+fn changed_since_flag_selects_stacks_whose_file_or_merged_settings_changed() {
     let fleet = Fleet::new();
     fleet.stack("us/search", "[cluster]\nmembers = 1\n");
     fleet.commit();
@@ -248,7 +248,7 @@ fn changed_since_selects_stacks_whose_file_or_merged_settings_changed() {
 }
 
 #[test]
-fn changed_since_detects_a_retargeted_symlink_and_removes_plans_of_skipped_stacks() {
+fn changed_since_flag_notices_when_a_symlink_points_to_another_file() {
     let fleet = Fleet::new();
     let link = |to: &str| std::os::unix::fs::symlink(to, fleet.path().join("stacks/live")).expect("a link");
     link("eu");
@@ -263,7 +263,7 @@ fn changed_since_detects_a_retargeted_symlink_and_removes_plans_of_skipped_stack
 }
 
 #[test]
-fn changed_since_reports_deleted_files_and_fails_without_git_history() {
+fn changed_since_flag_reports_deleted_files_and_fails_without_git_history() {
     let fleet = Fleet::new();
     fleet.stack("us/search", "");
     fleet.commit();
@@ -302,7 +302,7 @@ fn missing_stack_folder_is_reported_as_a_single_error() {
 }
 
 #[test]
-fn changed_since_reports_a_deleted_file_whose_folder_is_also_gone() {
+fn changed_since_flag_reports_a_deleted_file_whose_folder_is_also_gone() {
     let fleet = Fleet::new();
     fleet.write("few/orders.toml", "[stack]\nname = \"orders\"\nnamespace = \"shop\"\n");
     fleet.commit();
@@ -329,7 +329,7 @@ fn invalid_canary_stack_file_holds_back_the_other_stacks() {
 }
 
 #[test]
-fn invalid_file_or_missing_plan_holds_back_no_stack_without_waves() {
+fn invalid_file_holds_back_other_stacks_only_if_it_may_set_a_wave() {
     let fleet = Fleet::new();
     fleet.says("plan stacks -R --out plans", 1, "2 with errors");
     let (_, said) = fleet.run("apply plans -R");
@@ -352,7 +352,7 @@ fn invalid_file_or_missing_plan_holds_back_no_stack_without_waves() {
 }
 
 #[test]
-fn empty_or_unreadable_file_holds_back_other_stacks_as_a_possible_canary() {
+fn empty_or_unreadable_file_holds_back_other_stacks_because_it_may_be_a_canary() {
     let fleet = Fleet::new();
     fs::copy(
         concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/saved/1.4.json"),
@@ -367,7 +367,7 @@ fn empty_or_unreadable_file_holds_back_other_stacks_as_a_possible_canary() {
 }
 
 #[test]
-fn message_about_held_back_stacks_suggests_keep_going() {
+fn keep_going_flag_is_suggested_when_stacks_are_held_back() {
     let fleet = Fleet::new();
     fleet.stack("eu/orders", "wave = 1\n");
     fs::copy(

@@ -113,7 +113,7 @@ fn a_pipe_within_its_limit_is_read_like_a_file() {
 }
 
 #[test]
-fn kubeconfig_credential_files_and_plugin_output_have_size_limits() {
+fn size_limits_apply_to_credentials_that_a_kubeconfig_loads_from_files_or_plugins() {
     let folder = folder();
     let plugin = |script: &str| {
         let exec = json!({ "interactiveMode": "Never", "command": "sh", "args": ["-c", script] });
@@ -185,7 +185,7 @@ fn utf_16_input_is_rejected_and_a_utf_8_byte_order_mark_is_skipped() {
 }
 
 #[test]
-fn init_reports_no_break_spaces_and_code_fences_in_chart_values() {
+fn init_reports_non_breaking_spaces_and_code_fences_in_chart_values() {
     let folder = folder();
     let table = [
         ("image:\n\u{a0}\u{a0}tag: 3.5.21\n", "line 2 contains a no-break space (U+00A0) in column 1"),

@@ -118,7 +118,7 @@ async fn user_and_role_changes_are_idempotent_and_can_be_read_back() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn certificate_common_name_identifies_the_client_once_auth_is_enabled() {
+async fn etcd_identifies_a_client_by_its_common_name_once_auth_is_enabled() {
     let world = World::new();
     let etcd = world.found();
     let operator = world.client(&etcd);

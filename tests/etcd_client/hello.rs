@@ -48,7 +48,7 @@ async fn tls_handshake_reveals_which_cas_a_member_has_loaded() {
 /// The official images of etcd 3.4.15 and older were built with Go 1.12 or older. No etcd that the
 /// tests can build answers as they do.
 #[tokio::test]
-async fn handshake_signature_error_from_old_go_is_not_a_certificate_rejection() {
+async fn signature_error_from_an_old_go_server_is_not_mistaken_for_a_rejected_certificate() {
     let credentials = World::new().credentials();
     let certificate = CertificateDer::from_pem_slice(credentials.certificate_pem.as_bytes()).unwrap();
     let key = PrivateKeyDer::from_pem_slice(credentials.key_pem.as_bytes()).unwrap();

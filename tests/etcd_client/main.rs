@@ -46,7 +46,7 @@ const SERVER_NAME: &str = "orders-0.orders-peer.shop.svc";
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_member_returns_its_status_the_member_list_and_stored_values() {
+async fn etcd_client_reads_the_status_and_the_member_list_and_stored_values() {
     let world = World::new();
     let etcd = world.found();
     let client = world.client(&etcd);
@@ -111,7 +111,7 @@ async fn invalid_membership_changes_return_distinct_errors() {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_learner_catches_up_is_promoted_and_takes_leadership() {
+async fn learner_can_be_promoted_and_made_leader_once_it_has_caught_up() {
     let world = World::new();
     let etcd = world.found();
     let leader = world.client(&etcd);

@@ -31,7 +31,7 @@ async fn interrupted_snapshot_transfer_leaves_no_file_and_a_retry_succeeds() {
 
 /// Answers that a healthy etcd does not give. Without one, the connection breaks off.
 #[tokio::test]
-async fn snapshot_transfer_succeeds_only_on_204_or_a_member_mismatch_response() {
+async fn snapshot_transfer_succeeds_only_if_the_response_shows_that_etcd_kept_the_file() {
     let etcd = World::new().founder();
     for (answer, is_kept) in [
         (Some((204, "")), true),

@@ -39,14 +39,14 @@ fn reviewed(review: Review) -> GitHub {
 }
 
 #[test]
-fn github_review_of_the_head_commit_approves_the_commented_digest() {
+fn github_review_of_the_head_commit_approves_the_digest_in_the_plan_comment() {
     let (code, out, said) = asked(approved());
     assert_eq!((code, out), (0, format!("{}\n", digest())), "{said}");
     assert!(said.contains("approved by bob"), "{said}");
 }
 
 #[test]
-fn approved_accepts_a_saved_plan_and_fails_if_any_file_is_unapproved() {
+fn approved_command_accepts_a_saved_plan_and_fails_if_any_file_is_unapproved() {
     let here = folder(&[saved("orders.toml", 100)]);
     let server = Server::start(approved());
     let run = |arguments: &[&str]| ran(github(&server, here.path(), "reader", arguments));
@@ -73,7 +73,7 @@ fn approval_requires_the_plan_comment_to_be_older_than_the_review() {
 }
 
 #[test]
-fn approval_rejects_a_forged_tampered_or_duplicate_plan_comment() {
+fn approval_is_rejected_if_the_plan_comment_is_forged_or_edited_or_duplicated() {
     let mut forge = approved();
     forge.comments[0].editor = Some("mallory".into());
     refuses(forge, "the comment was edited by someone other than `github-actions[bot]`");
@@ -123,7 +123,7 @@ fn only_the_latest_verdict_of_each_github_reviewer_counts() {
 }
 
 #[test]
-fn approved_finds_the_pull_request_from_its_merge_commit() {
+fn approved_command_finds_the_pull_request_from_its_merge_commit() {
     let mut forge = approved();
     (forge.merged, forge.state) = (true, "closed");
     let (server, here) = (Server::start(forge), folder(&[]));

@@ -90,7 +90,7 @@ fn each_stack_gets_its_own_comment_unless_combine_is_passed() {
 }
 
 #[test]
-fn commenting_two_plans_of_one_stack_file_requires_combine() {
+fn posting_two_plans_for_one_stack_file_requires_the_combine_flag() {
     let here = folder(&[saved("orders.toml", 100)]);
     fs::copy(here.path().join("plans/orders_toml.json"), here.path().join("plans/again.json"))
         .expect("copied");
@@ -156,7 +156,7 @@ fn plan_without_changes_only_updates_an_existing_comment_by_default() {
 }
 
 #[test]
-fn comment_outdated_marks_an_existing_comment_and_creates_none() {
+fn outdated_flag_marks_an_existing_comment_but_never_creates_one() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let arguments = ["comment", "plans", "--outdated", "the head moved"];
@@ -182,7 +182,7 @@ fn comment_dry_run_prints_the_request_without_sending_it() {
 }
 
 #[test]
-fn comment_writes_github_step_outputs_and_a_job_summary() {
+fn comment_command_writes_step_outputs_and_a_job_summary_on_github() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     assert_eq!(ran(github(&server, here.path(), "writer", &["comment", "plans", "--summary"])).0, 0);

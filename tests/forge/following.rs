@@ -59,7 +59,7 @@ fn comment_shows_apply_progress_and_then_the_final_result() {
 }
 
 #[test]
-fn comment_keeps_reading_apply_events_after_a_github_error() {
+fn comment_command_keeps_reading_events_after_a_github_error() {
     let (server, here) = (planned(), folder(&[saved("orders.toml", 100)]));
     let arguments = ["comment", "plans", "--events", "-", "--patience", "0s", "--every", "10ms"];
     server.fault(Fault::Instead(EDIT, crate::github::refusal(502, "Server Error")));

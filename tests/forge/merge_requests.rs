@@ -75,7 +75,7 @@ fn duplicate_gitlab_note_is_reduced_to_a_one_line_outdated_notice() {
 }
 
 #[test]
-fn gitlab_token_project_and_note_length_errors_are_explained() {
+fn gitlab_errors_about_the_token_or_the_project_or_a_long_note_are_explained() {
     let said = |server: &Server<GitLab>, token: &str| {
         let (code, _, said) = comment(server, token);
         assert_eq!(code, 1, "{said}");
@@ -97,7 +97,7 @@ fn gitlab_token_project_and_note_length_errors_are_explained() {
 }
 
 #[test]
-fn gitlab_fork_job_without_a_token_prints_the_plan() {
+fn gitlab_job_in_a_fork_prints_the_plan_when_it_has_no_token() {
     let server = Server::start(GitLab::default());
     let here = folder(&[saved("orders.toml", 200)]);
     let mut command = gitlab(&server, here.path(), "", &["comment", "plans"]);
@@ -145,7 +145,7 @@ fn refuses(forge: GitLab, because: &str) {
 }
 
 #[test]
-fn gitlab_approval_after_the_note_and_last_push_approves_the_digest() {
+fn gitlab_approval_counts_if_it_is_newer_than_the_note_and_the_last_push() {
     let (code, out, said) = asked(GitLab { state: "merged", ..approved() });
     assert_eq!((code, out), (0, format!("{}\n", digest())), "{said}");
 }
@@ -164,7 +164,7 @@ fn gitlab_approval_without_a_timestamp_uses_the_time_of_its_system_note() {
 }
 
 #[test]
-fn stale_withdrawn_or_unauthorised_gitlab_approvals_are_rejected() {
+fn gitlab_approval_is_rejected_if_stale_or_withdrawn_or_unauthorised() {
     let with = |one: (u64, &'static str, Option<i64>)| GitLab { approved_by: vec![one], ..approved() };
     let late = Some(1_795_000_000);
     refuses(with((1, "ann", late)), "`ann` approved, but also opened the request");

@@ -31,7 +31,7 @@ fn pushed(server: &Server<GitHub>, branch: &str, arguments: &[&str]) -> (i32, St
 }
 
 #[test]
-fn merge_queue_push_uses_the_pull_request_that_changed_the_stack_file() {
+fn push_from_a_merge_queue_uses_the_pull_request_that_changed_the_stack_file() {
     let server = Server::start(queue("infra/old-orders.toml"));
     let (code, out, said) = pushed(&server, "main", &["approved", "./orders.toml"]);
     assert_eq!((code, out), (0, format!("{}\n", digest())), "{said}");

@@ -43,7 +43,7 @@ fn says(outcome: &(i32, String, String), words: &[&str]) {
 }
 
 #[test]
-fn comment_retries_transient_github_server_errors() {
+fn comment_command_retries_after_transient_errors_from_github() {
     let server = Server::start(GitHub::default());
     for line in ["POST /graphql", ALL, ALL] {
         server.fault(Fault::Instead(line, unavailable()));
@@ -53,7 +53,7 @@ fn comment_retries_transient_github_server_errors() {
 }
 
 #[test]
-fn comment_gives_up_after_five_github_server_errors() {
+fn comment_command_gives_up_after_five_server_errors_from_github() {
     let server = Server::start(GitHub::default());
     for _ in 0..9 {
         server.fault(Fault::Instead(ALL, unavailable()));
@@ -92,7 +92,7 @@ fn comment_edit_is_retried_after_a_lost_response() {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a limit ends at a time, by the clock of the tool")]
-fn comment_waits_and_retries_after_github_rate_limits() {
+fn comment_command_waits_and_retries_when_it_hits_a_github_rate_limit() {
     let server = Server::start(GitHub::default());
     let reset = jiff::Timestamp::now().as_second() + 1;
     let primary = refusal(403, "API rate limit exceeded for installation ID 1.")
@@ -119,7 +119,7 @@ fn comment_fails_immediately_if_the_rate_limit_outlasts_the_patience_flag() {
 }
 
 #[test]
-fn github_token_and_missing_pull_request_errors_are_explained() {
+fn github_errors_about_the_token_or_a_missing_pull_request_are_explained() {
     let server = Server::start(GitHub::default());
     says(
         &comment(&server, "expired", &[]),
@@ -132,7 +132,7 @@ fn github_token_and_missing_pull_request_errors_are_explained() {
 }
 
 #[test]
-fn github_fork_job_writes_the_plan_to_the_summary_and_succeeds() {
+fn github_job_in_a_fork_writes_the_plan_to_the_summary_and_succeeds() {
     let server = Server::start(GitHub { is_fork: true, ..GitHub::default() });
     let here = folder(&[saved("orders.toml", 100)]);
     let (code, out, said) = ran(github(&server, here.path(), "reader", &["comment", "plans"]));
@@ -168,7 +168,7 @@ fn long_comment_is_truncated_and_a_github_length_error_is_reported() {
 }
 
 #[test]
-fn comment_reports_connection_failures_unexpected_responses_and_redirects() {
+fn comment_command_reports_when_the_connection_fails_or_the_response_is_unexpected() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let mut command = github(&server, here.path(), "writer", &["comment", "plans", "--patience", "0s"]);
@@ -185,7 +185,7 @@ fn comment_reports_connection_failures_unexpected_responses_and_redirects() {
 }
 
 #[test]
-fn github_token_never_appears_in_output_request_paths_or_bodies() {
+fn github_token_is_never_printed_or_sent_in_a_request_path_or_body() {
     let server = Server::start(GitHub::default());
     let here = folder(&[saved("orders.toml", 100)]);
     let token = "ghs_thisIsSecret";

@@ -81,7 +81,7 @@ fn all(name: &str, members: usize, world: &Simulator, usual: usize) {
 }
 
 #[test]
-fn interrupted_adoption_of_another_tools_cluster_completes() {
+fn interrupted_adoption_completes_for_a_cluster_that_another_tool_created() {
     all("adopting 3", 3, &made_by_others(3), 1);
     all("adopting 5", 5, &made_by_others(5), 7);
 }
@@ -102,7 +102,7 @@ fn adoption_recreates_a_lost_pod_while_other_members_still_lack_pvcs() {
 
 /// Its replacement needs a volume, and the other tool's StatefulSet cannot be changed to give it one.
 #[test]
-fn adoption_replaces_the_stateful_set_before_a_member_that_lost_its_data() {
+fn adoption_replaces_the_stateful_set_before_it_replaces_a_member_that_lost_its_data() {
     for until in ["adopt Service", "orphan"] {
         let (world, goal) = half_adopted(until, Fault::CrashBefore);
         // The other tool's next pod has no volume either.
@@ -117,7 +117,7 @@ fn adoption_replaces_the_stateful_set_before_a_member_that_lost_its_data() {
 }
 
 #[test]
-fn member_removed_early_in_an_adoption_rejoins_with_replace() {
+fn member_that_was_removed_early_in_an_adoption_can_be_replaced() {
     for ordinal in [1, 2] {
         let (world, mut goal) = half_adopted("disarm", Fault::CrashBefore);
         world.remove_member(ordinal);

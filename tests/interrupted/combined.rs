@@ -257,7 +257,7 @@ fn hibernation_is_blocked_while_a_user_deletion_is_pending() {
 
 /// Each is replaced twice, and its second identity is unknown until the first replacement is done.
 #[test]
-fn peer_ca_rotation_of_an_in_memory_cluster_needs_a_second_plan() {
+fn rotating_the_peer_ca_of_an_in_memory_cluster_needs_a_second_plan() {
     let world = in_pods::founded(3);
     let plan = world.plan_with(&Intent { rotate: [Side::Peer].into(), ..Intent::default() });
     let ended = world.run(&plan);

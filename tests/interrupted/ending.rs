@@ -99,7 +99,7 @@ fn left(world: &Simulator) -> Vec<String> {
 }
 
 #[test]
-fn destroy_keeps_the_pvcs_cas_and_journal_by_default() {
+fn destroy_keeps_the_pvcs_and_the_cas_and_the_journal_by_default() {
     for members in [1, 3] {
         let world = founded(members);
         world.write_a_key();

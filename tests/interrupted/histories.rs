@@ -133,7 +133,7 @@ fn restore_previous_without_a_journal_starts_every_member() {
 
 /// Each once ended in advice that led nowhere, or in a false `status`.
 #[test]
-fn advice_terminates_for_regression_seeds_with_killed_runs() {
+fn following_the_advice_reaches_no_dead_end_after_runs_are_killed() {
     let grown_during_an_upgrade = [2195, 8004, 17514];
     let destroyed_while_created = [2859, 12140, 12920, 16855];
     let two_volumes_lost_without_a_journal = [9039, 16230, 18208, 19401];
@@ -155,7 +155,7 @@ fn advice_terminates_for_regression_seeds_with_killed_runs() {
 
 /// Each once ended in a dead end, or without a route back.
 #[test]
-fn advice_terminates_for_regression_seeds_with_failed_steps_and_manual_edits() {
+fn following_the_advice_reaches_no_dead_end_after_failed_steps_and_manual_edits() {
     let seeds = [93, 324, 1401, 1682, 2307, 6726, 7540, 8969, 10538, 11097, 11431, 14235, 17360, 19070];
     nothing_wrong(&seeds.into_iter().filter_map(|seed| history(seed).err()).collect::<Vec<_>>());
 }
@@ -205,7 +205,7 @@ fn stale_bootstrap_config_map_does_not_start_old_data_without_an_allowance() {
 }
 
 #[test]
-fn stale_bootstrap_config_map_of_a_running_cluster_blocks_the_plan_until_patched() {
+fn stale_bootstrap_config_map_blocks_plans_for_a_running_cluster_until_it_is_patched() {
     let mut person = after_a_restore(3, Caller::Person);
     person
         .world
@@ -218,7 +218,7 @@ fn stale_bootstrap_config_map_of_a_running_cluster_blocks_the_plan_until_patched
 }
 
 #[test]
-fn keeping_manually_started_old_data_requires_allow_rollback() {
+fn keeping_old_data_that_was_started_manually_requires_the_rollback_allowance() {
     let mut person = after_a_restore(1, Caller::Person);
     does_all(&mut person, Caller::Person, &[Act::StopByHand, Act::PutBackConfigMap]);
     person.world.scale(1);
@@ -281,7 +281,7 @@ fn original_data_is_recoverable_after_two_interrupted_restores() {
 }
 
 #[test]
-fn advice_terminates_after_the_first_volume_is_lost_in_a_restore_or_move() {
+fn advice_reaches_no_dead_end_if_the_first_volume_is_lost_during_a_restore_or_move() {
     killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &[Act::LoseFirstVolume]);
     killed_anywhere(&Person::with(1, true), &[Act::Move], &[Act::LoseFirstVolume]);
 }

@@ -173,7 +173,7 @@ fn interrupted_replacement_of_a_healthy_or_wiped_member_completes() {
 }
 
 #[test]
-fn two_dead_members_of_five_are_replaced_at_once() {
+fn two_dead_members_out_of_five_are_replaced_at_once() {
     let world = founded(5);
     world.wipe(1);
     world.replace_claim(3);
@@ -303,7 +303,7 @@ fn manually_added_voter_is_replaced_or_removed() {
 }
 
 #[test]
-fn manually_added_second_voter_is_started_to_regain_quorum() {
+fn apply_regains_quorum_by_starting_a_second_voter_that_was_added_manually() {
     let world = wanting(&founded(1), 2, "");
     world.add_member(&world.desired.names.peer_url(1), Role::Voter);
     world.let_time_pass(10);

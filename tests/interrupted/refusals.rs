@@ -78,7 +78,7 @@ fn simulated_wiped_voter_cannot_start_unless_the_initial_cluster_names_it() {
 }
 
 #[test]
-fn simulator_rejects_member_add_until_voters_are_connected_for_five_seconds() {
+fn simulator_refuses_to_add_a_member_until_voters_are_connected_for_five_seconds() {
     let world = founded(3);
     let url = world.desired.names.peer_url(3);
     let add = |world: &Simulator| world.state.borrow_mut().add(0, &url, Role::Learner);

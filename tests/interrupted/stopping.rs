@@ -61,7 +61,7 @@ fn stopped(world: &Simulator, plan: &Plan, step: usize, fault: Fault) -> Option<
 }
 
 #[test]
-fn leader_replacement_stops_on_a_partition_webhook_failure_or_finalizer() {
+fn leader_is_not_replaced_if_an_obstacle_appears_before_its_removal() {
     let (healthy, mut wrong) = (three(), Vec::new());
     let goal = Goal { members: 3, intent: replacing(LEADER), data_loss: true, ..Goal::default() };
     let plan = healthy.plan_with(&goal.intent);

@@ -247,7 +247,7 @@ async fn an_object_that_was_modified_or_recreated_is_not_adopted() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn field_set_through_the_scale_subresource_conflicts_during_adoption() {
+async fn adoption_reports_a_conflict_on_replicas_that_kubectl_scale_has_set() {
     let space = Space::new("adopt-scaled");
     let of_a_set = |objects: Vec<Object>| {
         let mut object = objects.into_iter().nth(4).expect("a StatefulSet");

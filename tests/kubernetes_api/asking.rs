@@ -104,7 +104,7 @@ async fn dry_run_of_a_secret_is_retried_after_a_concurrent_write() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn equal_quantity_conflicts_unless_sent_in_its_stored_notation() {
+async fn equal_quantity_causes_a_conflict_unless_it_is_sent_in_the_stored_notation() {
     let space = Space::new("quantity");
     let set = |cpu: &str| {
         let container =
@@ -152,7 +152,7 @@ async fn quantities_of_another_manager_are_sent_in_its_notation() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn pod_dry_run_reports_quota_and_pod_security_violations() {
+async fn dry_run_of_a_pod_reports_when_it_violates_a_quota_or_pod_security() {
     let space = Space::new("quota");
     let pod = space.pod("probe");
     let fine = eventually("the service account", async || match ask(&pod).await {

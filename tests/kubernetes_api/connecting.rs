@@ -31,7 +31,7 @@ async fn error_of(space: &Space, options: &Connect) -> Error {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn invalid_kubeconfig_error_names_the_file_context_or_user() {
+async fn error_about_an_invalid_kubeconfig_names_the_file_or_context_or_user() {
     let space = Space::unmade("kubeconfig");
     let error = async |path| {
         let options = Connect { context: None, kubeconfig: Some(path), heard: None };

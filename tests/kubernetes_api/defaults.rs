@@ -52,7 +52,7 @@ fn stack(text: &str, namespace: &str) -> Desired {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn defaults_table_matches_the_api_servers_defaults() {
+async fn table_of_defaults_matches_what_the_api_server_sets() {
     let space = Space::new("defaults");
     let reader = cluster().await.reader();
     let mut found = Kinds::new();
@@ -92,7 +92,7 @@ fn says_the_same(minor: &str, found: &Kinds) {
 }
 
 #[test]
-fn defaults_module_lists_every_server_assigned_spec_field() {
+fn defaults_module_lists_every_spec_field_that_the_server_assigns() {
     let text =
         fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/model/defaults.rs")).unwrap();
     let chosen = VOLATILE.iter().filter(|path| path.starts_with("spec"));

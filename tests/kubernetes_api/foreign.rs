@@ -88,7 +88,7 @@ async fn each_foreign_field_is_found_once_and_dangerous_ones_are_marked() {
 /// A list of arguments is a single value, while variables are separate ones.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn foreign_argument_conflicts_but_only_the_plan_detects_a_foreign_env_var() {
+async fn plan_detects_a_foreign_env_var_although_it_causes_no_field_conflict() {
     let space = Space::new("argument");
     let desired = space.stack();
     applied(&desired).await;

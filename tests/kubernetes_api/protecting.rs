@@ -18,7 +18,7 @@ const ADOPTED: &str = "my-adopted-etcd";
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn protect_policy_lets_only_this_tool_scale_below_quorum() {
+async fn protection_policy_lets_only_this_tool_scale_below_quorum() {
     let space = Space::new("protect");
     let writer = cluster().await.writer();
     let stack = space.stack().stateful_set.body;

@@ -107,7 +107,7 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_lock_is_taken_held_renewed_taken_over_and_released() {
+async fn lock_can_be_renewed_and_taken_over_and_released() {
     let space = Space::new("lock");
     let (cluster, names) = (cluster().await, space.stack().names);
     let writer = cluster.writer();
@@ -213,7 +213,7 @@ async fn released_lease_is_acquired_only_if_it_has_the_stack_label() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn port_forward_to_a_closed_port_reports_the_kubelets_error() {
+async fn port_forward_to_a_closed_port_reports_the_error_from_the_kubelet() {
     let space = Space::new("forward");
     let reader = cluster().await.reader();
     let pod = space.key(Kind::Pod, "orders-0");

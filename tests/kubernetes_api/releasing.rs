@@ -169,7 +169,7 @@ impl Drop for Defined {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn namespace_scan_finds_a_kind_outside_its_groups_preferred_version() {
+async fn namespace_scan_finds_a_kind_that_is_not_in_the_preferred_api_version() {
     let space = Space::new("versions");
     let reader = cluster().await.reader();
     let names = space.stack().names;

@@ -41,7 +41,7 @@ async fn planned(reader: &Reader, wanted: &Desired) -> (Observed, Plan) {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn storage_size_change_recreates_the_stateful_set_and_dry_runs_its_other_fields() {
+async fn stateful_set_still_gets_a_dry_run_when_a_new_storage_size_recreates_it() {
     let space = Space::new("template");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     founded(&space, &space.stack()).await;
@@ -151,7 +151,7 @@ async fn edited_update_strategy_or_pvc_retention_policy_is_a_conflict() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn orphan_delete_requires_an_unchanged_stateful_set_and_keeps_its_pods() {
+async fn stateful_set_is_deleted_without_its_pods_and_only_if_it_is_unchanged() {
     let space = Space::new("orphan");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let pause = json!({ "name": "c", "image": "localhost/pause:1", "imagePullPolicy": "IfNotPresent" });
@@ -213,7 +213,7 @@ async fn pvc_expansion_requires_the_observed_uid_and_resource_version() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn plan_recreates_a_headless_client_service_that_an_apply_leaves_headless() {
+async fn headless_client_service_is_recreated_because_an_apply_cannot_give_it_an_ip() {
     let space = Space::new("headless");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();
@@ -239,7 +239,7 @@ fn labels_claims(space: &Space) -> ClusterWide {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_stateful_set_is_not_recreated_for_what_a_policy_adds_to_claim_templates() {
+async fn stateful_set_is_not_recreated_when_a_policy_adds_fields_to_its_pvc_templates() {
     let space = Space::new("claims");
     let reader = cluster().await.reader();
     let wanted = space.stack();

@@ -14,7 +14,7 @@ use crate::space::{Space, cluster, refused, same, says, stale, unchanged};
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn an_apply_creates_changes_and_removes_only_its_own_fields() {
+async fn server_side_apply_touches_only_the_fields_that_this_tool_owns() {
     let space = Space::new("apply");
     let writer = cluster().await.writer();
     let made = writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();
@@ -33,7 +33,7 @@ async fn an_apply_creates_changes_and_removes_only_its_own_fields() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn write_is_rejected_if_its_existence_uid_or_version_precondition_fails() {
+async fn write_is_rejected_if_any_of_its_preconditions_fails() {
     let space = Space::new("expect");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let made = writer.apply(&space.config("red"), &Expect::Absent).await.unwrap();

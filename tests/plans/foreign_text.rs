@@ -201,6 +201,6 @@ fn name_from_a_helm_chart_is_quoted_as_one_shell_argument() {
 }
 
 #[test]
-fn guard_and_journal_text_cannot_inject_suggested_commands() {
+fn text_from_the_guard_or_the_journal_cannot_inject_suggested_commands() {
     stays_text(guard_and_journal, "blocked: harmless");
 }

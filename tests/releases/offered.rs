@@ -24,7 +24,7 @@ fn is_known(line: &str) -> bool {
 }
 
 #[test]
-fn commands_flags_and_variables_of_earlier_releases_are_still_accepted() {
+fn command_line_interface_of_earlier_releases_is_still_accepted() {
     for unknown in ["plot", "plan --jason", "plan --json VALUE", "plan --format=xml", "plan $ESTACK_NONE"] {
         assert!(!is_known(unknown), "{unknown}");
     }

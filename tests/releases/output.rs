@@ -55,7 +55,7 @@ fn gone(old: &Value, new: &Value, collect: impl Fn(&Value, &mut BTreeSet<String>
 }
 
 #[test]
-fn schemas_keep_every_field_type_and_value_of_earlier_releases() {
+fn schemas_stay_compatible_with_those_of_earlier_releases() {
     for release in releases() {
         for of in ["stack", "plan", "events"] {
             let file = release.join(format!("schemas/{of}.json"));
@@ -82,7 +82,7 @@ fn helm_chart_keeps_the_values_and_defaults_of_earlier_releases() {
 }
 
 #[test]
-fn plan_status_check_and_history_still_print_every_field() {
+fn commands_still_print_every_field_that_earlier_releases_printed() {
     for release in releases() {
         let healthy = release.join("healthy");
         let journal: Journal =
@@ -130,7 +130,7 @@ fn events_from_earlier_releases_match_the_current_schema() {
 }
 
 #[test]
-fn stepwise_counts_objects_that_change_only_because_of_scaling() {
+fn stepwise_count_covers_only_objects_that_change_solely_because_of_scaling() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let stepwise = |members: &str| {
         let state = tempfile::tempdir().expect("a folder");

@@ -192,7 +192,7 @@ fn status_text_is_identical_with_and_without_colour() {
 }
 
 #[test]
-fn status_json_includes_roles_leader_pending_changes_and_certificates() {
+fn status_json_describes_members_and_pending_changes_and_certificates() {
     let json = serde_json::to_value(healthy()).expect("JSON");
     assert_eq!(json["members"][1]["role"], "voter");
     assert_eq!(json["members"][1]["leader"], true);

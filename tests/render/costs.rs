@@ -66,7 +66,7 @@ Apply it:  etcdctl-stack apply orders.toml --allow-data-loss data-orders-4,data-
 }
 
 #[test]
-fn rolling_restart_output_shows_the_member_count_and_fault_tolerance() {
+fn plan_for_a_rolling_restart_shows_the_member_count_and_fault_tolerance() {
     shows(
         &plan(&worlds::restart(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -95,7 +95,7 @@ Apply it:  etcdctl-stack apply orders.toml --expect 7f3a-91c2
 }
 
 #[test]
-fn single_member_restart_output_asks_for_allow_downtime() {
+fn plan_that_restarts_a_single_member_asks_for_the_downtime_allowance() {
     shows(
         &plan(&worlds::restart_alone(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -122,7 +122,7 @@ Apply it:  etcdctl-stack apply orders.toml --allow-downtime --expect 7f3a-91c2
 }
 
 #[test]
-fn member_replacement_output_asks_for_allow_data_loss() {
+fn plan_that_replaces_a_member_asks_for_the_data_loss_allowance() {
     shows(
         &plan(&worlds::replace(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -237,7 +237,7 @@ fn granted_allowances_are_not_listed_as_needed() {
 }
 
 #[test]
-fn two_member_restart_output_reports_downtime_for_each_member() {
+fn plan_that_restarts_a_two_member_cluster_reports_downtime_for_each_member() {
     let mut world = worlds::restart();
     world.steps.remove(1);
     for step in &mut world.steps[1..] {
@@ -394,7 +394,7 @@ fn plan_does_not_resume_an_unrelated_or_finished_run() {
 }
 
 #[test]
-fn plan_json_reports_data_loss_restarts_and_needed_allowances() {
+fn plan_json_reports_data_loss_and_restarts_and_the_allowances_they_need() {
     let json = crate::json(&worlds::shrink(), ABOUT);
     assert_eq!(json["applyable"], false);
     let codes: Vec<_> =

@@ -39,7 +39,7 @@ fn shown(plan: &Plan) -> String {
 }
 
 #[test]
-fn destroy_plan_shows_deletions_allowances_and_the_command_to_run() {
+fn destroy_plan_shows_what_it_deletes_and_the_command_that_allows_it() {
     let text = shown(&ends(Ending::Destroy, Verb::Delete));
     for line in [
         "namespace etcd-orders  ·  destroy  ·  plan 7f3a-91c2",

@@ -237,7 +237,7 @@ fn comment_for_each_kind_of_plan_matches_its_golden_file() {
 }
 
 #[test]
-fn comment_shows_applying_applied_failed_and_outdated_states() {
+fn comment_shows_whether_its_plan_is_running_or_applied_or_failed_or_outdated() {
     let title = "promote orders-3 once it is connected and has caught up".into();
     comment_is("applying", worlds::grow(), State::Applying { step: 2, of: 3, title });
     comment_is("applied", worlds::grow(), State::Applied { steps: 3 });
@@ -272,7 +272,7 @@ fn comment_heading_shows_the_step_count_only_once() {
 }
 
 #[test]
-fn comment_table_row_merges_fields_with_identical_summaries() {
+fn comment_merges_fields_with_identical_summaries_in_a_table_row() {
     let mut plan = worlds::grow();
     let args = |list: &str| field(&format!("spec.{list}[a].args"), Some(json!(["a"])), Some(json!(["b"])));
     let schedule = field("spec.schedule", Some("@daily".into()), Some("@hourly".into()));

@@ -111,7 +111,7 @@ fn html_fleet_status_lists_unhealthy_clusters_first() {
 }
 
 #[test]
-fn html_plan_shows_steps_fault_tolerance_and_data_loss() {
+fn html_plan_shows_the_steps_with_their_fault_tolerance_and_any_data_loss() {
     let shrink = saved("orders.toml", worlds::shrink());
     let page = render::plans_html(std::slice::from_ref(&shrink), NOW);
     check("timeline", &page);

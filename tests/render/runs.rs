@@ -39,7 +39,7 @@ fn stopped() -> Report {
 }
 
 #[test]
-fn run_prints_a_line_when_a_step_waits_saves_or_completes() {
+fn run_prints_a_line_when_a_step_waits_or_saves_a_snapshot_or_completes() {
     let lines: Vec<String> = events().iter().filter_map(|event| render::event(event, WIDE)).collect();
     shows(
         &lines.join("\n"),
@@ -78,7 +78,7 @@ Next: etcdctl-stack plan orders.toml  to see what is left and why
 }
 
 #[test]
-fn run_report_describes_completion_interruption_and_a_lost_lock() {
+fn report_says_whether_the_run_completed_or_was_interrupted_or_lost_its_lock() {
     let ends =
         [Outcome::Completed, Outcome::Interrupted, Outcome::LockLost("it is held by ci@run/8841".into())];
     let reports = ends.map(|outcome| {
@@ -162,7 +162,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 }
 
 #[test]
-fn json_event_includes_level_message_timestamp_and_step_details() {
+fn json_event_includes_the_standard_log_fields_and_details_of_the_step() {
     let lines: Vec<_> =
         events().iter().map(|event| render::event_json(event, Duration::from_secs(9), NOW)).collect();
     assert_eq!(

@@ -50,7 +50,7 @@ fn strict_plan_schema_rejects_unknown_and_missing_keys() {
 }
 
 #[test]
-fn strict_event_schema_rejects_unknown_types_unknown_keys_and_bad_timestamps() {
+fn strict_event_schema_rejects_bad_timestamps_and_unknown_types_or_keys() {
     let line = render::version_json(Timestamp::UNIX_EPOCH);
     crate::event(&line);
     let schema = valid::strict(render::events_schema());

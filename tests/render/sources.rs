@@ -39,7 +39,7 @@ fn object(detail: Detail, style: Style) -> String {
 }
 
 #[test]
-fn plan_labels_admission_changes_and_counts_server_defaults() {
+fn plan_marks_changes_made_by_admission_and_counts_server_defaults() {
     shows(
         &object(Detail::Counted, WIDE),
         r#"  ~ StatefulSet/etcd-orders/orders  verified

@@ -465,7 +465,7 @@ Next: run `etcdctl-stack status orders.toml` again at 08:00:45 UTC: members may 
 }
 
 #[test]
-fn status_distinguishes_exited_terminating_and_pending_pods() {
+fn status_says_whether_a_pod_has_exited_or_is_terminating_or_is_pending() {
     let problem = |change: fn(&mut Pod)| {
         let mut observed = running();
         change(&mut pods(&mut observed)[0]);

@@ -88,7 +88,7 @@ fn init_sets_low_resource_requests_if_the_pods_had_none() {
 }
 
 #[test]
-fn init_keeps_implicit_etcd_defaults_and_reports_unread_env_from() {
+fn init_keeps_implicit_etcd_defaults_and_reports_env_sources_that_it_did_not_read() {
     let mut theirs = cluster("incubator-0.7", "3.3.27");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
         json!([{ "configMapRef": { "name": "tuning" } }]);

@@ -126,7 +126,7 @@ fn chart_values_are_found_under_parent_keys_and_inside_resources() {
 }
 
 #[test]
-fn helm_release_chart_is_identified_through_its_chart_ref() {
+fn chart_of_a_helm_release_is_identified_through_its_chart_ref() {
     let release = "spec: {chartRef: {kind: OCIRepository, name: kv}, values: {replicaCount: 5}}";
     let source = object("OCIRepository", "kv", "spec: {url: 'oci://example.com/charts/etcd'}");
     same_stack(&[&(object("HelmRelease", "kv", release) + &source)], "replicaCount: 5");
@@ -146,7 +146,7 @@ fn later_values_files_override_earlier_ones_as_in_helm() {
 }
 
 #[test]
-fn application_helm_parameters_are_parsed_like_helm_set() {
+fn helm_parameters_of_an_application_are_parsed_like_the_set_flag_of_helm() {
     let parameters = json!([
         { "name": r"podAnnotations.example\.com/owner", "value": r"a\,b" },
         { "name": "image.pullSecrets", "value": "{one,two}" },
@@ -247,7 +247,7 @@ fn chart_conversion_explains_values_that_it_changes_or_drops() {
 }
 
 #[test]
-fn rejected_chart_values_name_the_cause_and_the_suggested_flags_work() {
+fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
     let two = flux("one", "etcd", "values: ETCD") + &flux("two", "milvus", "values: {etcd: ETCD}");
     let rows: [(&str, &str, &[&str]); 24] = [
         ("{replicaCount: 2, global: {etcd: {port: 1}}}", "bitnami/etcd has no `global.etcd`", &["."]),
@@ -348,7 +348,7 @@ fn chart_conversion_explains_an_unusable_resource_or_values_flag() {
 }
 
 #[test]
-fn from_values_finds_nested_etcd_values_and_rejects_a_disabled_subchart() {
+fn init_finds_nested_etcd_values_and_rejects_a_disabled_subchart() {
     let made = |values: Value| from_values(CHARTS[3], &values.to_string(), names());
     assert!(made(json!({ "etcd": { "replicaCount": 5 } })).expect("a stack file").contains("members = 5"));
     let (reason, _) = made(json!({ "etcd": { "enabled": false } })).expect_err("switched off");
@@ -415,7 +415,7 @@ fn chart_conversion_parses_tags_with_digests_and_reports_a_bad_compaction_mode()
 }
 
 #[test]
-fn input_not_meant_for_the_chart_is_identified_without_suggesting_values_path() {
+fn values_path_flag_is_not_suggested_for_input_that_is_not_meant_for_the_chart() {
     let druid = object("Etcd", "store", "spec: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}");
     let cases = [
         ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
@@ -449,7 +449,7 @@ fn input_not_meant_for_the_chart_is_identified_without_suggesting_values_path() 
 }
 
 #[test]
-fn assumed_defaults_name_the_chart_version_and_unset_keys_are_not_listed() {
+fn chart_conversion_says_which_chart_version_its_assumed_defaults_come_from() {
     let converted = made(&["{replicaCount: 3, image: {name: 'etcd:3.5.16'}}"], "");
     assert!(
         converted.notes.concat().contains("no version was read from image.name"),

@@ -284,7 +284,7 @@ fn etcd_version_is_pinned_by_cluster_version_or_a_full_image_tag() {
 }
 
 #[test]
-fn auto_compaction_accepts_a_duration_a_revision_count_or_off() {
+fn auto_compaction_accepts_a_duration_or_a_revision_count_or_off() {
     let kept =
         |text: &str| checked(&format!("[etcd]\nauto_compaction = {text:?}")).stack.etcd.auto_compaction;
     assert_eq!(kept("1h30m"), Compaction::Periodic(5400));
@@ -325,7 +325,7 @@ fn no_permission_starts_at_the_empty_key_which_etcd_refuses() {
 }
 
 #[test]
-fn check_reports_settings_that_lock_out_clients_expose_cas_or_cannot_work() {
+fn check_reports_settings_that_lock_out_clients_or_expose_cas_or_cannot_work() {
     let user = |name: &str| format!("[[tls.users]]\nname = '{name}'\nnamespace = 'db'\nsecret = 'etcd'\n");
     let cases = [
         (user("a") + &user("b"), "already used by the user `a`"),

@@ -28,7 +28,7 @@ fn found(own: &str, a: &str, b: &str) -> Vec<String> {
 }
 
 #[test]
-fn extends_prefers_later_files_merges_tables_and_replaces_lists() {
+fn later_shared_files_override_values_and_lists_but_tables_are_merged() {
     let a = format!(
         "{NAMESPACE}labels = {{ team = \"a\", tier = \"1\" }}\n[cluster]\nmembers = 5\n[tls.server]\nextra_dns_names = [\"a\", \"b\"]\n"
     );

@@ -178,7 +178,7 @@ fn guard_repairs_a_deleted_node_only_after_the_wait_and_with_a_spare_node() {
 }
 
 #[test]
-fn guard_keeps_a_pvc_that_appears_empty_for_one_mount() {
+fn guard_keeps_a_pvc_that_appears_empty_only_once() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let (before, data) = (claims(&world), world.read().claims[&1].data.clone());
     world.wipe(1);
@@ -262,7 +262,7 @@ fn guard_repairs_a_lost_pod_while_another_repair_waits_for_the_bucket() {
 }
 
 #[test]
-fn plan_drops_a_failed_guard_replacement_once_the_member_recovers() {
+fn plan_drops_a_replacement_that_the_guard_could_not_finish_once_the_member_recovers() {
     let world = guarded("", ALL);
     world.by_hand(|state| state.ailments.bucket_is_down = true);
     delete_node(&world, 1);
@@ -286,7 +286,7 @@ fn guard_ignores_a_released_pv_on_a_deleted_node() {
 }
 
 #[test]
-fn guard_does_not_treat_unmatched_pv_affinity_as_a_deleted_node() {
+fn guard_does_not_assume_a_node_was_deleted_when_pv_affinity_matches_no_node() {
     fn tie(seen: &mut Observed, key: &str, value: &str) {
         let Lookup::Found(volumes) = &mut seen.live.volumes else { return };
         let there = json!({ "key": key, "operator": "In", "values": [value] });
@@ -337,7 +337,7 @@ fn guard_reverts_a_scale_down_that_loses_the_quorum() {
 }
 
 #[test]
-fn guard_recreates_a_replacement_members_pod_before_declaring_its_volume_lost() {
+fn guard_recreates_the_pod_of_a_new_member_before_declaring_its_volume_lost() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let old = world.id_at(1);
     world.wipe(1);
@@ -384,7 +384,7 @@ fn guard_only_reports_a_database_full_of_live_keys() {
 }
 
 #[test]
-fn guard_space_repair_clears_the_alarm_without_compacting() {
+fn guard_frees_space_and_clears_the_alarm_without_compacting() {
     let world = guarded("", ALL);
     Incident::Bloated.befalls(&world);
     Guard::default().mends(&world, 3).unwrap();
@@ -442,7 +442,7 @@ fn manual_edits_block_only_the_guard_repairs_that_depend_on_them() {
 }
 
 #[test]
-fn guard_is_inactive_while_a_users_run_is_unfinished() {
+fn guard_is_inactive_while_a_run_started_by_a_user_is_unfinished() {
     let mut world = guarded(MEMORY, PODS);
     let (approved, mut guard) = (world.desired.clone(), Guard::default());
     world.desired = stack(&format!("{MEMORY}[service]\ntype = \"NodePort\"\n"), PODS);

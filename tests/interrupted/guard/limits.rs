@@ -10,7 +10,7 @@ fn open_breakers(world: &Simulator) -> Vec<Repair> {
 }
 
 #[test]
-fn volume_lost_twice_in_a_day_opens_the_breaker_until_guard_resume() {
+fn losing_a_volume_twice_in_a_day_opens_the_breaker_until_the_guard_is_resumed() {
     let (world, mut guard) = (guarded("", "repairs = [\"lost-volume\"]\nwait = \"20s\""), Guard::default());
     world.wipe(1);
     guard.mends(&world, 3).unwrap();
@@ -30,7 +30,7 @@ fn volume_lost_twice_in_a_day_opens_the_breaker_until_guard_resume() {
 }
 
 #[test]
-fn guard_deletes_at_most_max_replacements_pvcs_a_day() {
+fn guard_deletes_no_more_pvcs_per_day_than_max_replacements_allows() {
     let world = guarded("", "repairs = [\"lost-volume\"]\nwait = \"20s\"\nmax_replacements = 2");
     for ordinal in [0, 1] {
         world.wipe(ordinal);
@@ -89,7 +89,7 @@ fn guard_scales_up_at_most_hourly_but_scales_down_immediately() {
 }
 
 #[test]
-fn guard_keeps_retrying_a_failed_lost_pod_repair_with_backoff() {
+fn guard_retries_with_backoff_when_it_fails_to_repair_a_lost_pod() {
     let (world, mut guard) = (guarded(MEMORY, "repairs = [\"lost-pod\"]"), Guard::default());
     world.lose_pod(1);
     world.cut(1);

@@ -31,7 +31,7 @@ fn gives_way(world: &Simulator, scale: fn(&Simulator), replicas: usize, sizes: &
 }
 
 #[test]
-fn guard_scale_up_yields_to_a_concurrent_scale_down() {
+fn guard_stops_scaling_up_when_someone_scales_down() {
     for (sections, lines) in STACKS {
         let world = guarded(sections, lines);
         world.scale(5);
@@ -44,7 +44,7 @@ fn guard_scale_up_yields_to_a_concurrent_scale_down() {
 }
 
 #[test]
-fn guard_scale_up_resumes_after_a_concurrent_scale_to_an_unlisted_size() {
+fn guard_resumes_scaling_up_after_someone_scales_to_an_unlisted_size() {
     for (sections, lines) in STACKS {
         let world = guarded(sections, lines);
         world.scale(5);
@@ -53,7 +53,7 @@ fn guard_scale_up_resumes_after_a_concurrent_scale_to_an_unlisted_size() {
 }
 
 #[test]
-fn guard_scale_down_yields_to_a_concurrent_scale_up() {
+fn guard_stops_scaling_down_when_someone_scales_up() {
     for (sections, lines) in STACKS {
         let world = guarded(sections, lines);
         world.scale(5);
@@ -66,7 +66,7 @@ fn guard_scale_down_yields_to_a_concurrent_scale_up() {
 }
 
 #[test]
-fn guard_replica_and_lost_pod_repairs_yield_to_a_concurrent_scale() {
+fn guard_interrupts_a_repair_when_someone_scales_the_stateful_set() {
     let [volumes, memory] = STACKS.map(|(sections, lines)| guarded(sections, lines));
     volumes.scale(2);
     gives_way(&volumes, |world| world.scale(5), 5, &[5]);
@@ -75,7 +75,7 @@ fn guard_replica_and_lost_pod_repairs_yield_to_a_concurrent_scale() {
 }
 
 #[test]
-fn scaling_during_every_guard_run_opens_the_breaker() {
+fn breaker_opens_when_manual_scaling_interrupts_three_repairs() {
     let (world, mut guard) = (guarded("", "repairs = [\"replicas\"]"), Guard::default());
     world.scale(1);
     world.let_time_pass(5);

@@ -120,7 +120,7 @@ fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
 }
 
 #[test]
-fn on_destroy_delete_only_deletes_pvcs_with_this_clusters_data() {
+fn delete_policy_on_destroy_applies_only_to_pvcs_with_data_of_this_cluster() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let other = etcdctl_stack::world::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
     world.claims().push(etcdctl_stack::world::observed::Claim {
@@ -362,7 +362,7 @@ fn destroy_does_not_reuse_a_snapshot_if_clients_may_have_written_since() {
 /// Whoever scaled it to zero may have let clients in before that, and so may whoever
 /// restored an older StatefulSet.
 #[test]
-fn destroy_reuses_a_snapshot_only_after_the_stateful_set_is_deleted() {
+fn destroy_reuses_a_snapshot_only_once_the_stateful_set_has_been_deleted() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let plan = world.plan();
     let [Action::Apply { object, .. }, _] = plan.steps[1].actions.as_slice() else { panic!("{plan:?}") };
@@ -605,7 +605,7 @@ fn destroy_and_its_delete_flags_change_the_plan_digest() {
 }
 
 #[test]
-fn release_keeps_the_stacks_objects_and_deletes_its_journal_and_lock() {
+fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
     let mut world = World::founded();
     world.intent.end = Some(Ending::Release);
     let budget = world.desired.names.budget();
@@ -637,7 +637,7 @@ fn destroy_that_deletes_data_warns_that_the_next_cluster_will_be_empty() {
 }
 
 #[test]
-fn destroy_warns_that_a_member_on_a_not_ready_node_cannot_be_stopped() {
+fn destroy_warns_that_it_cannot_stop_a_member_whose_node_is_not_ready() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
     nodes[2].ready = false;

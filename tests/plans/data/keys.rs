@@ -40,7 +40,7 @@ fn blocked(plan: &Plan) -> String {
 }
 
 #[test]
-fn prefix_restore_digest_covers_the_prefix_the_overwrite_flag_and_both_revisions() {
+fn digest_of_a_prefix_restore_covers_its_options_and_both_revisions() {
     let (plan, digest) = (asking("").plan(), |change: fn(&mut World)| {
         let mut world = asking("");
         change(&mut world);
@@ -96,7 +96,7 @@ fn resumed_prefix_restore_suggests_its_snapshot_if_the_revision_was_compacted() 
 }
 
 #[test]
-fn first_stored_formats_with_prefix_restores_round_trip() {
+fn oldest_file_formats_that_record_a_prefix_restore_are_read_without_loss() {
     let text = include_str!("../../fixtures/journals/1.4.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());

@@ -108,7 +108,7 @@ fn learner_in_the_source_blocks_a_move_even_without_its_endpoint() {
 }
 
 #[test]
-fn move_names_members_without_endpoints_and_suggests_etcdctl_endpoints() {
+fn move_lists_the_members_that_are_missing_from_the_given_endpoints() {
     let mut world = moving("");
     source(&mut world).endpoints.truncate(1);
     source(&mut world).endpoints[0].0 = "a-service:2379".to_owned();
@@ -175,7 +175,7 @@ fn move_warns_tls_clients_unless_the_source_already_uses_the_new_ca() {
 }
 
 #[test]
-fn move_warns_about_higher_source_limits_v2_keys_and_unreadable_settings() {
+fn move_warns_if_the_source_has_higher_limits_or_v2_keys_or_unreadable_settings() {
     type Change = fn(&mut Habits);
     let cases: [(Change, &str); 6] = [
         (|it| it.takes_larger_requests = Some(true), "raise `etcd.max_request`"),
@@ -248,7 +248,7 @@ fn move_updates_an_existing_application_secret_only_after_the_source_stops() {
 }
 
 #[test]
-fn move_warns_about_skipped_tls_verification_even_without_source_settings() {
+fn move_warns_about_skipped_tls_verification_even_if_source_settings_are_unknown() {
     let mut world = moving("");
     (source(&mut world).is_unverified, source(&mut world).habits) = (true, None);
     assert!(warning(&world.plan(), "ETCDCTL_INSECURE_SKIP_TLS_VERIFY").is_some());

@@ -94,7 +94,7 @@ fn restore_progress_is_derived_from_the_pod_status() {
 }
 
 #[test]
-fn restore_onto_a_full_volume_names_the_member_pvc_and_directory() {
+fn restore_onto_a_full_volume_reports_which_pvc_and_directory_are_affected() {
     let container = |name: &str, volume: &str| {
         let arguments = ["--name=orders-0", "--data-dir=/var/lib/etcd/data-$(POD_UID)"];
         json!({ "name": name, "args": arguments, "volumeMounts": [{ "name": volume }] })

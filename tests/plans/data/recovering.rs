@@ -48,7 +48,7 @@ fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
 
 /// Without a quorum, a member that has been stopped never answers again.
 #[test]
-fn a_restore_without_a_quorum_first_saves_the_members_that_answer() {
+fn restore_without_a_quorum_first_saves_snapshots_of_the_members_that_respond() {
     let saves = "save a snapshot of orders-0, the only voter that answers, and verify it";
     for (lost, can_recover) in [(&[1, 2][..], true), (&[1], false)] {
         let mut world = World::founded();
@@ -206,7 +206,7 @@ fn a_second_recovery_does_not_use_the_snapshot_of_an_unfinished_first_one() {
 }
 
 #[test]
-fn resumed_recovery_saves_a_survivor_again_only_if_it_has_newer_data() {
+fn resumed_recovery_saves_another_snapshot_only_if_the_survivor_has_newer_data() {
     let mut world = World::founded();
     let begun = Restored { source: Source::Survivors, instead_of: Some("data".into()), old_version: None };
     let saved = Snapshot { path: "/old.db".into(), revision: 1, sha256: "5a".into(), saved_at: NOW };

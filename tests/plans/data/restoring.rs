@@ -46,7 +46,7 @@ pub fn needs(plan: &Plan, downtime: usize, rollback: bool) {
 }
 
 #[test]
-fn restore_saves_and_stops_a_running_cluster_without_deleting_its_data() {
+fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
     let mut world = World::founded();
     world.intent.restore = snapshot();
     let plan = world.plan();
@@ -109,7 +109,7 @@ fn restore_stops_an_unavailable_cluster_without_saving_a_snapshot() {
 }
 
 #[test]
-fn restored_cluster_has_no_changes_and_supports_restore_previous() {
+fn restored_cluster_needs_no_further_changes_and_the_restore_can_be_undone() {
     let mut world = restored();
     let plan = world.plan();
     assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.blocked);
@@ -148,7 +148,7 @@ fn second_restore_bumps_the_revision_further_than_the_first() {
 }
 
 #[test]
-fn restore_previous_requires_a_quorum_of_the_original_volumes() {
+fn undoing_a_restore_requires_a_quorum_of_the_original_volumes() {
     let mut world = restored();
     world.intent.restore = Some(Restore::Previous);
     let replace = |world: &mut World, ordinal: usize| {
@@ -172,7 +172,7 @@ fn restore_previous_requires_a_quorum_of_the_original_volumes() {
 }
 
 #[test]
-fn restore_previous_is_blocked_if_the_minor_version_or_peer_urls_changed() {
+fn restore_cannot_be_undone_if_the_minor_version_or_peer_urls_changed() {
     let refused = |change: &dyn Fn(&mut DormantCluster)| {
         let mut world = restored();
         world.intent.restore = Some(Restore::Previous);
@@ -194,7 +194,7 @@ fn restore_previous_is_blocked_if_the_minor_version_or_peer_urls_changed() {
 
 /// The run was interrupted after members had been sent to the other folder.
 #[test]
-fn repeating_an_interrupted_restore_previous_does_not_undo_it() {
+fn repeating_an_interrupted_undo_does_not_redo_the_restore() {
     let mut world = restored();
     let returning = Restored {
         source: Source::Folder("data-1".into()),
@@ -232,7 +232,7 @@ fn restore_is_blocked_if_the_snapshot_is_too_large() {
 }
 
 #[test]
-fn restore_is_blocked_by_incompatible_snapshot_format_downgrade_or_auth() {
+fn restore_is_blocked_if_the_snapshot_is_incompatible_with_the_cluster() {
     let table = [
         ("", Some(7), None, false, Some("the data format of etcd 3.7")),
         ("", Some(6), Some(5), true, None),
@@ -307,7 +307,7 @@ fn pvc_used_since_the_restore_is_deleted_before_a_new_member_joins() {
 }
 
 #[test]
-fn restore_is_blocked_by_missing_previous_data_an_upgrade_or_orphaned_pods() {
+fn restore_is_blocked_by_orphaned_pods_or_an_upgrade_or_missing_previous_data() {
     let mut never = World::founded();
     never.intent.restore = Some(Restore::Previous);
     assert_eq!(codes(&never.plan()), ["plan::nothing_to_restore"]);
@@ -338,7 +338,7 @@ fn restored_members_keep_their_data_directory_when_the_journal_is_lost() {
 
 /// It would return to the data from before the restore before that one.
 #[test]
-fn restore_previous_is_blocked_while_another_restore_has_not_taken_effect() {
+fn undoing_a_restore_is_blocked_while_another_restore_has_not_taken_effect() {
     let mut world = restored();
     let source =
         Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
@@ -359,7 +359,7 @@ fn restore_cannot_be_combined_with_maintain() {
 }
 
 #[test]
-fn restore_previous_is_only_offered_if_all_members_have_their_data() {
+fn undoing_a_restore_is_only_offered_if_all_members_have_their_data() {
     let promises = |world: &World| world.plan().warnings.concat().contains("--restore previous");
     let mut world = World::founded();
     world.intent.restore = snapshot();
@@ -381,7 +381,7 @@ fn restoring_over_ready_but_unreachable_members_requires_skip_snapshot() {
 }
 
 #[test]
-fn restore_previous_is_blocked_if_most_volumes_are_lost() {
+fn restore_cannot_be_undone_if_most_volumes_are_lost() {
     let mut world = restored();
     world.claims()[1].phase = "Lost".into();
     world.claims()[0].phase = "Lost".into();
@@ -397,7 +397,7 @@ fn restore_cannot_be_combined_with_a_storage_size_change() {
 }
 
 #[test]
-fn restore_is_blocked_by_a_member_on_a_not_ready_node() {
+fn restore_is_blocked_if_the_node_of_a_member_is_not_ready() {
     let mut world = World::founded();
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("they were read") };
     nodes[2].ready = false;
@@ -408,7 +408,7 @@ fn restore_is_blocked_by_a_member_on_a_not_ready_node() {
 }
 
 #[test]
-fn resumed_restore_previous_is_blocked_by_volumes_lost_in_the_meantime() {
+fn undoing_a_restore_cannot_resume_if_volumes_were_lost_in_the_meantime() {
     let mut world = restored();
     let begun = Restored {
         source: Source::Folder("data".into()),
@@ -462,7 +462,7 @@ fn restore_with_a_terminating_pvc_says_whether_its_data_will_be_saved() {
 }
 
 #[test]
-fn terminating_pvc_is_reported_as_neither_lost_nor_saved_with_skip_snapshot() {
+fn restore_with_a_terminating_pvc_warns_when_the_snapshot_is_skipped() {
     let mut world = restored();
     world.claims()[1].terminating = true;
     (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);
@@ -472,7 +472,7 @@ fn terminating_pvc_is_reported_as_neither_lost_nor_saved_with_skip_snapshot() {
 }
 
 #[test]
-fn restore_pod_inherits_pod_labels_and_sidecar_injection_opt_outs() {
+fn restore_pod_inherits_pod_labels_and_settings_that_disable_sidecar_injection() {
     let marks =
         "[pod]\nlabels.team = \"db\"\nannotations = { 'a.io/inject' = 'false', 'b.io/inject' = 'true' }\n";
     let desired = World::wanting(marks).desired;
@@ -527,7 +527,7 @@ fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
 }
 
 #[test]
-fn a_release_says_that_the_last_restore_can_no_longer_be_undone() {
+fn releasing_a_stack_warns_that_the_last_restore_can_no_longer_be_undone() {
     let mut world = restored();
     world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
     assert!(world.plan().warnings.concat().contains("`--restore previous` will no longer be able to return"));

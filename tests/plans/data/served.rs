@@ -40,7 +40,7 @@ fn warns(plan: &Plan, parts: &[&str]) {
 }
 
 #[test]
-fn first_recording_format_with_a_pvc_record_round_trips() {
+fn oldest_recording_format_with_a_pvc_record_is_read_without_loss() {
     assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING);
 }
 
@@ -59,7 +59,7 @@ fn apply_that_starts_older_data_warns_and_suggests_restore_previous() {
 }
 
 #[test]
-fn restore_previous_is_allowed_after_a_killed_restore_and_a_destroy() {
+fn killed_restore_can_still_be_undone_after_a_destroy() {
     let previous = Intent { restore: Some(Restore::Previous), ..Intent::default() };
     for has_journal in [true, false] {
         let plan = planned(&previous, has_journal, |_| ());

@@ -91,7 +91,7 @@ fn snapshot_is_staged_on_an_ephemeral_pvc_if_the_data_volume_is_exclusive() {
 }
 
 #[test]
-fn rejected_staging_pod_blocks_the_restore_and_suggests_stop_first() {
+fn restore_suggests_the_stop_first_flag_if_the_staging_pod_is_rejected() {
     let full = "exceeded quota: team, requested: pods=1, used: pods=3, limited: pods=3";
     let no_disk = "exceeded quota: team, requested: requests.ephemeral-storage=2Gi";
     let too_large = "maximum ephemeral-storage usage per Container is 1Gi, but limit is 2196Mi";
@@ -131,7 +131,7 @@ fn drill_pod_requests_about_twice_the_snapshot_size_in_disk() {
 }
 
 #[test]
-fn backup_cron_job_disk_limit_fits_a_full_database_by_default() {
+fn default_disk_limit_of_the_backup_job_is_enough_for_a_full_database() {
     let scheduled = |more: &str| {
         let backup = "[backup]\nbucket = \"az://backups\"\nschedule = \"@daily\"\nimage = \"tool:1\"\n";
         World::wanting(&format!("{backup}{more}"))

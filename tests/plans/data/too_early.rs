@@ -28,7 +28,7 @@ fn strand(world: &mut World, ordinal: usize) {
 }
 
 #[test]
-fn recover_only_requires_the_first_members_volume_to_be_reachable() {
+fn recovery_only_needs_to_reach_the_volume_of_the_first_member() {
     let mut world = recovering([1, 2]);
     strand(&mut world, 0);
     assert_eq!(

@@ -53,7 +53,7 @@ fn tied_to(name: &str) -> Guard {
 }
 
 #[test]
-fn guard_replaces_an_empty_member_after_the_delay_and_a_recent_exit_in_a_third_pod() {
+fn guard_replaces_a_wiped_member_only_after_it_has_just_failed_in_a_third_pod() {
     let mut guard = wiped(LOST_VOLUME);
     assert_eq!(guard.steps(0), [RECREATE]);
     guard.world.pods()[1].uid = "second".into();
@@ -179,7 +179,7 @@ fn a_second_lost_volume_within_a_day_opens_the_breaker() {
 }
 
 #[test]
-fn guard_with_data_folder_only_repairs_a_volume_provisioned_for_a_new_pvc() {
+fn guard_repairs_only_newly_provisioned_volumes_when_the_data_folder_is_set() {
     let on = |uid: Option<&str>, volume: &str| {
         let mut guard = wiped(&format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'"));
         let claim = &mut guard.world.claims()[1];

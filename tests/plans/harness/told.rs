@@ -90,7 +90,7 @@ fn pull_request_comment_mentions_a_snapshot_saved_without_quorum() {
 }
 
 #[test]
-fn pull_request_comment_shows_backup_target_and_pod_access_of_a_new_stack() {
+fn comment_on_a_new_stack_shows_where_backups_go_and_what_pods_can_access() {
     let desired = worlds::stack(
         r#"
         [pod]

@@ -95,7 +95,7 @@ fn pod_with_a_failed_mount_is_not_reported_as_starting() {
 }
 
 #[test]
-fn recover_is_offered_after_two_minutes_of_downtime_and_blocked_by_a_ready_pod() {
+fn recovery_is_offered_after_two_minutes_of_downtime_unless_a_pod_is_ready() {
     let log = logged("warn", "failed to publish", Some("context deadline exceeded"));
     let mut world = all_silent(60, &log);
     says(
@@ -146,7 +146,7 @@ fn stale_dns_error_is_not_reported_as_the_cause() {
 }
 
 #[test]
-fn failed_peer_lookup_is_the_likely_cause_unless_the_peers_pod_is_new() {
+fn failed_dns_lookup_of_a_peer_is_the_likely_cause_unless_that_pod_is_new() {
     let mut world = World::founded();
     let mut log = logged("warn", "prober", Some("lookup orders-2.orders-peer.etcd-orders.svc: no such host"));
     log.extend(logged("warn", "gremlins", Some("in the wires")));
@@ -279,7 +279,7 @@ fn unschedulable() -> World {
 }
 
 #[test]
-fn deleting_a_pvc_is_a_last_resort_and_stays_the_remedy_in_json() {
+fn status_json_keeps_pvc_deletion_as_the_remedy_although_it_is_a_last_resort() {
     let world = unschedulable();
     says(
         &world,
@@ -293,7 +293,7 @@ fn deleting_a_pvc_is_a_last_resort_and_stays_the_remedy_in_json() {
 }
 
 #[test]
-fn pvc_deletion_is_not_suggested_while_the_volumes_node_is_ready() {
+fn deleting_a_pvc_is_not_suggested_while_its_node_is_ready() {
     let mut world = unschedulable();
     let term = json!({ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": ["node-2"] }] });
     let volume = json!({

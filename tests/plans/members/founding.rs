@@ -111,7 +111,7 @@ fn unrecorded_cluster_with_several_members_blocks_the_bootstrap() {
 }
 
 #[test]
-fn missing_namespace_blocks_the_plan_if_create_namespace_is_false() {
+fn missing_namespace_blocks_the_plan_if_the_stack_may_not_create_it() {
     let desired = stack("create_namespace = false\n");
     let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false";
     assert_eq!(
@@ -124,7 +124,7 @@ fn missing_namespace_blocks_the_plan_if_create_namespace_is_false() {
 }
 
 #[test]
-fn rejected_pod_or_pvc_dry_run_blocks_the_bootstrap() {
+fn bootstrap_is_blocked_if_a_dry_run_rejects_a_pod_or_pvc() {
     let desired = stack("");
     for (key, code, reason) in [
         (

@@ -27,7 +27,7 @@ fn restarted(plan: &Plan) -> Option<&str> {
 }
 
 #[test]
-fn pending_file_system_resize_restarts_the_member_before_other_volumes_expand() {
+fn member_restarts_to_resize_its_file_system_before_other_volumes_expand() {
     let mut world = larger();
     waits_for_a_restart(&mut world, 1);
     let plan = world.plan();

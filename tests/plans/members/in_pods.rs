@@ -247,7 +247,7 @@ fn in_memory_recovery_is_blocked_if_newer_data_may_exist_or_the_data_may_not_fit
 }
 
 #[test]
-fn restoring_a_newer_backup_saves_the_in_memory_survivor_first() {
+fn restoring_a_newer_backup_first_saves_a_snapshot_of_the_in_memory_survivor() {
     let mut world = founded();
     ["orders-1", "orders-2"].into_iter().for_each(|member| lose(&mut world, member));
     world.reading().linearizable = false;

@@ -61,7 +61,7 @@ fn member_is_removed_from_etcd_before_its_pod_is_deleted() {
 }
 
 #[test]
-fn on_scale_down_delete_deletes_pvcs_and_requires_the_data_loss_allowance() {
+fn scale_down_that_deletes_pvcs_requires_the_data_loss_allowance() {
     let plan = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n").plan();
     let deleted = |title: &&&str| title.starts_with("delete");
     assert_eq!(
@@ -198,7 +198,7 @@ fn replace_is_blocked_if_no_node_can_run_the_new_member() {
 }
 
 #[test]
-fn replace_rejects_an_unknown_member_the_only_member_and_a_leaving_member() {
+fn member_cannot_be_replaced_if_it_is_unknown_or_leaving_or_the_only_one() {
     let mut world = World::founded();
     world.intent.replace.insert("orders-3".into());
     assert_eq!(
@@ -280,7 +280,7 @@ fn scale_down_removes_a_dead_member_before_healthy_ones() {
 }
 
 #[test]
-fn scale_down_tolerates_a_leaving_member_without_a_pvc_or_membership() {
+fn scale_down_proceeds_if_a_leaving_member_has_no_pvc_or_was_already_removed() {
     let mut world = World::of(5, THREE);
     world.claims().remove(3);
     assert!(world.plan().is_applicable(), "{:?}", world.plan().blocked);
@@ -289,7 +289,7 @@ fn scale_down_tolerates_a_leaving_member_without_a_pvc_or_membership() {
 }
 
 #[test]
-fn stale_journal_members_do_not_raise_the_replica_count() {
+fn stale_members_in_the_journal_do_not_raise_the_replica_count() {
     let mut world = World::of(5, THREE);
     world.listed().truncate(3);
     world.pods().truncate(3);
@@ -340,7 +340,7 @@ fn scale_down_does_not_delete_a_pvc_of_unknown_origin() {
 }
 
 #[test]
-fn scale_down_allows_corrupt_on_a_leaving_member_and_explains_blocking_alarms() {
+fn alarm_blocks_a_scale_down_unless_the_corrupt_member_is_being_removed() {
     let mut world = World::of(5, THREE);
     let alarm = |id: u64, name: &str| Alarm { member_id: Id(id), name: name.into() };
     world.reading().alarms = vec![alarm(0xa4, "CORRUPT")];

@@ -24,7 +24,7 @@ fn changing_the_cluster_token_after_bootstrap_only_warns() {
 }
 
 #[test]
-fn deleted_service_pdb_or_bootstrap_config_map_is_created_again() {
+fn deleted_service_or_pdb_or_bootstrap_config_map_is_created_again() {
     let names = World::founded().desired.names;
     for (key, title) in [
         (names.client_service(), "create Service/etcd-orders/orders"),

@@ -59,7 +59,7 @@ fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
 }
 
 #[test]
-fn single_members_data_is_reported_lost_only_once_its_pvc_is_recreated() {
+fn single_member_is_reported_to_have_lost_its_data_only_once_its_pvc_is_recreated() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
     dies(&mut world, 0, EMPTY);
     world.reading().linearizable = false;
@@ -74,7 +74,7 @@ fn single_members_data_is_reported_lost_only_once_its_pvc_is_recreated() {
 }
 
 #[test]
-fn two_wiped_volumes_of_three_block_replace_and_suggest_recover() {
+fn recovery_is_suggested_instead_of_replacement_when_two_of_three_volumes_are_wiped() {
     let mut world = World::founded();
     dies(&mut world, 0, EMPTY);
     dies(&mut world, 1, EMPTY);
@@ -146,7 +146,7 @@ fn replace_targets_the_current_uid_of_a_pvc_restored_from_backup() {
 }
 
 #[test]
-fn pvcs_restored_from_backup_suggest_adopt_restored_instead_of_replace() {
+fn plan_suggests_adopting_pvcs_restored_from_a_backup_instead_of_replacing_members() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.uid.push_str(" from a backup"));
     let help = world.plan().blocked.remove(0).help.expect("a way out");

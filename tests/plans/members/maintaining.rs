@@ -16,7 +16,7 @@ use crate::harness::worlds::{NOW, World, codes, reasons, stack, titles};
 mod emptied_nodes;
 
 #[test]
-fn members_are_defragmented_one_by_one_the_leader_last() {
+fn members_are_defragmented_one_by_one_with_the_leader_last() {
     let mut world = World::founded();
     world.intent.maintain = true;
     let plan = world.plan();

@@ -55,7 +55,7 @@ fn manual_scale_down_is_reverted_once_the_replicas_field_is_taken() {
 }
 
 #[test]
-fn reverting_a_manual_scale_down_promises_no_data_for_a_member_without_a_pvc() {
+fn reverting_a_manual_scale_down_does_not_bring_back_a_member_without_a_pvc() {
     for (members, lost) in [(3, 2), (5, 3)] {
         let mut world = World::of(members, &format!("[cluster]\nmembers = {members}\n"));
         world.live.nodes = Lookup::Found((1..=members).map(node).collect());

@@ -105,7 +105,7 @@ fn invalid_cluster_id_annotation_blocks_the_plan() {
 }
 
 #[test]
-fn manually_removed_middle_member_is_reported_only_as_an_ordinal_gap() {
+fn manually_removing_a_middle_member_is_reported_only_as_a_gap_in_the_ordinals() {
     let mut world = World::founded();
     world.listed().remove(1);
     stops(
@@ -154,7 +154,7 @@ fn leftover_pvc_beyond_the_member_count_is_ignored() {
 }
 
 #[test]
-fn terminating_recreated_or_missing_member_pvc_blocks_the_plan() {
+fn plan_is_blocked_if_the_pvc_of_a_member_is_terminating_or_recreated_or_missing() {
     let lost = |what: &str| format!("PVC `data-orders-1` {what}, so orders-1 cannot restart with its data");
     let mut world = World::founded();
     world.claims()[1].terminating = true;
@@ -286,7 +286,7 @@ fn plan_has_no_steps_or_digest_if_existing_members_cannot_be_queried() {
 }
 
 #[test]
-fn alarm_of_a_former_member_suggests_alarm_disarm() {
+fn plan_suggests_disarming_an_alarm_that_a_former_member_raised() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     world.reading().alarms = vec![Alarm { member_id: Id(0xabc), name: "CORRUPT".into() }];
     assert!(format!("{:?}", world.plan().blocked).contains("alarm disarm"));

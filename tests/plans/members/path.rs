@@ -206,7 +206,7 @@ fn a_certificate_without_the_name_of_the_service_fails_tls() {
 }
 
 #[test]
-fn member_unreachable_by_the_guard_is_a_failure_until_its_readiness_changes() {
+fn status_trusts_a_guard_report_of_an_unreachable_member_until_pod_readiness_changes() {
     let mut world = routed();
     let unreached = json!([{ "member": "orders-1", "address": "10.0.0.1:2379", "error": "timed out" }]);
     let obstacles = json!([{ "text": "its words", "is_of_access": false, "unreached": unreached }]);

@@ -13,7 +13,7 @@ use crate::harness::worlds::{NOW, World, codes, reasons, titles};
 const QUOTA: &str = "[etcd]\nquota = \"1Gi\"\n";
 
 #[test]
-fn a_new_template_restarts_one_member_after_the_other_the_leader_last() {
+fn new_template_restarts_members_one_by_one_with_the_leader_last() {
     let plan = World::wanting(QUOTA).plan();
     assert_eq!(
         titles(&plan),
@@ -60,7 +60,7 @@ fn interrupted_rolling_restart_resumes_with_the_outdated_pods() {
 }
 
 #[test]
-fn all_pods_restart_if_the_template_is_unobserved_and_has_no_revision() {
+fn all_pods_restart_if_the_controller_has_no_revision_for_the_template_yet() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["metadata"]["generation"] = json!(2);
@@ -472,7 +472,7 @@ fn version_reported_by_members_overrides_the_image_tag() {
 }
 
 #[test]
-fn restarts_follow_a_scale_down_and_precede_a_scale_up_unless_they_cause_downtime() {
+fn members_restart_after_a_scale_down_and_if_possible_before_a_scale_up() {
     let plan = World::of(5, &format!("[cluster]\nmembers = 3\n{QUOTA}")).plan();
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
     let plan = World::of(1, &format!("[cluster]\nmembers = 3\n{QUOTA}")).plan();

@@ -63,7 +63,7 @@ fn volume(number: usize, free: bool) -> Volume {
 const OTHERS: &str = "2 too close to another member";
 
 #[test]
-fn replacement_can_use_the_old_members_node_or_a_spare_node() {
+fn replacement_can_run_on_the_node_of_the_old_member_or_on_a_spare_node() {
     assert_eq!(why("", &|_| {}), None);
     let gone = |world: &mut World| nodes(world)[1].ready = false;
     assert_eq!(why("", &gone), Some(format!("1 not Ready; {OTHERS}")));

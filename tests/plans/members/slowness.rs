@@ -87,7 +87,7 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
 }
 
 #[test]
-fn oom_kill_suppresses_election_and_stall_warnings_for_15_minutes() {
+fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oom_kill() {
     for (minutes, is_named) in [(14, false), (16, true)] {
         let (mut world, mut recent) = (World::founded(), Recent::default());
         (recent.elections, recent.stalled_writes) = (4, 3);

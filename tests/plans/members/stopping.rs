@@ -101,7 +101,7 @@ fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
 }
 
 #[test]
-fn peer_check_trusts_followers_of_the_leader_and_skips_unreadable_metrics() {
+fn peer_check_passes_for_members_that_follow_the_leader_and_skips_unreadable_metrics() {
     let mut world = replacing(reporting(World::founded(), &[(0, 1), (1, 0)]), "orders-2");
     assert_eq!(checked(&planned(&world), "links").0, Outcome::Pass);
     world.reading().vitals.insert("orders-1".into(), Err("404".into()));
@@ -155,7 +155,7 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
 }
 
 #[test]
-fn a_finalizer_blocks_what_would_delete_its_object_unless_the_file_trusts_it() {
+fn finalizer_blocks_deleting_its_object_unless_the_stack_file_trusts_it() {
     let held = |file: &str| {
         let mut world = World::wanting(file);
         world.claims()[1].finalizers = vec![HOLD.into()];
@@ -224,7 +224,7 @@ fn suggested_resume_command_includes_the_required_allowances() {
 }
 
 #[test]
-fn first_stored_formats_with_finalizers_and_at_risk_pvcs_can_still_be_read() {
+fn oldest_file_formats_that_record_finalizers_and_endangered_pvcs_can_still_be_read() {
     let live = Recording::read(include_str!("../../fixtures/recordings/1.5.json")).unwrap().observed().live;
     assert_eq!(live.pods.found().unwrap()[0].finalizers, [HOLD]);
     assert_eq!(live.claims.found().unwrap()[0].finalizers, [HOLD]);

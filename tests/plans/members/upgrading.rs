@@ -155,7 +155,7 @@ fn downgrade_can_be_cancelled_if_the_first_or_last_member_fails_to_start() {
 }
 
 #[test]
-fn version_change_is_blocked_by_skipped_releases_unhealthy_members_or_scaling() {
+fn version_change_is_blocked_when_its_preconditions_are_not_met() {
     let code = |world: &World| {
         let plan = world.plan();
         assert!(!titles(&plan).contains(&SAVE), "{:?}", titles(&plan));
@@ -244,7 +244,7 @@ fn upgrade_from_3_4_to_3_5_saves_a_snapshot_first() {
 }
 
 #[test]
-fn adopted_cluster_is_checked_for_members_marked_as_removed_before_3_6() {
+fn upgrading_an_adopted_cluster_to_3_6_checks_for_members_marked_as_removed() {
     let is_checked = |world: World| {
         let plan = world.plan();
         plan.steps.iter().any(|step| step.before.contains(&Precondition::NobodyMarkedRemoved))
@@ -363,7 +363,7 @@ fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
 }
 
 #[test]
-fn v2_data_warning_names_the_active_data_directory() {
+fn warning_about_v2_data_names_the_active_data_directory() {
     let mut world = adopted("3.5.35", "3.6.16");
     world.journal().folder = Some("restored".to_owned());
     let warnings = world.plan().warnings;

@@ -82,7 +82,7 @@ fn recovery_from_pvc_annotations_resumes_with_a_partly_written_journal() {
 
 /// Unknown data would be served as this cluster's.
 #[test]
-fn unannotated_terminating_or_foreign_pvc_blocks_recovery_without_a_journal() {
+fn members_restart_without_a_journal_only_if_their_pvcs_are_intact_and_annotated() {
     let mut world = forgotten();
     world.claims()[1].cluster_id = None;
     let plan = world.plan();

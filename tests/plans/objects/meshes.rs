@@ -23,7 +23,7 @@ fn injected(file: &str, list: &str, name: &str) -> World {
 }
 
 #[test]
-fn sidecar_that_hides_peer_addresses_blocks_the_plan_and_each_suggested_fix_works() {
+fn each_suggested_fix_works_when_a_sidecar_hides_peer_addresses() {
     for (list, name) in
         [("containers", "istio-proxy"), ("initContainers", "istio-proxy"), ("containers", "kuma-sidecar")]
     {
@@ -85,7 +85,7 @@ fn plan_warns_when_sidecar_injection_is_enabled_after_members_have_started() {
 }
 
 #[test]
-fn job_pods_opt_out_of_sidecar_injection_unless_sidecars_in_jobs_is_set() {
+fn job_pods_opt_out_of_sidecar_injection_by_default() {
     let marks = |rest: &str| {
         let desired = stack(&format!(
             "[maintenance]\ndefragment = \"0 3 * * *\"\n[pod]\nlabels.\"sidecar.istio.io/inject\" = \"true\"\n{rest}"

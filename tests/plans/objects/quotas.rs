@@ -104,7 +104,7 @@ fn adding_a_cpu_limit_needs_quota_for_all_existing_members() {
 }
 
 #[test]
-fn quota_check_counts_limit_range_defaults_and_reports_a_shortage_once() {
+fn quota_check_includes_defaults_from_limit_ranges_and_reports_a_shortage_once() {
     let mut world = with(World::with_namespace(), &[("limits.cpu", "2", "0")]);
     let mut pod: Object = world.desired.pod.clone();
     pod.body["spec"]["containers"][0]["resources"]["limits"]["cpu"] = json!("1");

@@ -245,7 +245,7 @@ fn pending_pvc_is_skipped_during_volume_expansion() {
 }
 
 #[test]
-fn changed_service_name_or_selector_blocks_but_pod_management_policy_recreates() {
+fn stateful_set_can_change_its_pod_management_policy_but_not_its_service_or_selector() {
     let refused = |field: &str, value: Value| {
         let mut world = World::founded();
         let key = world.desired.names.stateful_set();

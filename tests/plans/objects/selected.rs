@@ -46,7 +46,7 @@ fn status_suggests_a_label_that_satisfies_the_prometheus_selector() {
 }
 
 #[test]
-fn null_prometheus_selectors_miss_the_stack_and_empty_ones_match_it() {
+fn prometheus_selector_matches_the_stack_if_it_is_empty_but_not_if_it_is_null() {
     let elsewhere = json!({ "matchLabels": { "kubernetes.io/metadata.name": "other" } });
     for (objects, namespaces, expected) in [
         (json!({}), json!({}), 0),

@@ -38,7 +38,7 @@ fn rejected_cron_job_pod_is_reported_only_when_the_cron_job_is_new_or_changed() 
 }
 
 #[test]
-fn limit_range_minimum_raises_only_cron_job_requests_and_survives_a_failed_read() {
+fn only_cron_jobs_raise_their_requests_to_the_minimum_of_a_limit_range() {
     let file = format!("{DEFRAGMENT}[guard]\nimage = 'tool'\n");
     let mut world = World::applied(&file);
     let before = settle(&stack(&file), &world.live);

@@ -8,7 +8,7 @@ use crate::harness::worlds::{World, codes, stack};
 const ROOT: &str = "[pod]\nrun_as_user = 0\n";
 
 #[test]
-fn member_and_restore_pods_running_as_root_get_only_dac_override() {
+fn pods_that_run_as_root_get_only_the_dac_override_capability() {
     let desired = stack(ROOT);
     for pod in [desired.pod.clone(), restore_pod(&desired.stack, &desired.names, 0)] {
         let spec = &pod.body["spec"];
@@ -32,7 +32,7 @@ fn plan_warns_when_members_stop_running_as_root() {
 const PLATFORM: &str = "[pod]\nplatform_ids = true\n";
 
 #[test]
-fn platform_ids_omits_user_and_group_ids_from_pods() {
+fn pods_have_no_user_or_group_id_when_the_platform_assigns_ids() {
     let desired = stack(&format!("{PLATFORM}[maintenance]\ndefragment = \"0 3 * * *\"\n"));
     for object in [&desired.pod, &desired.schedules[0], &restore_pod(&desired.stack, &desired.names, 0)] {
         let text = object.body.to_string();
@@ -52,7 +52,7 @@ fn admitted(file: &str, change: fn(&mut Value)) -> World {
 }
 
 #[test]
-fn platform_ids_blocks_the_plan_unless_admission_assigns_a_user_id() {
+fn platform_ids_setting_blocks_the_plan_unless_admission_assigns_a_user_id() {
     assert_eq!(codes(&admitted(PLATFORM, |_| {}).plan()), ["plan::pod_refused"]);
     let assigns =
         |pod: &mut Value| pod["spec"]["containers"][0]["securityContext"]["runAsUser"] = json!(1_000_680_000);

@@ -49,7 +49,7 @@ fn facts(plan: &Plan) -> Vec<(&str, &str)> {
 }
 
 #[test]
-fn foreign_object_error_names_its_creator_and_the_adopt_flag() {
+fn error_about_a_foreign_object_names_its_creator_and_the_adopt_flag() {
     let (mut world, key) = by_helm(|world| world.desired.names.client_service());
     let plan = world.plan();
     let reason = format!("`{key}` exists and does not belong to this stack: it is managed by `Helm`");
@@ -359,7 +359,7 @@ fn adopting_an_already_owned_or_missing_object_blocks_the_plan() {
 }
 
 #[test]
-fn foreign_object_error_names_the_missing_label() {
+fn error_about_a_foreign_object_names_the_missing_label() {
     for label in ["app.kubernetes.io/managed-by", "etcdctl-stack/stack"] {
         let mut world = World::founded();
         let key = world.desired.names.budget();

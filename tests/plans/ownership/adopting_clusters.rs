@@ -101,7 +101,7 @@ fn hook(needs: Option<Needs>) -> StopHook {
 }
 
 #[test]
-fn adoption_first_saves_a_snapshot_records_the_cluster_and_disables_stop_hooks() {
+fn adoption_first_saves_a_snapshot_and_records_the_cluster_and_disables_stop_hooks() {
     let mut world = theirs();
     world.live.former = helm(&[]);
     let plan = world.plan();
@@ -264,7 +264,7 @@ fn adopting_a_cluster_again_repeats_the_snapshot_and_the_checks() {
 }
 
 #[test]
-fn adoption_auth_error_says_that_no_password_was_sent() {
+fn auth_error_during_adoption_says_that_no_password_was_sent() {
     let mut world = theirs();
     world.desired =
         settle(&stack(&format!("{INHERITED}[tls.existing]\nclient_secret = \"theirs\"\n")), &world.live);

@@ -255,7 +255,7 @@ fn merge(into: &mut Value, from: &Value) {
 }
 
 #[test]
-fn dangerous_field_error_shows_its_manager_effect_and_take_flag() {
+fn error_about_a_dangerous_field_says_who_set_it_and_what_it_does_and_how_to_take_it() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_FORCE_NEW_CLUSTER", "true");
     let blocked = world.plan().blocked.remove(0);

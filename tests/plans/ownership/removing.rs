@@ -31,7 +31,7 @@ fn removed(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn taken_env_variable_is_removed_before_members_restart() {
+fn taking_a_foreign_env_var_removes_it_before_members_restart() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_LOG_LEVEL", "(not shown)");
     world.takes_template_up("orders-7d");
@@ -70,7 +70,7 @@ fn taken_finalizer_is_removed_before_the_apply_without_a_restart() {
 }
 
 #[test]
-fn ownership_take_in_the_stack_file_removes_a_foreign_field_when_present() {
+fn take_rule_in_the_stack_file_removes_a_foreign_field_if_it_is_present() {
     let table = format!(
         "[[ownership.take]]\nobject = \"StatefulSet/orders\"\nfield = '{ENV}'\nmanager = \"kubectl-edit\"\n"
     );

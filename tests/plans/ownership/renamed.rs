@@ -13,7 +13,7 @@ fn beside_payments() -> World {
 }
 
 #[test]
-fn new_stack_next_to_pvcs_without_a_stack_file_gets_a_rename_warning() {
+fn plan_warns_of_a_possible_rename_if_it_finds_pvcs_that_have_no_stack_file() {
     let world = beside_payments();
     let told = renamed(&world.desired, &world.live, |_| false);
     assert_eq!(

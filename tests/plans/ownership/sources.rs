@@ -43,7 +43,7 @@ fn told(sources: &[(&str, Source)]) -> Vec<(String, Source)> {
 }
 
 #[test]
-fn changed_fields_are_attributed_to_stack_default_admission_or_other_manager() {
+fn each_changed_field_is_attributed_to_its_source() {
     let mut world = World::wanting("[service]\ntype = \"NodePort\"\nannotations = { note = \"ours\" }\n");
     let key = world.desired.names.client_service();
     let owners = json!([

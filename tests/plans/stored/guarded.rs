@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::harness::worlds::World;
 
 #[test]
-fn first_file_formats_with_guard_state_remain_readable() {
+fn oldest_file_formats_that_record_guard_state_can_still_be_read() {
     let text = include_str!("../../fixtures/journals/1.3.json");
     let journal: Journal = serde_json::from_str(text).unwrap();
     assert_eq!(json!(journal), serde_json::from_str::<Value>(text).unwrap());

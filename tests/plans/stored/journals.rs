@@ -23,7 +23,7 @@ fn touched(plan: &Plan, place: &str) -> bool {
 }
 
 #[test]
-fn journal_copied_from_another_namespace_blocks_apply_destroy_and_release() {
+fn journal_copied_from_another_namespace_blocks_apply_and_destroy_and_release() {
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {
         let mut world = World::founded();
         world.intent = Intent { end, ..Intent::default() };

@@ -182,7 +182,7 @@ fn recording_fails_when_members_cannot_be_queried() {
 }
 
 #[test]
-fn reading_a_recording_distinguishes_unrelated_damaged_and_newer_files() {
+fn recording_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     let text = recorded(&World::founded()).unwrap().text();
     let why = |text: &str| match Recording::read(text) {
         Ok(_) => "fine",

@@ -91,7 +91,7 @@ fn edited(change: impl FnOnce(&mut Value)) -> String {
 }
 
 #[test]
-fn reading_a_saved_plan_distinguishes_unrelated_damaged_and_newer_files() {
+fn saved_plan_error_says_whether_the_file_is_unrelated_or_damaged_or_too_new() {
     let good = saved(&World::founded()).text();
     let error = |text: &str| Saved::read(text).expect_err("refused");
     let newer = edited(|value| value["format_version"] = json!("2.0"));
@@ -239,7 +239,7 @@ fn saved_plan_in_format_1_7_is_read_without_loss() {
 }
 
 #[test]
-fn first_file_formats_with_a_cluster_move_are_read_without_loss() {
+fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
     use etcdctl_stack::world::{observed::Journal, recording::Recording};
     let stored = |text| serde_json::from_str::<Value>(text).unwrap();
     let text = include_str!("../../fixtures/saved/1.8.json");

@@ -16,7 +16,7 @@ const COPIED: &str = "[[tls.users]]\nname = 'app'\nlogin = 'password'\nnamespace
                       [auth]\nenabled = true\nusers = [{ name = 'app', roles = [], password_secret = 'gone' }]\n";
 
 #[test]
-fn stale_app_secret_with_no_password_source_is_updated_only_if_it_has_the_password() {
+fn outdated_app_secret_is_not_updated_if_no_password_is_available_for_it() {
     for has_password in [true, false] {
         let mut world = World::applied(COPIED);
         world.reading().auth = Lookup::Found(Auth::default());
@@ -32,7 +32,7 @@ fn stale_app_secret_with_no_password_source_is_updated_only_if_it_has_the_passwo
 }
 
 #[test]
-fn guard_role_binding_is_suggested_only_when_the_app_secret_is_new() {
+fn role_binding_for_the_guard_is_suggested_only_when_the_app_secret_is_new() {
     let file = format!("{COPIED}[guard]\nimage = 'tool:1'\nrepairs = ['certificates']")
         .replace(", password_secret = 'gone'", "");
     let says = |mut world: World| {

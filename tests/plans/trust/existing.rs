@@ -127,7 +127,7 @@ fn without_allowed_peers(world: &mut World) {
 }
 
 #[test]
-fn existing_peer_ca_gets_an_allowed_name_restriction_or_a_warning() {
+fn existing_peer_ca_is_restricted_to_member_names_or_the_plan_warns() {
     let options = |rest: &str| {
         let set = stack(rest).stateful_set;
         let arguments = set.etcd().expect("a container")["args"].as_array().expect("arguments").iter();

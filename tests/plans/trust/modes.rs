@@ -31,7 +31,7 @@ fn changed(from: &str, to: &str) -> World {
 }
 
 #[test]
-fn client_tls_change_warns_if_it_cuts_off_some_clients_and_blocks_if_all() {
+fn changing_client_tls_warns_if_some_clients_lose_access_and_is_blocked_if_all_do() {
     const MUTUAL: &str = "mode = \"mutual\"";
     const SERVER: &str = "mode = \"server\"";
     const OFF: &str = "mode = \"off\"";

@@ -14,7 +14,7 @@ use crate::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_filled_in_production_stack_file_passes_check_and_applies() {
+fn soak_production_stack_file_passes_check_and_applies_once_it_is_filled_in() {
     let (mut place, server) = (Place::new("orders", ""), server());
     place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
     says(
@@ -37,7 +37,7 @@ fn soak_filled_in_production_stack_file_passes_check_and_applies() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_expiry_alert_without_a_guard_uses_the_earliest_certificate_expiry() {
+fn soak_expiry_alert_uses_the_earliest_expiry_date_when_there_is_no_guard() {
     let place = Place::new("dated", "");
     kinds(&place);
     for validity in ["", "[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n"] {

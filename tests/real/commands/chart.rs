@@ -146,7 +146,7 @@ fn helm_release_is_managed_by_name_and_keeps_its_data_after_uninstall() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_parent_chart_loses_no_writes_across_scaling_upgrade_rollback_and_reinstall() {
+fn soak_parent_chart_loses_no_writes_throughout_the_lifecycle_of_its_release() {
     let place = place("shop");
     let values = json!({
         "cluster": { "members": 3, "version": "3.6.16" },
@@ -251,7 +251,7 @@ fn soak_parent_chart_migrates_from_the_bitnami_subchart_under_load() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_command_in_a_guard_event_replaces_a_wiped_member() {
+fn soak_wiped_member_is_replaced_by_the_command_that_a_guard_event_suggests() {
     let place = place("paged");
     place
         .helm(&format!("install paged {CHART} --set tool.image={IMAGE},storage.size=1Gi,guard.mode=report"))

@@ -13,7 +13,7 @@ use crate::harness::kubernetes::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn missing_kubeconfig_unknown_context_and_unreachable_server_give_distinct_errors() {
+fn missing_kubeconfig_and_unknown_context_and_unreachable_server_give_distinct_errors() {
     let place = Place::new("config", "[cluster]\nmembers = 1\n");
     let empty = place.file.with_file_name("home");
     fs::create_dir(&empty).expect("a writable folder");

@@ -33,7 +33,7 @@ fn commit(place: &Place, repository: &Path, digest: &str) {
 
 #[test]
 #[ignore = "needs a real Kubernetes and Argo CD: make soak"]
-fn soak_argo_cd_sync_job_applies_only_the_plan_with_the_committed_digest() {
+fn soak_sync_job_in_argo_cd_applies_only_the_plan_with_the_committed_digest() {
     let place = Place::new("orders", &members(1));
     let _deployer = Identity::new(&place, "deployer", &["apply.yaml"]);
     let repository = place.file.with_file_name("repository");

@@ -63,7 +63,7 @@ fn backup_pod_retries_rejected_connections_and_stores_the_snapshot() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_unreachable_member_fails_the_backup_test_and_the_cli_relays_the_safety_snapshot() {
+fn soak_cli_relays_the_snapshot_when_backup_pods_cannot_reach_the_member() {
     if !may_break("a packet filter") {
         return;
     }

@@ -40,7 +40,7 @@ pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_keep_daily_retains_an_old_snapshot_and_plain_and_zstd_snapshots_restore() {
+fn soak_daily_retention_keeps_an_old_snapshot_restorable_after_compression_is_enabled() {
     if !may_break("scheduled backups") {
         return;
     }

@@ -29,7 +29,7 @@ pub fn job(place: &Place, name: &str) -> (bool, String) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn scheduled_snapshots_are_saved_verified_and_restored() {
+fn scheduled_snapshots_are_verified_and_can_be_restored() {
     if !may_break("scheduled backups") {
         return;
     }

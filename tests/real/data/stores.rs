@@ -173,7 +173,7 @@ fn soak_full_backup_pvc_is_reported_and_keeps_its_existing_snapshots() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_gzip_zip_and_checksumless_snapshots_are_restored() {
+fn soak_snapshots_can_be_restored_from_gzip_or_zip_files_or_without_a_checksum() {
     let place = founded("packed", 1);
     place.put(&["key", "saved"]);
     fs::copy(saved(&place), place.file.with_file_name("x.db")).expect("a writable folder");

@@ -214,7 +214,7 @@ impl Drop for Exclusive {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn read_write_once_pod_restore_stages_the_snapshot_before_stopping_the_member() {
+fn restore_onto_a_single_pod_volume_stages_the_snapshot_before_stopping_the_member() {
     if !may_break("a volume for one pod") {
         return;
     }
@@ -242,7 +242,7 @@ fn read_write_once_pod_restore_stages_the_snapshot_before_stopping_the_member() 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn snapshot_pods_set_a_disk_limit_and_namespace_limits_block_the_restore_plan() {
+fn restore_is_blocked_if_the_namespace_allows_its_pod_too_little_disk_space() {
     if !may_break("limits on disk") {
         return;
     }

@@ -98,7 +98,7 @@ fn soak_restore_requires_a_choice_once_a_clone_has_diverged_from_production() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn empty_replacement_hides_no_backup_and_restored_cluster_streams_before_serving() {
+fn lost_cluster_can_be_restored_after_an_empty_cluster_has_taken_its_place() {
     if !may_break("a streamer") {
         return;
     }

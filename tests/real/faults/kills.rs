@@ -118,7 +118,7 @@ fn only_what_was_wished(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn apply_killed_while_scaling_restarting_or_replacing_resumes_without_data_loss() {
+fn apply_killed_while_changing_members_resumes_without_data_loss() {
     let wanted = kills_wanted(8);
     let place = Place::new("kills", &members(1));
     place.apply(&[]);

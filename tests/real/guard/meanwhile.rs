@@ -17,7 +17,7 @@ impl Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_scaling_back_cancels_the_scale_up_by_the_guard_without_losing_quorum() {
+fn soak_guard_cancels_its_scale_up_and_keeps_quorum_when_someone_scales_back() {
     if !may_break("a guard") {
         return;
     }

@@ -114,7 +114,7 @@ impl Drop for Granted<'_> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_plan_status_and_guard_report_the_missing_permission_to_list_nodes() {
+fn soak_missing_permission_to_list_nodes_is_reported_by_plan_and_status_and_guard() {
     if !may_break("a guard") {
         return;
     }

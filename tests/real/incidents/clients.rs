@@ -217,7 +217,7 @@ fn soak_status_shows_that_the_guard_cannot_reach_a_healthy_member() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_full_uri_needs_no_dns_search_list_and_probe_reports_a_dns_outage() {
+fn soak_alone_full_uri_works_without_a_dns_search_list_and_the_probe_reports_a_dns_outage() {
     if !may_break("the cluster's DNS") {
         return;
     }

@@ -58,7 +58,7 @@ fn is_refused(place: &Place, flags: &[&str], words: &[&str]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn failing_webhook_finalizer_or_peer_partition_blocks_stopping_a_member() {
+fn no_member_is_stopped_while_a_webhook_or_finalizer_or_partition_makes_it_unsafe() {
     if !may_break("a cut between two pods") {
         return;
     }

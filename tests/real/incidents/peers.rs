@@ -105,7 +105,7 @@ fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_status_advises_a_kubelet_restart_when_members_on_not_ready_nodes_still_vote() {
+fn soak_alone_status_suggests_restarting_the_kubelet_if_members_on_unready_nodes_vote() {
     if !may_break("frozen kubelets") {
         return;
     }

@@ -65,7 +65,7 @@ fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_restored_namespace_recovers_when_renamed_or_with_other_field_managers() {
+fn soak_namespace_restored_under_another_name_or_with_other_field_managers_is_recovered() {
     if !may_break("copies of volumes") {
         return;
     }

@@ -14,7 +14,7 @@ use crate::harness::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_full_database_and_wiped_member_are_fixed_by_a_larger_quota_and_replace() {
+fn soak_raising_the_quota_and_replacing_a_wiped_member_repairs_a_full_cluster() {
     if !may_break("a wiped volume") {
         return;
     }
@@ -32,7 +32,7 @@ fn soak_full_database_and_wiped_member_are_fixed_by_a_larger_quota_and_replace()
 /// Members at their limit read their pages again and again, which takes the processors from any other test.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_higher_memory_limit_is_applied_despite_oom_kills_and_a_killed_member() {
+fn soak_alone_memory_limit_can_be_raised_while_members_are_being_oom_killed() {
     if !may_break("a killed process") {
         return;
     }

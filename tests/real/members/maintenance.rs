@@ -15,7 +15,7 @@ const NEWEST: &str = "[cluster]\nversion = \"3.7.3\"\n";
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_one_cluster_is_upgraded_maintained_recovered_and_restored() {
+fn soak_alone_one_cluster_survives_upgrade_then_maintenance_then_recovery_then_restore() {
     if !may_break("reading volumes") {
         return;
     }

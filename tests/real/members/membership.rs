@@ -106,7 +106,7 @@ fn restarts(place: &Place, load: &Load, what: &str, flags: &[&str]) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn restart_flag_quota_change_and_pod_annotation_each_cause_a_rolling_restart() {
+fn members_restart_in_turn_on_request_or_when_the_quota_or_a_pod_annotation_changes() {
     let place = Place::new("restart", &steady(3));
     place.apply(&[]);
     let load = Load::start(&place);
@@ -123,7 +123,7 @@ fn restart_flag_quota_change_and_pod_annotation_each_cause_a_rolling_restart() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn one_and_two_members_restart_only_when_downtime_is_allowed() {
+fn cluster_of_one_or_two_members_restarts_only_if_downtime_is_allowed() {
     let place = founded("downtime", 1);
     let load = Load::start(&place);
     for count in [1, 2] {

@@ -101,7 +101,7 @@ fn status_reports_an_oom_kill_after_the_member_has_restarted() {
 
 #[test]
 #[ignore = "needs a real Kubernetes and 50 GB of disk: make soak"]
-fn soak_a_default_stack_filled_to_its_quota_survives_backup_restart_and_scale_up() {
+fn soak_a_default_stack_that_is_full_survives_a_backup_and_a_restart_and_a_scale_up() {
     // Five members have to share three nodes.
     let file = |members: usize, more: &str| {
         format!("[cluster]\nmembers = {members}\n[placement]\nnodes = \"preferred\"\n{more}")

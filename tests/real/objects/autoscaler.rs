@@ -60,7 +60,7 @@ fn nodes() -> Vec<String> {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_replacement_and_node_pool_change_wait_for_autoscaled_nodes() {
+fn soak_apply_waits_for_the_autoscaler_when_a_member_needs_a_new_node() {
     if !may_break("labels on nodes") {
         return;
     }

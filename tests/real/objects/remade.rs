@@ -111,7 +111,7 @@ fn deleted_stateful_set_is_recreated_with_its_existing_pods_or_pvcs() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn unsupported_volume_resize_is_refused_with_the_stack_file_line() {
+fn unsupported_volume_resize_is_refused_and_the_error_points_to_the_stack_file() {
     let rest = |size: &str| {
         format!("[cluster]\nmembers = 1\n[storage]\nsize = \"{size}\"\n[etcd]\nquota = \"1Gi\"\n")
     };

@@ -39,7 +39,7 @@ fn events(place: &Place, reason: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_all_helper_pods_run_under_pod_security_quota_and_limit_range() {
+fn soak_all_helper_pods_run_in_a_namespace_with_strict_admission_rules() {
     if !may_break("pods with this tool") {
         return;
     }

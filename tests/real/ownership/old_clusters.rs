@@ -294,7 +294,7 @@ fn bitnami_cluster_is_adopted_with_its_services_and_passwords() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adopted_etcd_cluster_chart_members_keep_their_certificates_and_get_pvcs() {
+fn members_adopted_from_the_etcd_cluster_chart_keep_their_certificates_and_get_pvcs() {
     let place = made_by("etcd-cluster", "etcd-cluster");
     let load = adopted(&place, |rest| place.tool("apply", rest));
     load.finish("giving volumes with TLS");

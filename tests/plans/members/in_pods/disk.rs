@@ -52,7 +52,7 @@ fn disk_limit_added_by_admission_blocks_the_plan_until_the_advice_is_followed() 
 }
 
 #[test]
-fn empty_dir_size_limit_added_by_admission_blocks_the_plan() {
+fn plan_is_blocked_if_admission_adds_a_size_limit_to_the_empty_dir() {
     assert_eq!(codes(&admitted("", |_| {}).plan()), [""; 0]);
     let plan = admitted("", |spec| spec["volumes"][2]["emptyDir"]["sizeLimit"] = json!("100Mi")).plan();
     assert!(plan.blocked[0].reason.contains("a `sizeLimit` of 100Mi"), "{:?}", plan.blocked);

@@ -66,7 +66,7 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
 }
 
 #[test]
-fn skip_snapshot_requires_an_allowance_for_at_risk_pvcs_even_with_a_bucket() {
+fn skipping_the_snapshot_needs_an_allowance_if_pvcs_are_at_risk_even_with_a_bucket() {
     let mut world = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}{BUCKET}"), HOST);
     world.intent.skip_snapshot = true;
     let plan = world.plan();

@@ -16,7 +16,7 @@ fn listed_at(scheme: &str) -> World {
 }
 
 #[test]
-fn adoption_changes_ip_peer_urls_to_pod_dns_names() {
+fn adoption_replaces_ip_addresses_in_peer_urls_with_dns_names() {
     let plan = listed_at("http").plan();
     assert_eq!(reasons(&plan), []);
     assert_eq!(
@@ -29,7 +29,7 @@ fn adoption_changes_ip_peer_urls_to_pod_dns_names() {
 }
 
 #[test]
-fn ip_peer_urls_block_adoption_with_tls_or_without_a_peer_service() {
+fn ip_addresses_in_peer_urls_block_adoption_if_tls_is_on_or_no_peer_service_exists() {
     let mut without_service = listed_at("http");
     without_service.delete(&without_service.desired.names.peer_service());
     for (world, help) in

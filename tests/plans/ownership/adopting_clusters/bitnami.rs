@@ -33,7 +33,7 @@ fn helm_release_of(chart: &str) -> World {
 }
 
 #[test]
-fn helm_argo_cd_and_flux_get_the_same_values_for_a_known_parent_chart() {
+fn known_parent_chart_gets_the_same_values_under_helm_and_argo_cd_and_flux() {
     for (chart, external) in [
         ("apisix-2.14.0", r#"{"host":["http://orders.etcd-orders.svc:2379"],"user":""}"#),
         ("milvus-5.0.19", r#"{"enabled":true,"endpoints":["orders.etcd-orders.svc:2379"]}"#),
@@ -123,7 +123,7 @@ fn adoption_warns_when_etcd_will_run_as_a_different_user() {
 }
 
 #[test]
-fn adopting_host_path_volumes_of_another_user_requires_run_as_user() {
+fn adoption_requires_a_user_id_if_another_user_owns_the_host_path_volumes() {
     let pvcs = ["datadir-orders-1"];
     for (user, fix) in [(Some(1001), "run_as_user = 1001"), (Some(0), "run_as_user = 0"), (None, "the owner")]
     {

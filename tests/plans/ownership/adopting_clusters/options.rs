@@ -48,7 +48,7 @@ fn refusal(world: &World) -> String {
 }
 
 #[test]
-fn unread_source_of_etcd_options_blocks_adoption() {
+fn adoption_is_blocked_if_a_source_of_etcd_options_was_not_read() {
     let from = json!({ "secretKeyRef": { "name": "tuning", "key": "log" } });
     for (field, value, source) in [
         ("envFrom", json!([{ "configMapRef": { "name": "tuning" } }]), "envFrom"),

@@ -36,7 +36,7 @@ fn replicas(place: &Place) -> serde_json::Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_helm_installs_upgrades_and_rolls_back_only_with_the_expected_plan() {
+fn soak_helm_changes_a_release_only_with_the_expected_plan() {
     let place = place("shop");
     let upgrade = |members, expect: &str| {
         place.helm(&format!(

@@ -169,7 +169,7 @@ fn soak_restore_reports_users_missing_from_the_snapshot() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_move_in_updates_the_app_secret_only_after_the_source_stops_and_detects_its_restart() {
+fn soak_move_updates_the_app_secret_only_after_the_source_has_stopped() {
     let shop = Place::new("shop", "");
     let user = format!("[[tls.users]]\nname = 'app'\nnamespace = '{}'\nsecret = 'etcd'\n", shop.namespace);
     let (place, company, source) = before("back", &user, "");

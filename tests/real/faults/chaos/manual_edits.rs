@@ -109,7 +109,7 @@ fn unknown_learner_is_removed_from_a_single_member_cluster() {
 /// The one member waits for the other forever: only a start helps.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn single_member_regains_quorum_after_a_voter_is_added_at_the_next_pod_address() {
+fn single_member_regains_quorum_after_someone_adds_the_next_pod_as_a_voter() {
     let place = founded("frozen", 1);
     let load = Load::start(&place);
     let url = format!("https://frozen-1.frozen-peer.{}.svc:2380", place.namespace);

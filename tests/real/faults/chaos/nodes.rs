@@ -83,7 +83,7 @@ fn other(place: &Place, pod: &str) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn alone_api_server_restart_during_scale_up_or_rolling_restart_loses_no_writes() {
+fn alone_no_writes_are_lost_if_the_api_server_restarts_during_a_scale_up_or_rollout() {
     if !may_break("an API server that starts again") {
         return;
     }

@@ -98,7 +98,7 @@ fn soak_printed_values_keep_an_argo_cd_application_connected_after_adoption() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_printed_helm_upgrade_keeps_the_app_connected_and_plan_warns_of_a_second_stack() {
+fn soak_suggested_helm_upgrade_keeps_the_application_connected_after_adoption() {
     let place = place();
     let chart = chart(&place, Login::Password);
     let helm = format!("helm --namespace {}", place.namespace);

@@ -24,7 +24,7 @@ fn running(manifest: &str, count: usize) -> Place {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn member_with_a_custom_name_default_peer_url_and_wal_dir_is_adopted() {
+fn member_with_a_custom_name_and_a_default_peer_url_and_a_wal_dir_is_adopted() {
     let peers = "            - --initial-advertise-peer-urls=http://$(POD).kv:2380\n            \
                  - --initial-cluster=kv-0=http://kv-0.kv:2380\n";
     let log = format!("{DATA}            - --wal-dir=/store/log\n");
@@ -38,7 +38,7 @@ fn member_with_a_custom_name_default_peer_url_and_wal_dir_is_adopted() {
 /// As in the guide of etcd.io, the data is in the root of the volume, and the log in a folder of it.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_adopted_wal_dir_works_through_replace_restore_and_undo() {
+fn soak_adopted_cluster_with_a_wal_dir_supports_replacement_and_restore_and_undo() {
     let place = running(&plain(&[(DATA, "- --data-dir=/store\n            - --wal-dir=/store/wal\n")]), 3);
     let adoption = Adoption::begin(&place);
     adoption.apply();

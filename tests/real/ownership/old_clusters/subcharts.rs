@@ -115,7 +115,7 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn adopted_subchart_survives_upgrade_rollback_and_uninstall_of_its_parent() {
+fn adopted_subchart_survives_when_its_parent_is_upgraded_or_rolled_back_or_uninstalled() {
     adopted_out_of_a_parent("secret", &[], 3);
 }
 
