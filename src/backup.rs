@@ -105,8 +105,9 @@ pub enum Error {
     NotStored(String),
     /// The pod mounts a Secret that does not exist.
     #[error(
-        "the drill cannot start: {0}; run `apply` to create the Secret, or create it yourself if it is \
-         listed in `[tls.existing]`. If the cluster has not been adopted yet, use `backup --no-drill`"
+        "the drill cannot start: {0}; run `apply` to create the Secret. Secrets listed in \
+         `[tls.existing]` must be created manually. If the cluster has not been adopted yet, use \
+         `backup --no-drill`"
     )]
     NoSecret(String),
     /// The stack's etcd image is too old to restore a snapshot.

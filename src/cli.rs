@@ -161,12 +161,12 @@ fn run_on_new_runtime(
     let result = runtime.block_on(command);
     for user in Connect::users_with_unsaved_tokens() {
         let what = format!(
-            "the new OIDC refresh token of user `{user}` could not be saved in the kubeconfig, and the provider \
-             may no longer accept the old one"
+            "the new OIDC refresh token of user `{user}` could not be saved in the kubeconfig. The old \
+             token may no longer be valid"
         );
         output.warning(
             &what,
-            "make the kubeconfig a writable file, and log in again if the next command is refused",
+            "make the kubeconfig a writable file. If the next command fails to authenticate, log in again",
         );
     }
     // Do not wait for blocking tasks, because a hung credential plugin would keep the process from exiting.

@@ -58,9 +58,8 @@ pub enum Error {
     },
     /// The server's address comes from a stack file stored in the cluster, and the user has not confirmed it.
     #[error(
-        "refusing to send {what} to `{value}`, because that address comes from the stack file stored in \
-         the cluster and has not been confirmed on this machine. If you trust that server, set \
-         {variable}={}",
+        "refusing to send {what} to `{value}`, because the address comes from the stack file stored in \
+         the cluster, which other users may have edited. If you trust that server, set {variable}={}",
         crate::value::shell::quoted(value)
     )]
     Unconfirmed {

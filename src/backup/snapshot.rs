@@ -133,7 +133,7 @@ pub enum Error {
         reason: io::Error,
     },
     /// The snapshot has changed since the plan was made.
-    #[error("`{}` is not the snapshot that the plan was made for", .0.display())]
+    #[error("`{}` does not match the snapshot in the plan", .0.display())]
     Another(PathBuf),
 }
 

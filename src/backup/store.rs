@@ -149,8 +149,9 @@ impl Error {
                 ))
             }
             Error::NoBucket => Some(
-                "`backup.continuous` enables the change log. Without a change log, specify a snapshot, or \
-                 use `--prefix` with a revision from `etcdctl-stack changes`"
+                "specify a snapshot instead, or restore selected keys with `--prefix` and a revision from \
+                 `etcdctl-stack changes`. To record a change log for future restores, set \
+                 `backup.continuous`"
                     .to_owned(),
             ),
             Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
@@ -303,8 +304,8 @@ pub(crate) async fn require_unambiguous_revision(
     match Box::pin(store.best_effort_catalog()).await {
         Ok(catalog) => catalog.require_unambiguous_revision(cluster, revision).map_err(Error::Log),
         Err(why) => Ok(Some(format!(
-            "cannot check whether another cluster also has this revision, because the change log was not \
-             read: {why}"
+            "cannot check whether this revision number is ambiguous (also used by another cluster), \
+             because the change log could not be read: {why}"
         ))),
     }
 }

@@ -106,7 +106,7 @@ impl Approving<'_> {
             ),
             None if !can_prompt() && !arguments.how.auto_approve && saved.is_none() => (
                 format!(
-                    "{} asks for approval, but there is no terminal to ask on",
+                    "{} asks for approval, but there is no terminal for the prompt",
                     command(arguments.intents.end)
                 ),
                 "pass --auto-approve, pass --expect with the digest of an approved plan, or apply a plan that \
@@ -126,7 +126,7 @@ impl Approving<'_> {
         let flags = self.arguments.intents.flags();
         let end = self.arguments.intents.end;
         let file = render::quoted(&self.arguments.file.display().to_string());
-        let help = format!("`etcdctl-stack apply {file}` carries out the plan as it was saved");
+        let help = format!("run `etcdctl-stack apply {file}` to apply the saved plan unchanged");
         let what = match (end, flags.first()) {
             (Some(_), _) => format!("{} takes a stack file, not a saved plan", command(end)),
             (None, Some(flag)) => format!("{flag} cannot be added to a saved plan"),
@@ -191,8 +191,8 @@ impl Approving<'_> {
             Some(typed) if !digest.0.starts_with(&typed) => {
                 let what =
                     format!("the saved plan has digest {}, but --expect specifies {typed}", digest.short());
-                let help = "nothing was changed. Apply the saved plan that was approved, or get approval for this \
-                     plan";
+                let help = "nothing was changed. Use the plan file with the approved digest, or get \
+                            approval for this plan";
                 output.error(&what, Some(help));
                 Err(Exit::Mismatch)
             }

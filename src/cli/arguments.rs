@@ -127,8 +127,8 @@ impl Global {
                 if self.connection.context_unless_pinned(named).is_none() =>
             {
                 Err(kubernetes::Error::Context(format!(
-                    "{what}. The context is not switched automatically, because other stack files in this \
-                     command do not set a context"
+                    "{what}. The context is not switched automatically unless every selected stack file \
+                     sets `stack.context`"
                 )))
             }
             checked => checked.map(|()| cluster),

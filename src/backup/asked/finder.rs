@@ -27,10 +27,11 @@ use crate::{
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
-const FENCE_NOTE: &str = "this snapshot contains the CORRUPT alarm that was raised to block writes during \
-     a move, so the run will stop once the first member starts. Make sure that the \
-     source cluster of that move is permanently stopped. Then run \
-     `etcdctl-stack connect FILE -- etcdctl alarm disarm`, and apply again";
+const FENCE_NOTE: &str = "this snapshot contains the CORRUPT alarm, which was raised on purpose to block \
+                          writes during a cluster move. The alarm will stop this run after the first \
+                          member starts. When that happens, make sure that the move's source cluster is \
+                          permanently stopped, run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, \
+                          and apply again";
 
 /// Locates a stack's snapshots and restore points.
 pub struct Finder<'a> {

@@ -138,10 +138,9 @@ impl Catalog {
             .take_while(|snapshot| snapshot.proven_at.is_none())
             .find_map(|snapshot| snapshot.unreadable.as_deref());
         let doubt = match &heads[..] {
-            [only] if is_given_up && Some(only) != judge.source.as_ref() => Some(
-                "the stack was restored or recovered to different data after the newest snapshot was \
-                     saved",
-            ),
+            [only] if is_given_up && Some(only) != judge.source.as_ref() => {
+                Some("a restore or recovery replaced the stack's data after the newest snapshot was saved")
+            }
             [_, _, ..] => Some("no single snapshot contains every write"),
             _ => None,
         };
@@ -283,14 +282,14 @@ impl Catalog {
             Point::Time(time) if time > now => format!("{time} is in the future"),
             Point::Time(time) => format!("the change log does not cover {time}"),
             Point::Revision(revision) => format!("the change log does not have revision {revision}"),
-            Point::End => "there is no change log with a base snapshot to replay it on".to_owned(),
+            Point::End => "there is no change log, or the change log has no base snapshot".to_owned(),
         };
         let help = match (before.map(named), after.map(named)) {
             (Some(before), Some(after)) => format!("the nearest points are {before}, and {after}"),
             (Some(only), None) | (None, Some(only)) => format!("the nearest point is {only}"),
             (None, None) => {
-                "`backup.continuous` enables the change log. Without a change log, specify a snapshot or \
-                 `latest`"
+                "specify a snapshot or `latest` instead. To record a change log for future restores, set \
+                 `backup.continuous`"
                     .to_owned()
             }
         };

@@ -127,8 +127,8 @@ impl Log<'_> {
                 next.map(|next| format!(" and {}", format_utc_seconds(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
             notes.push(format!(
-                "the streamer was behind at that time, so earlier writes may be missing. The first \
-                 excluded revision is {}, written {when} {}{until}. \
+                "the streamer was behind at that time, so this restore point may lack writes made before \
+                 the requested time. The first excluded revision is {}, written {when} {}{until}. \
                  `etcdctl-stack changes FILE --since {revision}` lists the excluded changes",
                 revision + 1,
                 format_utc_seconds(at(known))

@@ -39,7 +39,8 @@ impl Catalog {
             all.iter().map(|timeline| self.describe_restore_option(timeline, point)).collect();
         if all.iter().all(|timeline| timeline.name.cluster_id != cluster) {
             let what = format!(
-                "the running cluster {cluster} (take a new backup first, and use its path as SNAPSHOT)"
+                "the running cluster {cluster} (take a new backup, then replace SNAPSHOT with the \
+                 backup's path)"
             );
             choices.push((format!("SNAPSHOT@{revision}"), what));
         }

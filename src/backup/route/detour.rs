@@ -91,8 +91,8 @@ impl Detour {
         (!self.local_only.is_empty()).then(|| {
             format!(
                 "the snapshot is stored only on this machine, in {}, because the upload to the bucket \
-                 failed: {}. Copy the snapshot elsewhere if this machine is temporary. With \
-                 `--strict-snapshot`, a failed upload stops the run before any data is deleted or replaced",
+                 failed: {}. Copy the snapshot elsewhere if this machine is temporary. To make future \
+                 runs stop when the upload fails, pass `--strict-snapshot`",
                 self.local_only.join(" and "),
                 self.describe_failures()
             )

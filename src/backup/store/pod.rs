@@ -123,7 +123,7 @@ pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, 
         });
     }
     report(Update::Note(format!(
-        "no pod can read {}, so this machine tries to read it directly: {why}",
+        "cannot read {} from a pod, so trying from this machine instead: {why}",
         backup.bucket
     )));
     state.is_direct = Some(true);
@@ -187,7 +187,7 @@ impl Pods {
             }
         }
         Err(format!(
-            "{MAX_RELAY_PODS} other commands already have a pod for reading backups; try again in {} s",
+            "all {MAX_RELAY_PODS} pods for reading backups are in use by other commands; try again in {} s",
             START_TIMEOUT.as_secs()
         ))
     }

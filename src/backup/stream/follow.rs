@@ -113,7 +113,8 @@ impl Streamer<'_> {
         (self.say)(&format!("Watching {address} from revision {}", self.last_spooled_revision()));
         let next_read = async || {
             sleep(SECOND / 2).await;
-            let late = || Interruption::Member(format!("{address} did not confirm a read within a second"));
+            let late =
+                || Interruption::Member(format!("{address} did not respond to a read request within 1 s"));
             timeout(SECOND, self.read_revision(client)).await.map_err(|_| late())?
         };
         let mut current_read = pin!(next_read());

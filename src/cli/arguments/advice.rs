@@ -207,7 +207,9 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "--output" => "use `--json` for output that programs can read",
         "exec" => "`etcdctl-stack connect FILE -- etcdctl get KEY` runs a command against the members",
         "import" | "adopt" => {
-            "`etcdctl-stack init FILE --from NAMESPACE/NAME` describes a running cluster, and `etcdctl-stack apply FILE --adopt KIND/NAME` adopts an object that another tool created"
+            "`etcdctl-stack init FILE --from NAMESPACE/NAME` generates a stack file from a running \
+             cluster, and `etcdctl-stack apply FILE --adopt KIND/NAME` adopts an object that another tool \
+             created"
         }
         "taint" => {
             "`etcdctl-stack apply FILE --replace NAME` removes a member, deletes its data and lets it join again"
@@ -222,15 +224,16 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "--wait" | "--timeout" => "apply always waits; `--step-timeout 10m` limits each wait",
         "resume" | "unpause" | "wake" => {
             "`etcdctl-stack guard resume FILE` resumes a paused guard. `etcdctl-stack apply FILE` resumes \
-             an interrupted run, and wakes the members once `hibernate` is removed from the stack file"
+             an interrupted run. To wake a hibernated cluster, remove `hibernate` from the stack file and \
+             apply"
         }
         "--resume" | "--continue" | "continue" => {
             "apply resumes by itself: `etcdctl-stack apply orders.toml`"
         }
         "--no-snapshot" | "--skip-backup" | "--no-backup" => "use `--skip-snapshot`",
         "--abort" | "--cancel" | "abort" | "cancel" => {
-            "`etcdctl-stack apply FILE --abandon` drops the one-time operations of an unfinished run instead of resuming \
-             it"
+            "`etcdctl-stack apply FILE --abandon` abandons an unfinished run and cancels its one-time \
+             operations, such as a member replacement"
         }
         "--prune" => {
             "apply already deletes objects that the stack file no longer defines; deleting a Secret also \
@@ -269,8 +272,9 @@ fn general_tip(typed: &str) -> Option<&'static str> {
             "`etcdctl-stack apply FILE --recover` brings back a cluster that has lost most of its members"
         }
         "restore" => {
-            "`etcdctl-stack plan FILE --restore SNAPSHOT --prefix PREFIX` plans a restore of some keys, with no \
-             downtime; without `--prefix`, the whole cluster stops and goes back to the snapshot"
+            "`etcdctl-stack plan FILE --restore SNAPSHOT --prefix PREFIX` plans a restore of some keys, \
+             with no downtime. Without `--prefix`, the cluster is stopped and all its data is restored \
+             from the snapshot"
         }
         "rollback" | "undo" | "revert" | "--rollback" | "--undo" | "--revert" => {
             "`etcdctl-stack changes FILE` shows which keys were written or deleted, and how to restore them. To undo \

@@ -68,7 +68,10 @@ pub async fn changes(arguments: &Arguments, global: &Global, output: &Output) ->
     }
     found.update_largest_delete();
     if let Some((first, last)) = found.skipped {
-        let what = format!("revisions {first} to {last} are left out: the change log ends before them");
+        let what = format!(
+            "revisions {first} to {last} are not shown, because they are not in the change \
+                            log yet"
+        );
         output.warning(&what, "run `status` to check that the change log streamer is running");
     }
     if let Some((first, last)) = found.gap {

@@ -129,7 +129,10 @@ impl Task<'_> {
         let duplicate = files.iter().enumerate().find(|(index, file)| files[..*index].contains(file));
         match (duplicate, &self.arguments.combine) {
             (Some((_, file)), None) => {
-                let what = format!("two of these plans are for `{file}`, but each comment is about one plan");
+                let what = format!(
+                    "two of these plans are for `{file}`, so their comments would \
+                                    overwrite each other"
+                );
                 Err(self.output.error(&what, Some("pass --combine, or name only one of them")))
             }
             _ => Ok(()),
@@ -204,7 +207,8 @@ impl Task<'_> {
             text.push_str(&format!("{} {}\n{body}\n", sent.method, sent.url));
         }
         self.output.say(
-            "If the comment already exists, it would be updated instead. --dry-run does not check that.",
+            "--dry-run does not look for an existing comment. A real run would update an existing comment \
+             instead of creating a new comment.",
         );
         Ok(self.output.print_result(&text))
     }

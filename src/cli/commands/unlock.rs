@@ -50,8 +50,8 @@ fn describe_lock(held: &Held, liveness: Liveness, output: &Output) -> String {
         Liveness::Over => "That run is dead: its process on this machine has ended.".to_owned(),
         Liveness::Alive => "That run is alive: its process is running on this machine.".to_owned(),
         Liveness::Unknown => format!(
-            "It is not known whether that run is still alive. If it is dead, run `apply` instead: it takes over a \
-             lock that has not been renewed for {LOCK_SECONDS} s."
+            "It is not known whether that run is still alive. You may not need to unlock: `apply` \
+             automatically takes over a lock that has not been renewed for {LOCK_SECONDS} s."
         ),
     };
     let consequences = format!(
@@ -94,7 +94,8 @@ fn require_confirmation(
         }
         None => {
             let help = "pass --force-unlock-of with the identity of the lock holder, exactly as shown above";
-            Err(output.error("unlock asks for confirmation, but there is no terminal to ask on", Some(help)))
+            Err(output
+                .error("unlock asks for confirmation, but there is no terminal for the prompt", Some(help)))
         }
     }
 }

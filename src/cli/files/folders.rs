@@ -127,7 +127,7 @@ fn files_in_folder(path: &Path, kind: Kind, depth: Depth, output: &Output) -> Re
         Kind::Stacks => ("stack files", "stack file names must end in `.toml`"),
         Kind::Plans | Kind::Either => (
             "saved plans",
-            "create one with `etcdctl-stack plan FILE --out PLAN`; its name must end in `.json`",
+            "save a plan with `etcdctl-stack plan FILE --out PLAN`. The file name must end in `.json`",
         ),
     };
     Err(output.error(&format!("folder `{}` contains no {what}", path.display()), Some(help)))

@@ -193,7 +193,8 @@ fn read(loaded: &StackFile, file: &Path) -> Result<Recording, FileError> {
             "it is a recording of stack `{}` in namespace `{}`, but `{}` describes stack `{}` in namespace `{}`",
             recording.stack, recording.namespace, loaded.file, stack.name, stack.namespace
         );
-        let help = "name the recording of this stack, or create one with `etcdctl-stack record FILE`";
+        let help = "specify a recording of this stack, or create a recording with \
+                    `etcdctl-stack record FILE`";
         return Err(unusable(why, help));
     }
     Ok(recording)

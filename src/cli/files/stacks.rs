@@ -39,8 +39,10 @@ pub fn paths_or_default(named: Vec<PathBuf>, output: &Output) -> Result<Vec<Path
         }
         [] => {
             let help = "name a stack file, or create stack.toml with `etcdctl-stack init`";
-            Err(output
-                .error("no stack file was named, and this folder has no stack.toml or stacks/", Some(help)))
+            Err(output.error(
+                "no stack file was specified, and this folder has no stack.toml or stacks/",
+                Some(help),
+            ))
         }
         _ => Err(output.error("this folder has both `stack.toml` and `stacks/`", Some("name one of them"))),
     }
@@ -160,7 +162,15 @@ pub fn parse_and_report(
 /// Reports that the user passed a shared file instead of a stack file.
 pub fn report_shared_file(file: &str, output: &Output) -> Value {
     let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
-    report_unusable(file, what, Some("name the stack files that extend it, or their folder"), output)
+    report_unusable(
+        file,
+        what,
+        Some(
+            "specify the stack files that extend this shared file, or the folder \
+                                      that contains them",
+        ),
+        output,
+    )
 }
 
 /// Formats the number of findings. Also names the shared files involved, because their findings may have been

@@ -45,7 +45,10 @@ pub fn find_duplicate_across_contexts(planned: &[(&StackFile, &Plan)]) -> Option
     planned.iter().enumerate().find_map(|(index, (second, second_plan))| {
         let (first, first_plan) = planned[..index].iter().find(|(first, first_plan)| {
             has_same_name_and_namespace(&first.checked.stack, &second.checked.stack)
-                && uids(first, first_plan).into_iter().zip(uids(second, second_plan)).any(|(a, b)| a.is_some() && a == b)
+                && uids(first, first_plan)
+                    .into_iter()
+                    .zip(uids(second, second_plan))
+                    .any(|(a, b)| a.is_some() && a == b)
         })?;
         let what = format!(
             "{}: contexts `{}` and `{}` point to the same Kubernetes cluster",
@@ -53,7 +56,8 @@ pub fn find_duplicate_across_contexts(planned: &[(&StackFile, &Plan)]) -> Option
             first_plan.target.context,
             second_plan.target.context
         );
-        let help = "nothing was changed. Correct the context or the kubeconfig, keep one of the files, or rename a stack";
+        let help = "nothing was changed. If the clusters should be different, correct `stack.context` or \
+                    the kubeconfig. Otherwise, remove one of the files or rename one of the stacks";
         Some(Refusal { what, help })
     })
 }

@@ -55,7 +55,8 @@ pub fn require_unambiguous(
     };
     if unnamed.is_empty() {
         if named.len() > 1 && global.context.is_none() && global.connect_options(None).is_in_cluster() {
-            let help = "set KUBECONFIG, or name the context of this pod's own cluster with --context";
+            let help = "set KUBECONFIG, or use --context to select only the stacks for the cluster that \
+                        this pod runs in";
             return refuse("this pod has no kubeconfig".to_owned(), help);
         }
         return Ok(());

@@ -38,10 +38,13 @@ impl Base {
             &["rev-parse", "--verify", "--quiet", "--end-of-options", &format!("{other}^{{commit}}")],
         )
         .map_err(|_| "there is no such commit or branch".to_owned())
-        .map_err(refusal("fetch it first; a remote branch needs its prefix, as in `origin/main`"))?;
+        .map_err(refusal(
+            "fetch the commit or branch first. For a remote branch, include the remote's \
+                          name, as in `origin/main`",
+        ))?;
         let commit = git_output_line(&root, &["merge-base", &commit, "HEAD"])
             .map_err(|_| "it has no history in common with HEAD".to_owned())
-            .map_err(refusal("name the branch that this one will be merged into"))?;
+            .map_err(refusal("specify the base branch that your changes will be merged into"))?;
         Ok(Base { root, commit, text_cache: RefCell::default() })
     }
 

@@ -78,7 +78,7 @@ async fn apply_decision(
         What::Nothing(id) => url(id),
         What::Leave(id) => {
             let name = &wanted.marker.name;
-            output.say(&format!("{name}: the comment was left alone, because a newer run wrote it"));
+            output.say(&format!("{name}: the comment was not updated, because a newer run wrote it"));
             url(id)
         }
         What::Create | What::None => None,

@@ -126,8 +126,9 @@ impl Commands {
             return text;
         }
         format!(
-            "{with_file}. First create that file with `{PROGRAM} history {stack}{connection} --print-file \
-             > stack.toml`, and edit it to match your change to the Helm values"
+            "{with_file}. That command needs a local stack file. Create the file with \
+             `{PROGRAM} history {stack}{connection} --print-file > stack.toml`, and edit it to match your \
+             change to the Helm values"
         )
     }
 

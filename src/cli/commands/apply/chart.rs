@@ -90,9 +90,9 @@ pub async fn apply(
     let written = match reason {
         Some(reason) => {
             let reason = format!(
-                "Helm release {} could not apply its values to {stack} at {}: {reason}. After a refused \
-                 rollback, Helm may report another operation in progress. In that case, first run \
-                 `helm -n {namespace} rollback {0}`",
+                "Helm release {} could not apply its values to {stack} at {}: {reason}. If your next Helm \
+                 command reports another operation in progress, the release may be stuck in \
+                 pending-rollback. To clear that state, run `helm -n {namespace} rollback {0}`",
                 quoted(&release.name),
                 when(cluster.now())
             );
@@ -161,8 +161,8 @@ async fn explain_failure(
     }
     if reasons.is_empty() {
         reasons.push(format!(
-            "the chart's Job failed, although the plan is not blocked. Upgrade again, or see \
-             `etcdctl-stack history {IN_JOBS}`"
+            "the chart's Job failed, although the plan is not blocked. Retry the Helm upgrade, or look \
+             for the cause in `etcdctl-stack history {IN_JOBS}`"
         ));
     }
     reasons.join("; ").replace(IN_JOBS, &desired.names.as_arguments())

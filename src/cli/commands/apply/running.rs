@@ -262,8 +262,8 @@ impl Applying<'_> {
                 Exit::Mismatch
             }
             Refused::Prediction(differs) => {
-                let help = "only the namespace was created; plan again, now that the API server can check the objects \
-                            in it";
+                let help = "only the namespace was created; plan again. Now that the namespace exists, \
+                            the new plan can use a server-side dry run";
                 events.report_stop("apply::prediction", differs, Some(help));
                 Exit::Mismatch
             }

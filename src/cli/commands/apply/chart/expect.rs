@@ -39,7 +39,7 @@ pub async fn apply(
         let Some(idle) = idle else {
             output.error(
                 "another run still holds the lock",
-                Some("nothing was changed; upgrade again when the other run has finished"),
+                Some("nothing was changed; retry the Helm upgrade when the other run has finished"),
             );
             return Err(Exit::Locked);
         };

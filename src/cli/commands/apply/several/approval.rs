@@ -76,7 +76,7 @@ impl<'a> Approver<'a> {
         if self.needs_prompt() && !can_prompt() {
             let help = "pass --auto-approve or --approved, or apply plans saved with `plan --out`";
             return Err(
-                output.error("apply asks for approval, but there is no terminal to ask on", Some(help))
+                output.error("apply asks for approval, but there is no terminal for the prompt", Some(help))
             );
         }
         let plans =

@@ -39,10 +39,7 @@ pub struct Job<'a> {
 /// Explains the exit code of a failed child and what to do next.
 pub fn describe_failed_exit(exit: Exit) -> &'static str {
     match exit.code() {
-        4 => {
-            "nothing was changed, because the plan has changed since it was shown; run `plan` to see the \
-             new one"
-        }
+        4 => "not applied, because the plan has changed since it was shown; run `plan` to see the new plan",
         5 => "stopped part way; see its output above for the reason and what to do",
         6 => "nothing was changed, because another run holds the lock",
         128.. => "interrupted; apply it again to resume",
