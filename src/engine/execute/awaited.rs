@@ -76,8 +76,8 @@ impl<W: World> Run<'_, W> {
         status.forget_alarms_of_space();
         if status.repeats_alarms() {
             return Err(Halt::because(format!(
-                "the data on {name} contains an alarm ({}): if you trust this data, and no other cluster is \
-                 serving a copy of it, run \
+                "the data on {name} contains an alarm ({}). First make sure that you trust this data and \
+                 that no other cluster is serving a copy of it. Then run \
                  `etcdctl-stack connect FILE --member {name} -- etcdctl alarm disarm` and apply again",
                 status.errors.join(", ").trim_end()
             )));

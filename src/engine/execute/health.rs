@@ -242,8 +242,8 @@ fn restart_risk_without_quorum(
     let name = &pod.name;
     if pod.ready || is_responsive {
         return Some(format!(
-            "`{name}` is still responding, but would stop responding if it restarted while the cluster \
-             has no quorum"
+            "`{name}` is still responding, but the cluster has no quorum. After a restart, the member would \
+             not respond until quorum is restored"
         ));
     }
     match (node?, &pod.node) {

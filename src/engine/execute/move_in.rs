@@ -204,8 +204,8 @@ impl<W: World> Run<'_, W> {
             self.copy_source(claim, pod).await?;
         }
         Err(Halt::because(
-            "the source keeps changing: suspend any job or operator that disarms its alarms or changes \
-             its etcd users",
+            "the source cluster's data keeps changing after it is copied: suspend any job or operator that \
+             disarms etcd alarms or changes etcd users in the source cluster",
         ))
     }
 
@@ -299,13 +299,14 @@ impl<W: World> Run<'_, W> {
         let Ok(hash) = halt_unless_retryable(self.world.hash(0, 0).await)? else { return Ok(true) };
         if hash.compacted != copied.hash.compacted {
             self.note(
-                "the hashes cannot be compared after a compaction; the snapshot's checksum is valid"
+                "skipped the hash comparison with the source cluster, because etcd has compacted its history. \
+                 The snapshot's checksum is valid"
                     .to_owned(),
             );
         } else if hash != copied.hash {
             return Err(Halt::because(format!(
-                "the moved data has the hash {:x}, but the source had {:x}: destroy this stack, start the source, \
-                 and run `etcdctl alarm disarm` there",
+                "the moved data (hash {:x}) does not match the source cluster's data (hash {:x}): destroy \
+                 this stack, start the source cluster, and run `etcdctl alarm disarm` against that cluster",
                 hash.hash, copied.hash.hash
             )));
         }

@@ -107,8 +107,8 @@ impl<W: World> Run<'_, W> {
             .filter_map(Lookup::found)
             .find(|pod| pod.trouble.as_ref().is_some_and(lacks_image))?;
         Some(format!(
-            "{} cannot pull its image. If the stack file or a shared file names the wrong one, correct or revert \
-             that file before you apply again",
+            "{} cannot pull its image. If the stack file or a shared file names the wrong image, \
+             correct or revert that file before you apply again",
             pod.name
         ))
     }

@@ -169,7 +169,8 @@ impl WriteProgress {
         let named: Vec<String> =
             self.changed.iter().take(MAX_LISTED_KEYS).map(|key| format!("`{key}`")).collect();
         format!(
-            "{written}, and skipped {} that a client or an earlier attempt has changed since revision {}: {}{}",
+            "{written}, and skipped {}. The skipped keys were modified after revision {}, by a client or by \
+             an earlier attempt to restore them: {}{}",
             self.changed.len(),
             keys.planned_at,
             named.join(", "),

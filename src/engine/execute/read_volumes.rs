@@ -108,7 +108,7 @@ impl<W: World> Run<'_, W> {
         Halt::Stopped {
             reason: format!("the volume of {name} could not be read: {reason}"),
             details: vec![format!(
-                "that volume may have the newest data, so try to recover it first. If the volume is \
+                "that volume may have the newest data, so first try to make it readable. Only if it is \
                  permanently lost, delete PVC {claim} and pod {name}, and apply again"
             )],
         }

@@ -92,7 +92,10 @@ impl<W: World> Run<'_, W> {
         let live = self.read_live_object(&key).await?;
         match live.and_then(|live| Window::read(self.names, &live)) {
             Some(Window::Sealed) => Ok(()),
-            _ => Err(Halt::because(format!("`{key}` is no longer sealed: a member may be joining"))),
+            _ => Err(Halt::because(format!(
+                "`{key}` is no longer sealed (set to keep members without data from starting), so a new \
+                 member may be joining"
+            ))),
         }
     }
 
@@ -106,9 +109,9 @@ impl<W: World> Run<'_, W> {
             None => Ok(()),
             Some(ordinal) => {
                 let name = self.names.member(ordinal);
-                let how = if ordinal < members { "does not list it" } else { "lists it" };
+                let how = if ordinal < members { "missing from" } else { "unexpectedly in" };
                 Err(Halt::because(format!(
-                    "the step was planned for {}, but the membership of {name} has changed: etcd {how}",
+                    "the step was planned for {}, but {name} is {how} etcd's member list",
                     count(members, "member")
                 )))
             }

@@ -143,8 +143,8 @@ fn require_planned_member(name: &str, member: &Member, planned: Option<Id>) -> R
     match planned {
         Some(id) if id == member.id => Ok(()),
         Some(id) => Err(Halt::because(format!(
-            "etcd lists member {} at the address of {name}, but the plan was made for {id}: it was replaced \
-             in the meantime",
+            "etcd lists member {} at the address of {name}, but the plan was made for {id}: the member was \
+             replaced after the plan was made",
             member.id
         ))),
         None => Err(Halt::because(format!(

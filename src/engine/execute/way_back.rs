@@ -55,7 +55,10 @@ impl<W: World> Run<'_, W> {
         let via = self.answered.unwrap_or(0);
         match self.world.record_choice(via, source).await {
             Err(lost @ Failure::LockLost(_)) => return Err(lost.into()),
-            Err(why) => self.note(format!("could not record which data you chose, so later advice may suggest restoring the data you discarded: {why}")),
+            Err(why) => self.note(format!(
+                "could not record in the backup location that you chose to keep the cluster's current data \
+                 ({why}). Later commands may wrongly suggest restoring a backup of the data that you discarded"
+            )),
             Ok(()) => {}
         }
         Ok(())
@@ -72,7 +75,7 @@ impl<W: World> Run<'_, W> {
             Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
         });
         if is_ready.await?.is_err() {
-            self.note(format!("{} is not Ready yet; until it is, new writes are not backed up", key.name));
+            self.note(format!("{} is not Ready yet, so new writes are not being backed up", key.name));
         }
         Ok(())
     }

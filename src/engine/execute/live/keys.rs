@@ -81,6 +81,7 @@ impl LiveWorld {
 
 fn history_compacted_failure() -> Failure {
     Failure::Refused(
-        "etcd has compacted its history since the plan was made; `plan` says what to do next".to_owned(),
+        "etcd has compacted its history since the plan was made: run `plan` again for the next steps"
+            .to_owned(),
     )
 }

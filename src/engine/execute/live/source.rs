@@ -151,8 +151,9 @@ impl LiveWorld {
                     seen.extend(source.position(fence.cluster_id).await);
                     seen.dedup();
                     if has_changed(&seen) {
-                        let what = "the source cluster has changed since it was copied, so do not stop it \
-                             yet. If a prompt is waiting, press Enter to copy it again";
+                        let what = "the source cluster has changed since it was copied, so its data must be \
+                             copied again. Do not stop the source cluster yet. If you are being prompted to stop \
+                             it, leave it running and press Enter";
                         report(Update::Note(what.to_owned()));
                     }
                 }
