@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe, SECOND, halt_unless_retryable},
+    until::{Deadline, HALF_A_SECOND, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     desired::ORDINALS,
@@ -84,11 +84,11 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Tries each member except `excluded` once, until a voter returns the member list, and remembers that voter for
-    /// later requests. If every member fails, the inner `Err` holds the first error message.
+    /// later requests. If every member fails, the `Retryable` holds the first error message.
     pub(super) async fn try_read_member_list(
         &mut self,
         excluded: Option<usize>,
-    ) -> Result<Result<Membership, String>, Halt> {
+    ) -> Result<Retryable<Membership>, Halt> {
         let mut reason = None;
         for ordinal in self.ordinals_in_query_order().into_iter().filter(|ordinal| Some(*ordinal) != excluded)
         {
@@ -120,9 +120,9 @@ impl<W: World> Run<'_, W> {
         ordinals
     }
 
-    /// Reads the member list from one member. The inner `Err` holds the reason if the request fails, or if the member
+    /// Reads the member list from one member. The `Retryable` holds the reason if the request fails, or if the member
     /// is a learner or belongs to a different cluster than the journal records.
-    async fn member_list_from(&mut self, ordinal: usize) -> Result<Result<Membership, String>, Halt> {
+    async fn member_list_from(&mut self, ordinal: usize) -> Result<Retryable<Membership>, Halt> {
         if self.answered != Some(ordinal) {
             match self.world.status(ordinal).await {
                 Ok(status) if status.role == Role::Voter => {}
@@ -170,7 +170,7 @@ impl<W: World> Run<'_, W> {
 
 /// Converts a failed request into an error message, so that the caller can try the next member. A lost lock or a stale
 /// object halts the run instead.
-fn reason_or_halt<T>(failure: Failure) -> Result<Result<T, String>, Halt> {
+fn reason_or_halt<T>(failure: Failure) -> Result<Retryable<T>, Halt> {
     match failure {
         Failure::LockLost(_) | Failure::Stale(_) => Err(failure.into()),
         failure => Ok(Err(failure.to_string())),

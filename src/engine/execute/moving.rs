@@ -3,17 +3,17 @@
 
 use std::{future::poll_fn, task::Poll};
 
-use super::{Failure, Halt, Held, Run, World};
+use super::{Failure, Halt, Held, Run, World, until::CallOutcome};
 use crate::{clients::progress::watched, report::Event, value::transfer::Update};
 
 impl<W: World> Run<'_, W> {
     /// Runs a long call, such as a snapshot transfer, and reports its progress as step events.
     ///
-    /// The inner `Result` comes from `call`. The outer `Err` means that the run was aborted.
+    /// Returns the outcome of `call`, or a `Halt` if the run was aborted.
     pub(super) async fn run_with_progress<T>(
         &mut self,
         call: impl AsyncFnOnce(&Held<'_, W>) -> Result<T, Failure>,
-    ) -> Result<Result<T, Failure>, Halt> {
+    ) -> Result<CallOutcome<T>, Halt> {
         let Run { world, stop, events, number, said, .. } = self;
         // Without the box, the run's future is nested too deeply to compile in crates that use this library.
         let mut call = Box::pin(call(world));

@@ -1,7 +1,10 @@
 //! Adds the annotations that stop Argo CD from pruning PVCs and pods. They are missing on objects that were created
 //! from an earlier release's template.
 
-use super::{Failure, Halt, Run, World, until::SOON};
+use super::{
+    Failure, Halt, Run, World,
+    until::{CallOutcome, SOON},
+};
 use crate::{desired::missing_protection, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
@@ -27,9 +30,9 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    /// Makes one attempt to add the missing annotations. Does nothing if the object is gone. The inner `Result` is
+    /// Makes one attempt to add the missing annotations. Does nothing if the object is gone. Returns
     /// the outcome of the patch, which the caller may retry.
-    async fn add_prune_protection(&mut self, key: &ObjectKey) -> Result<Result<(), Failure>, Halt> {
+    async fn add_prune_protection(&mut self, key: &ObjectKey) -> Result<CallOutcome<()>, Halt> {
         let Some(live) = self.read_live_object(key).await? else { return Ok(Ok(())) };
         let missing = missing_protection(&live.body);
         if missing.is_empty() {

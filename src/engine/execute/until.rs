@@ -51,17 +51,25 @@ pub(super) enum Probe<T, Why> {
     Again,
 }
 
+/// How a polling loop ended. `Err` means that it timed out, and holds what the last probe was waiting for.
+pub(super) type PollOutcome<T, Why> = Result<T, Why>;
+
+/// The outcome of a call to the `World`. The caller decides whether a failure is retried, ignored or halts the run.
+pub(super) type CallOutcome<T> = Result<T, Failure>;
+
+/// The outcome of a request that can be tried again, possibly on another member. `Err` holds the error message.
+pub(super) type Retryable<T> = Result<T, String>;
+
 impl<W: World> Run<'_, W> {
     /// Calls `probe` until it returns `Probe::Done`, and returns that value.
     ///
-    /// On timeout, the inner `Err` holds the last probe's reason, for the caller to report. The outer `Err` halts the
-    /// run.
+    /// A timeout does not halt the run. It is returned in the `PollOutcome`, for the caller to report.
     pub(super) async fn poll_until_done<T, Why>(
         &mut self,
         deadline: Deadline,
         pause: Duration,
         mut probe: impl AsyncFnMut(&mut Self) -> Result<Probe<T, Why>, Halt>,
-    ) -> Result<Result<T, Why>, Halt> {
+    ) -> Result<PollOutcome<T, Why>, Halt> {
         let mut began = self.world.now();
         let mut retries = 0;
         loop {
@@ -123,7 +131,7 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn retry_transient_failures<T>(
         &mut self,
         pause: Duration,
-        call: impl AsyncFn(&mut Self) -> Result<Result<T, Failure>, Halt>,
+        call: impl AsyncFn(&mut Self) -> Result<CallOutcome<T>, Halt>,
     ) -> Result<T, Halt> {
         let known =
             self.poll_until_done(Deadline::Retries(RETRIES), pause, async |run| match call(run).await? {
@@ -162,9 +170,9 @@ pub(super) fn wait_timeout_error(time: Duration, missing: &str) -> Halt {
     Halt::because(format!("waited {} s for {missing}", time.as_secs()))
 }
 
-/// Separates retryable failures from fatal ones. A temporary rejection or an unknown outcome becomes the inner `Err`.
-/// Any other failure becomes the outer `Err`, which halts the run.
-pub(super) fn halt_unless_retryable<T>(answer: Result<T, Failure>) -> Result<Result<T, String>, Halt> {
+/// Separates retryable failures from fatal ones. A temporary rejection or an unknown outcome is returned in the
+/// `Retryable`. Any other failure halts the run.
+pub(super) fn halt_unless_retryable<T>(answer: Result<T, Failure>) -> Result<Retryable<T>, Halt> {
     match answer {
         Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Err(reason)),
         known => Ok(Ok(known?)),

@@ -16,9 +16,11 @@ use crate::{
     world::observed::Lookup,
 };
 
+/// The outcome of a request to a member, before any error is classified as a `Failure`.
+pub(super) type RequestOutcome<T> = Result<T, etcd::Error>;
+
 impl LiveWorld {
-    /// Sends a request to a member. The outer error means that no client could be created, and the inner
-    /// error comes from the request.
+    /// Sends a request to a member. A `Failure` means that no client could be created, so nothing was sent.
     ///
     /// If the member does not respond, the next request reads its pod again. The pod may have restarted with
     /// a different port or TLS setting.
@@ -26,7 +28,7 @@ impl LiveWorld {
         &self,
         ordinal: usize,
         question: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
-    ) -> Result<Result<T, etcd::Error>, Failure> {
+    ) -> Result<RequestOutcome<T>, Failure> {
         let answer = question(self.client(ordinal).await?).await;
         if let Err(error) = &answer {
             self.drop_client_on_connection_error(ordinal, error).await;
