@@ -56,6 +56,8 @@ pub struct FakeState {
     /// For each lagging member, the number of entries that it applies every 100 ms.
     pub apply_rates: BTreeMap<usize, u64>,
     pub journal: Journal,
+    /// Whether another run has taken the lock, so that `hold_lock` fails.
+    pub is_lock_lost: bool,
     /// The result of a TLS handshake with each member's client or peer port.
     pub handshakes: BTreeMap<(usize, Side), Handshake>,
     /// The parts of the StatefulSet that a test needs.
@@ -454,6 +456,9 @@ impl World for Fake {
     }
 
     async fn hold_lock(&self) -> Result<(), Failure> {
+        if self.state().is_lock_lost {
+            return Err(Failure::LockLost("another run holds the lock".into()));
+        }
         Ok(())
     }
 }

@@ -207,7 +207,10 @@ fn foreign_annotation_conflicts(claim: &Object) -> Vec<Conflict> {
 
 /// Marks the journal's current run as finished. Used when the run's plan was not `complete`, but the next plan turns
 /// out to be empty.
+///
+/// Fails without writing if the lock has been lost, because the current run may then belong to someone else.
 pub async fn finished<W: World>(world: &W) -> Result<(), Failure> {
+    world.hold_lock().await?;
     let mut journal = world.journal().await?;
     if let Some(run) = &mut journal.run {
         run.finished_at.get_or_insert(world.now());
@@ -292,6 +295,7 @@ fn history_entry(run: journal::Run) -> PastRun {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt;
     use jiff::Timestamp;
 
     use super::*;
@@ -403,6 +407,22 @@ mod tests {
             fake.run(async |run| run.record_run_end(complete, false).await).unwrap();
             assert_eq!(fake.state().journal.unfinished().is_some(), !complete);
         }
+    }
+
+    #[test]
+    fn run_is_marked_finished_only_while_the_lock_is_held() {
+        let fake = Fake::of(1);
+        let before = fake.state().journal.clone();
+        assert!(before.unfinished().is_some());
+
+        fake.state().is_lock_lost = true;
+        let result = finished(&fake).now_or_never().unwrap();
+        assert!(matches!(result, Err(Failure::LockLost(_))), "{result:?}");
+        assert_eq!(fake.state().journal, before);
+
+        fake.state().is_lock_lost = false;
+        assert_eq!(finished(&fake).now_or_never(), Some(Ok(())));
+        assert!(fake.state().journal.unfinished().is_none());
     }
 
     #[test]
