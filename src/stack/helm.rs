@@ -149,7 +149,8 @@ impl Release {
             lasting_allowances.into_iter().filter(|(.., is_set)| *is_set).map(|(key, off, _)| {
                 let key = format!("{values}tool.allow.{key}");
                 format!(
-                    "{} of Helm release {} also approves later upgrades: withdraw it with `--set-json {}`",
+                    "{} of Helm release {} is still set, so it also approves later upgrades: turn it off \
+                     with `--set-json {}`",
                     backquoted(&key),
                     sanitize_untrusted(&self.name),
                     always_quoted(&format!("{key}={off}"))

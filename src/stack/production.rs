@@ -21,7 +21,8 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
     let memory_risk = match request.zip(limit) {
         Some((request, limit)) if limit.bytes() / 2 <= request.bytes() => None,
         Some((request, limit)) => Some(format!(
-            "members may use {limit} of memory but request {request}, so a full node evicts them first"
+            "members have a memory limit of {limit} but request only {request}, so they are evicted first \
+             when a node runs low on memory"
         )),
         None => Some("members have no memory limit, so a member can exhaust its node's memory".to_owned()),
     };
@@ -38,32 +39,33 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
             stack.backup.as_ref().is_none_or(|backup| backup.schedule.is_none()),
             "backup.schedule",
             "the data cannot be recovered if the volumes are lost",
-            "set it together with `backup.bucket` and `backup.image`. This needs a bucket, and runs a pod \
-             for each backup",
+            "set a schedule, `backup.bucket` and `backup.image`. You must provide the bucket. Each backup \
+             runs in its own pod",
         ),
         (
             stack.members < 3,
             "cluster.members",
             "every restart is an outage",
-            "set it to 3. This needs a node and a volume for each member",
+            "use 3 members. Each member needs its own node and volume",
         ),
         (
             stack.storage.kind != StorageKind::Volume,
             "storage.kind",
             "the data is lost if most pods are deleted at the same time",
-            "use volumes. This needs a new stack",
+            "use persistent volumes. You must create a new stack to switch",
         ),
         (
             stack.tls.clients != ClientTls::Mutual || stack.tls.accept_plain,
             "tls.client.mode",
             "clients need no certificate",
-            "use `mutual` without `accept_plain`. This needs a rolling restart, and a certificate for each client",
+            "use `mutual` without `accept_plain`. Every client will need a certificate. The change causes \
+             a rolling restart",
         ),
         (
             stack.tls.peers != PeerTls::Mutual,
             "tls.peer.mode",
             "anyone who can reach the peer port can impersonate a member",
-            "use `mutual`. This needs a rolling restart",
+            "use `mutual`. The change causes a rolling restart",
         ),
         (
             !stack.monitoring.rules,
@@ -83,14 +85,15 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
             } else {
                 "certificates expire unless someone runs `apply`"
             },
-            "add `certificates` and `space`, and set `guard.image`. This runs one small pod with access to the CAs",
+            "add the `certificates` and `space` repairs, and set `guard.image`. The guard runs as one \
+             small pod with access to the CAs",
         ),
         (
             memory_risk.is_some(),
             "resources.requests.memory",
             memory_risk.as_deref().unwrap_or_default(),
-            "request at least half the limit, or lower `etcd.quota` to reduce the default limit. The \
-             request is reserved on each member's node, and the change needs a rolling restart",
+            "request at least half of the memory limit, or lower `etcd.quota` to reduce the default limit. \
+             Each member's node must have room for the request. The change causes a rolling restart",
         ),
         (
             !stack.version_pinned,
@@ -102,19 +105,22 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
             stack.network.as_ref().is_none_or(|network| network.clients.is_none()),
             "network.allow_clients",
             "every pod in the cluster can reach the members",
-            "set it together with `network.policy`. Clients that are not listed lose access",
+            "list the allowed clients, and enable `network.policy`. Clients that are not listed lose \
+             access",
         ),
         (
             stack.budget != Budget::Quorum,
             "disruption.budget",
             "draining nodes can cause a loss of quorum",
-            "remove this key. Node drains then wait until a member can be evicted safely",
+            "remove this setting to use the default PodDisruptionBudget. Node drains then wait until a \
+             member can be evicted safely",
         ),
         (
             stack.placement.nodes != Spread::Required && stack.placement.affinity.is_none(),
             "placement.nodes",
             "one node failure can cause a loss of quorum",
-            "remove this key. This needs a node for each member, and a rolling restart",
+            "remove this setting, so that each member must run on a different node. The change causes a \
+             rolling restart",
         ),
         (
             stack
@@ -125,8 +131,8 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
             "placement.affinity",
             "a custom affinity replaces the default pod anti-affinity, so one node failure can cause a \
              loss of quorum",
-            "add a required `podAntiAffinity`, or use `placement.node_selector` instead. This needs a \
-             rolling restart",
+            "add a required `podAntiAffinity`, or use `placement.node_selector` instead. The change causes \
+             a rolling restart",
         ),
     ];
     checklist
@@ -141,8 +147,8 @@ pub(crate) fn warnings(stack: &Stack) -> Vec<Gap> {
     Vec::from_iter((stack.etcd.auto_compaction == Compaction::Off).then(|| Gap {
         key: "etcd.auto_compaction",
         risk: "compaction is off, so old revisions fill the quota unless the application compacts them".to_owned(),
-        remedy: "set it to \"1h\" unless the application runs its own compaction (a Kubernetes API server \
-            does). This needs a rolling restart",
+        remedy: "set it to \"1h\" unless the application runs its own compaction (as kube-apiserver does). \
+            The change causes a rolling restart",
     }))
 }
 

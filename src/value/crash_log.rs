@@ -39,7 +39,8 @@ const NO_DATABASE: &str = "the database is missing from its volume, or older tha
 const BAD_DATABASE: &str = "the database on its volume is damaged";
 const BAD_WAL: &str = "the write-ahead log on its volume is damaged";
 const BOOTSTRAP_LIST_MISMATCH: &str = "the bootstrap list does not match the member list";
-const V2_KEYS: &str = "it has data from the old v2 API, which keeps etcd 3.6 from starting: set `cluster.version` back to its 3.5 release, apply, and see \"Before etcd 3.6\" in docs/migrating.md";
+const V2_KEYS: &str = "it has data from the old v2 API, so etcd 3.6 cannot start. Set `cluster.version` \
+    back to the previous 3.5 release and apply. Then see \"Before etcd 3.6\" in docs/migrating.md";
 const TOO_NEW: &str =
     "its data was written by a newer version of etcd: set `cluster.version` to that version";
 const BAD_FLAGS: &str = "etcd rejected its flags: check `[etcd]`";

@@ -19,7 +19,7 @@ pub const SOON: i64 = 30;
 const RECLAIM_ADVICE: &str = "reclaims the space and deletes old revisions (current values are kept)";
 const QUOTA_ADVICE: &str = "deletes old revisions (current values are kept). If that does not free enough \
      space, raise `etcd.quota` or delete keys";
-const RENEW_ADVICE: &str = "run `apply`, or renew it with the program that issued it";
+const RENEW_ADVICE: &str = "run `apply`, or renew the certificate with the program that issued it";
 
 /// Returns the conditions that need attention, most urgent first.
 pub fn collect_warnings(status: &ClusterStatus) -> Vec<String> {

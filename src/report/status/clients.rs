@@ -27,7 +27,8 @@ pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>)
         (pod.counted.get(&format!("requests.{resource}"))? < &wanted).then(|| {
             format!(
                 "{} is limited to {limit} of {resource}, less than the {wanted} that the pod template \
-                 requests, because the pod was resized. Run {} to restore the configured resources",
+                 requests. The pod was resized after it was created. Run {} to restore the configured \
+                 resources",
                 known.name,
                 crate::plan::Command::restart()
             )

@@ -110,7 +110,7 @@ fn describe_problem(
         let is_unready = known.pod.is_some_and(|pod| pod.unready_since.is_some())
             && known.not_ready_node_if_unresponsive().is_none();
         return stopped
-            .or_else(|| is_unready.then(|| "runs, but does not answer and is not Ready".to_owned()));
+            .or_else(|| is_unready.then(|| "is running, but does not answer and is not Ready".to_owned()));
     };
     let Some(member) = listed else {
         return stopped.or_else(|| Some("is running, but is not in etcd's member list".to_owned()));

@@ -94,7 +94,8 @@ fn slow_disk_finding(recent: &Measured<'_>, since_start: &Measured<'_>) -> Optio
         })
     });
     let (is_urgent, took, name, what, advised) = kinds.max()?;
-    let figure = format!("since it started, 1% of the writes to its {what} took over {} ms", took / 1000);
+    let figure =
+        format!("since the member started, 1% of the writes to its {what} took over {} ms", took / 1000);
     Some(DiskFinding {
         is_urgent,
         line: format!("the disk of {name} is slow: {figure} (etcd advises {} ms), {ADVICE}", advised / 1000),

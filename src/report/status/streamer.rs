@@ -41,13 +41,13 @@ pub fn state(desired: &Desired, live: &Live, now: Timestamp) -> StreamerState {
     let name = &deployment.key.name;
     let trouble = match is_ready {
         false if !is_new => Some(format!(
-            "the continuous backup has stopped, or is more than {} s behind{since}: `kubectl -n {namespace} logs \
-             deployment/{name}` says why",
+            "the continuous backup has stopped, or is more than {} s behind{since}: run `kubectl -n \
+             {namespace} logs deployment/{name}` to find the cause",
             BEHIND.as_secs()
         )),
         true if is_update_stuck(&deployment.body["status"], now) => Some(format!(
-            "the continuous backup still has its earlier settings, because its new pod is not ready: `kubectl -n \
-             {namespace} logs deployment/{name} --all-pods` says why"
+            "the continuous backup still has its earlier settings, because its new pod is not ready: run \
+             `kubectl -n {namespace} logs deployment/{name} --all-pods` to find the cause"
         )),
         _ => None,
     };

@@ -38,7 +38,7 @@ const PLAN_AGAIN_HELP: &str = "run the plan job again, then have the updated com
 
 /// Help text for a missing or invalid approval.
 const APPROVE_AGAIN_HELP: &str =
-    "have the request approved again; the approver has to read the current comment first";
+    "ask a reviewer to read the current plan comment and then approve the request again";
 
 /// Finds the plan digest that was approved for a stack file. `me` is the token's user, and `reviews` must be
 /// sorted oldest first.

@@ -146,12 +146,17 @@ fn parse_users(
             f.warning(
                 "stack::no_certificate",
                 &key,
-                format!("the user `{name}` has neither a password nor a certificate with its name in `[[tls.users]]`"),
+                format!(
+                    "the user `{name}` has no password, and `[[tls.users]]` has no certificate for \
+                    that user name"
+                ),
             )
             .label("if this user is new, it has no way to log in")
             .help(match tls.users.iter().any(|user| user.name == name) {
-                true => "set `password_secret`, because this user's entry in `[[tls.users]]` has `login = \
-                     \"password\"`",
+                true => {
+                    "set `password_secret`, because this user's entry in `[[tls.users]]` has `login = \
+                     \"password\"`"
+                }
                 false => "add it to `[[tls.users]]`, or issue a certificate with this common name yourself",
             });
         }
@@ -228,7 +233,7 @@ fn check_token_type(f: &mut Finder, etcd: &Etcd) {
         if value.is_some_and(|value| value != "simple") {
             f.report_conflicting_value(key, "password login requires etcd's `simple` auth token type")
                 .label("etcd rejects tokens of this type for a few seconds after a role changes")
-                .help("remove it, or give every user a certificate instead of a password");
+                .help("remove this setting, or give every user a certificate instead of a password");
         }
     }
 }

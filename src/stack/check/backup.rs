@@ -90,8 +90,9 @@ pub(super) fn validate_backup_section(
         f.report_disallowed_key("backup.keep", "`backup.keep` cannot be combined with `cluster.token`")
             .label("would delete snapshots of an earlier cluster")
             .help(
-                "a new cluster with the same token has the same ID, so its snapshots cannot be \
-                   told apart from the old ones; use a lifecycle rule on the bucket to delete old snapshots",
+                "use a lifecycle rule on the bucket to delete old snapshots instead. Clusters created with \
+                 the same token get the same cluster ID, so the tool cannot tell which cluster a snapshot \
+                 belongs to",
             );
     }
     check_optional(f, "backup.secret", &secret, "a valid object name", syntax::validate_dns_subdomain);
@@ -224,7 +225,7 @@ fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
         .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))
     {
         f.report_conflicting_value(key, format!("`{key}` mixes post-quantum keys with others"))
-            .label("age cannot encrypt a file to both kinds of key")
+            .label("age cannot encrypt a file for a mix of post-quantum and classic keys")
             .help("either remove the post-quantum keys (starting with `age1pq`), or remove all other keys");
     }
     keys

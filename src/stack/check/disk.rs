@@ -25,7 +25,10 @@ fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
         f.warning(
             "stack::long_log",
             key,
-            format!("`{key}` is {count}, so large writes can fill the `storage.size` of {size} before the quota is reached"),
+            format!(
+                "`{key}` is {count}, so large writes can fill the volume (`storage.size` is {size}) \
+                before the database reaches its quota"
+            ),
         )
         .label(format!("the write-ahead log can grow to {largest}"))
         .help(format!("remove it to use the default of {default}, or lower `etcd.max_request`"));

@@ -12,7 +12,8 @@ use crate::{
 };
 
 const HELP_FIXED: &str = "remove it; the tool manages this option, and no other value would work";
-const HELP_NAMES: &str = "remove it; members find each other by names that the tool sets";
+const HELP_NAMES: &str =
+    "remove this option: the tool configures the names that members use to find each other";
 const HELP_TLS: &str = "use `[tls]`";
 const HELP_DATA_LOSS: &str = "remove it; acknowledged writes could be lost";
 
@@ -167,7 +168,7 @@ fn check_execve_limits(f: &mut Finder, key: &str, assignment: &str) {
         );
         f.error_unless_stored("stack::too_large", key, message)
             .label("Linux would not start etcd")
-            .help("put it into a ConfigMap or Secret, and mount that with `pod.extra_volumes`");
+            .help("store the value in a ConfigMap or Secret, and mount it with `pod.extra_volumes`");
     } else if assignment.contains('\0') {
         f.error_unless_stored("stack::bad_text", key, format!("`{key}` contains a NUL character"))
             .label("Linux would not start etcd")

@@ -87,10 +87,9 @@ fn check_repair_applies(f: &mut Finder, stack: &Stack, key: &str, repair: Repair
     let existing = &stack.tls.existing;
     let needs_three = repair.replaces() || repair.defragments() || repair == Repair::LostPod;
     let (why, help) = match repair {
-        Repair::LostPod if !has_data_in_pods(stack) => (
-            "members have volumes, and keep their data when their pods are deleted",
-            "use \"lost-volume\" instead",
-        ),
+        Repair::LostPod if !has_data_in_pods(stack) => {
+            ("members have volumes, so deleting a pod does not lose any data", "use \"lost-volume\" instead")
+        }
         _ if repair.replaces() && has_data_in_pods(stack) => {
             ("members have no volumes", "use \"lost-pod\" instead")
         }
@@ -99,7 +98,8 @@ fn check_repair_applies(f: &mut Finder, stack: &Stack, key: &str, repair: Repair
         }
         Repair::Certificates if existing.client.is_some() && existing.peer.is_some() => (
             "another program issues all certificates",
-            "remove it; the guard still reports when certificates are due for renewal",
+            "remove this repair from the list. The guard still reports when certificates are due for \
+             renewal",
         ),
         _ => return,
     };

@@ -35,7 +35,7 @@ pub(super) fn check_ownership_section(section: OwnershipSection, f: &mut Finder)
                 ),
             )
             .label(why)
-            .help("set the value that you want in the stack file, or take the field back");
+            .help("set the value that you want in the stack file, or take the field back with `--take`");
         }
     }
     let without_indexes =

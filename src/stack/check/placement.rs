@@ -46,7 +46,10 @@ pub(super) fn check_placement_section(stack: &str, section: PlacementSection, f:
     if has_affinity && section.nodes.is_some_and(|nodes| nodes != Spread::Off) {
         f.report_conflicting_value("placement.nodes", "`placement.affinity` replaces `placement.nodes`")
             .label("has no effect")
-            .help("remove `nodes`, and add its rule to `affinity` if you need it");
+            .help(
+                "remove `nodes`. To keep members on separate nodes, add a `podAntiAffinity` rule to \
+                `affinity`",
+            );
     }
     Placement {
         nodes: section.nodes.unwrap_or(if has_affinity { Spread::Off } else { Spread::Required }),

@@ -34,7 +34,7 @@ pub(super) fn check_storage_section(
         f.warning(
             "stack::small_volume",
             key,
-            format!("`{key}` is {size}, so small that etcd's write-ahead log alone can fill the volume"),
+            format!("`{key}` is only {size}, so etcd's write-ahead log alone can fill the volume"),
         )
         .label("less than 1Gi")
         .help(
@@ -91,7 +91,7 @@ pub(super) fn check_members_without_pvcs(f: &mut Finder, kind: StorageKind, memb
         let blamed = if f.is_key_set(key) { key } else { "storage.kind" };
         f.report_conflicting_value(
             blamed,
-            format!("`{key}` is {members}, but a cluster that keeps its data in its pods needs at least 3"),
+            format!("`{key}` is {members}, but a cluster without PVCs needs at least 3 members"),
         )
         .label("at least 3")
         .help(
@@ -166,7 +166,8 @@ fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quot
     {
         let help = match memory::largest_quota(limit, in_memory) {
             Some(quota) => format!(
-                "set `etcd.quota` to \"{quota}\" if the database stays smaller than that, or raise the limit to {suggested}"
+                "set `etcd.quota` to \"{quota}\" if that is enough for your data, or raise the limit to \
+                 {suggested}"
             ),
             None => format!("raise it to {suggested}"),
         };

@@ -187,8 +187,10 @@ fn check_user_secret(f: &mut Finder, table: &str, user: &User, secrets: &mut BTr
         let finding =
             f.error("stack::bad_text", &key, format!("{secret:?} is not a valid Secret name")).label(reason);
         if !given {
-            finding
-                .help(format!("set `secret` for the user `{name}`: the default is based on the user name"));
+            finding.help(format!(
+                "set `secret` for the user `{name}` to a valid Secret name. The default \
+                    Secret name is invalid because it includes this user name"
+            ));
         }
     } else if let Some(owner) = secrets.insert(secret.clone(), format!("the user `{name}`")) {
         f.error("stack::duplicate", &key, format!("the Secret `{secret}` is already used by {owner}"))

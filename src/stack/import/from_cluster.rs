@@ -199,7 +199,7 @@ fn resource_rows(etcd: &Value) -> Vec<Row> {
         requests.entry(name).or_insert_with(|| {
             etcd["resources"]["limits"].get(name).cloned().unwrap_or_else(|| {
                 requests_note =
-                    "low defaults for requests that were not set; raise them if the nodes have room";
+                    "missing requests were set to low defaults; raise them if the nodes have room";
                 fallback.into()
             })
         });

@@ -54,7 +54,7 @@ impl Owned {
             }
             Kind::StatefulSet if within("spec.selector") => Some("it selects the members' pods"),
             Kind::StatefulSet if IMMUTABLE_STATEFUL_SET_FIELDS.into_iter().any(within) => {
-                Some("the field is immutable, so the StatefulSet would have to be recreated without it")
+                Some("the field is immutable, so changing it requires recreating the StatefulSet")
             }
             // This only matches the headless Service, because a client Service's name never ends in `-peer`.
             Kind::Service if self.name.ends_with("-peer") && within("spec.clusterIP") => {

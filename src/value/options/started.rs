@@ -145,8 +145,8 @@ fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refu
                 "{unknown}: {source} may set some options, and the etcd process cannot be inspected because {reason}"
             ),
             help: format!(
-                "the tool needs the permissions in deploy/adopt.yaml, and a shell that can see etcd's process. \
-                 To add a shell without a restart, run {}",
+                "to inspect the etcd process, the tool needs the permissions in deploy/adopt.yaml and a \
+                 shell in etcd's process namespace. To add a shell without a restart, run {}",
                 debug_shell_commands(namespace, container, pods)
             ),
         }),

@@ -80,13 +80,14 @@ impl Trouble {
         // Kubernetes keeps no log excerpt if a process exits with 0.
         if self.reason == "CrashLoopBackOff" && self.exit_code == Some(0) && self.last_words.is_none() {
             return Some(
-                "either the other members consider it removed, or a failing probe keeps restarting it: \
-                 check `kubectl logs --previous` to find the cause",
+                "the member may have been removed from the cluster, or a failing probe may be restarting \
+                 it: check `kubectl logs --previous` to find the cause",
             );
         }
         // The process was killed, so its last log lines may be unrelated to its exit.
         if self.exit_code == Some(SIGKILL_EXIT_CODE) {
-            let killed = "it was killed (SIGKILL), by a failing probe or by something on its node";
+            let killed =
+                "it was killed (SIGKILL), either after a failed probe or by another process on its node";
             return self.last_words.as_deref().and_then(crash_log::explain_fault).or(Some(killed));
         }
         crash_log::meaning(self.last_words.as_deref()?)
@@ -208,7 +209,7 @@ mod tests {
     #[test]
     fn a_crash_loop_with_exit_code_0_is_explained() {
         let ended = |reason: &str| Trouble { exit_code: Some(0), ..trouble(reason, "") };
-        assert!(ended("CrashLoopBackOff").describe().contains("consider it removed"));
+        assert!(ended("CrashLoopBackOff").describe().contains("may have been removed"));
         // Every deleted pod exits this way.
         assert_eq!(ended("Completed").meaning(), None);
     }

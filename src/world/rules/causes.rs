@@ -55,7 +55,7 @@ pub enum Cause {
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Cause::VolumeMissing => "the path of its volume does not exist on its node",
+            Cause::VolumeMissing => "its volume's directory or device does not exist on its node",
             Cause::Locked => {
                 "its database file is either locked by another process or slow to open (etcd logs the \
                  same message in both cases)"
@@ -69,7 +69,7 @@ impl fmt::Display for Cause {
             Cause::SlowDisk => {
                 "writes to its disk stall for more than a second: check the disk, or move the member to another disk"
             }
-            Cause::Link(Link::Name, _) => "the members' names do not resolve in DNS, either from its pod or from a peer",
+            Cause::Link(Link::Name, _) => "the members' names do not resolve in DNS (a lookup failed on this member or on a peer)",
             Cause::Link(Link::Tls, _) => "TLS connections between this member and a peer are failing",
             Cause::Link(..) => "connections between its pod and another member are failing",
             Cause::Unpublished => "it passes its probe but is not serving clients, because it cannot announce itself to the cluster",
@@ -109,12 +109,13 @@ impl Cause {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
             Cause::Locked => format!(
-                "stop the process that holds the lock on the database of {name}. Look on the member's \
-                 node and on the file server. If no process holds the lock, check the disk"
+                "stop the process that holds the lock on the database of {name}. The process may be on the \
+                 member's node or on the file server. If no process holds the lock, check the disk"
             ),
             Cause::Link(Link::Name, _) => {
                 format!(
-                    "fix DNS: check the cluster's DNS server, and that no NetworkPolicy blocks it ({POLICIES})"
+                    "fix DNS: check that the cluster's DNS server is running and that no NetworkPolicy \
+                     blocks DNS traffic ({POLICIES})"
                 )
             }
             Cause::Link(Link::Tls, _) => {

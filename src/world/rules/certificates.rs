@@ -98,8 +98,8 @@ fn is_signed_directly(secret: &SecretFacts) -> bool {
 
 impl Misfit {
     /// Tells the user how to fix a trust mismatch.
-    pub const HELP: &str = "issue the certificates in both Secrets from the same CA, or add each CA to the \
-                            trusted CAs of the other Secret. A restart does not help";
+    pub const HELP: &str = "issue the certificates in both Secrets from the same CA, or add both CAs to \
+        the CA bundle of each Secret. A restart does not help";
 }
 
 impl fmt::Display for Misfit {

@@ -86,7 +86,7 @@ impl fmt::Display for TooFew {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let TooFew { healthy, voters, change, needs } = self;
         if needs > voters {
-            return write!(f, "{change} is not possible because it is the only voter");
+            return write!(f, "{change} is not possible because the member is the only voter");
         }
         let are = if *healthy == 1 { "is" } else { "are" };
         write!(f, "only {healthy} of {voters} voters {are} known to be healthy, but {change} needs {needs}")
@@ -296,7 +296,12 @@ mod tests {
                 removing(2),
                 Some("only 1 of 3 voters is known to be healthy, but removing orders-2 needs 2"),
             ),
-            (1, 0, removing(0), Some("removing orders-0 is not possible because it is the only voter")),
+            (
+                1,
+                0,
+                removing(0),
+                Some("removing orders-0 is not possible because the member is the only voter"),
+            ),
             (
                 3,
                 1,

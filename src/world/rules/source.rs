@@ -19,9 +19,10 @@ use crate::value::{
 const NO_SERVICE: &str = "list each member once, by its own address. Do not use a Service: pods can \
     become unready while the move blocks writes, and a Service stops routing to unready pods";
 const REPAIR_HELP: &str = "repair the source first";
-const OTHER_MOVE_HELP: &str = "if another stack started that move, finish or abandon the move from that stack. If that stack is gone \
-    and never accepted a write, it is safe to run `etcdctl alarm disarm` on the source. If that stack did accept writes, \
-    the source is out of date: restore a backup of that stack instead";
+const OTHER_MOVE_HELP: &str = "if the source is being moved into another stack, finish or abandon that \
+    move first. If the other stack no longer exists, check whether it ever accepted writes. If it did not, \
+    it is safe to run `etcdctl alarm disarm` on the source. If it did, the source is out of date: restore \
+    a backup of the other stack instead";
 
 const SPLIT_CLUSTER_HELP: &str = "do not stop any of these clusters, because each may have keys that \
     exist nowhere else. Save a snapshot of each cluster with `etcdctl snapshot save`. Then move each \
@@ -85,8 +86,8 @@ pub fn find_move_blocker(source: &SourceReading, fence: Option<Fence>) -> Option
             let id = alarm.member_id;
             source_problem(
                 format!(
-                    "the source has a CORRUPT alarm for {id}, which is not a member. A move raises such an alarm to \
-                     block writes"
+                    "the source has a CORRUPT alarm for {id}, which is not a member. Another `--move-in` \
+                     probably raised this alarm to block writes"
                 ),
                 OTHER_MOVE_HELP,
             )

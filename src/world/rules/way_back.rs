@@ -45,8 +45,8 @@ pub use lineage::{Lineage, snapshot_base_name};
 pub const JUMP: i64 = 1_000_000_000;
 
 /// The warning appended to the description of a snapshot that `--move-in` took from its source cluster.
-const MOVE_SNAPSHOT_WARNING: &str = ". That snapshot was taken during a move. If the source cluster has accepted writes since, the snapshot \
-     lacks them: run `--move-in` again";
+const MOVE_SNAPSHOT_WARNING: &str = ". That snapshot was taken during a move. It does not include later \
+    writes to the source cluster. If there were any, run `--move-in` again";
 
 /// An assessment of a stack's backups: which are abandoned, which are candidates for a restore, and whether one can
 /// be chosen automatically.
@@ -147,8 +147,7 @@ impl<'a> Judge<'a> {
             self.choices = self.heads(|_, _| true);
             let at = format_utc_seconds(choice.at);
             self.reason_to_ask.get_or_insert(format!(
-                "no backup is known to contain the data that you chose to continue \
-                    with on {at}"
+                "no backup is known to contain the data that you chose to keep on {at}"
             ));
         }
     }

@@ -53,7 +53,7 @@ pub fn describe_unread_sources(etcd: &Value) -> Vec<String> {
         .find(|path| path.starts_with("/opt/bitnami/etcd/conf") && !runs_etcd_directly(etcd));
     let all = sources_elsewhere(etcd).into_iter().chain(file);
     all.map(|name| {
-        format!("{name}: not read; if it sets the quota, compaction or other options, copy them here")
+        format!("{name}: not read; copy any etcd options that it sets (such as the quota) into this file")
     })
     .collect()
 }

@@ -113,9 +113,7 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential)
             && is_etcd
         {
-            return Some(format!(
-                "`{name}` is a table {place}, but {chart} does not recognise any key in that table"
-            ));
+            return Some(format!("{chart} does not recognise any key in the `{name}` table {place}"));
         }
         let has_options = |name: &&str| {
             !is_etcd_name(name)

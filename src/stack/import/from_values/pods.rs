@@ -16,7 +16,7 @@ pub fn keep_memory_unlimited(values: &mut Transfer) {
 
 /// Gives persistent volumes to members that had none under the chart, and adds a guard if possible.
 pub fn use_volume_storage(values: &mut Transfer, from: &str) {
-    let note = "without volumes, members lost their data when their pods were deleted";
+    let note = "changed to PVCs, so that members keep their data when pods are deleted";
     values.set("storage.kind", "volume", from, note);
     if add_guard(values, &["lost-volume", "lost-node"]) {
         values.set(

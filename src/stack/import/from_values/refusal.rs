@@ -11,8 +11,8 @@ use crate::value::shell;
 
 /// Advice for values stored outside the given files. The user must pass those values first, because a resource's inline
 /// values override them.
-pub const UNREAD_VALUES_HELP: &str = "save those values to a file, and pass that file with an extra \
-    --from before the current --from";
+pub const UNREAD_VALUES_HELP: &str =
+    "save those values to a file, and add that file as the first --from argument";
 
 /// Advice on how to include a parent chart's defaults.
 pub const PARENT_DEFAULTS_HELP: &str =
@@ -90,13 +90,16 @@ fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -
             // Only print the last segment, because the rest of a URL could contain a password.
             let name = release.chart.rsplit(['/', '@']).find(|part| !part.is_empty()).unwrap_or_default();
             let name = name.split('?').next().unwrap_or_default();
-            format!("etcd's values were not found, and the top level belongs to the chart `{name}`")
+            format!("etcd's values were not found, and the top-level values are for the chart `{name}`")
         }
         Rejection::ParentKey(name) => {
-            format!("the top level may belong to a parent chart: {chart} has no {}", shell::backquoted(name))
+            format!(
+                "the top-level values may belong to a parent chart: {chart} has no {}",
+                shell::backquoted(name)
+            )
         }
         Rejection::OtherImage => {
-            "the top level may belong to a parent chart: its image is not etcd".to_owned()
+            "the top-level values may belong to a parent chart: they set an image other than etcd".to_owned()
         }
     }
 }
@@ -112,7 +115,11 @@ pub fn describe_unknown_keys(known: &KnownValues, release: &Release, path: &Valu
     let unknown = join_list(keys.unknown.iter().map(|name| shell::backquoted(name)), "or");
     let how_many = if keys.known.is_empty() { "none" } else { "hardly any" };
     let has_dots = keys.unknown.iter().any(|name| name.contains('.'));
-    let dots = if has_dots { ". Helm does not split a key at its dots; write nested keys" } else { "" };
+    let dots = if has_dots {
+        ". Helm does not expand dotted keys in a values file, so write nested keys"
+    } else {
+        ""
+    };
     format!("{chart} recognises {how_many} of the keys {place}: it has no {unknown}{dots}")
 }
 

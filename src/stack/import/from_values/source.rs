@@ -101,7 +101,7 @@ fn release_with_path<'r>(
     path_argument: &str,
 ) -> Result<(&'r Release, ValuePath), UnusableValues> {
     let Some(path) = ValuePath::parse(path_argument) else {
-        let help = "write keys with dots between them, such as `milvus.etcd`, or `.` for the top level";
+        let help = "write a dot-separated path, such as `milvus.etcd`, or `.` for the top level";
         return Err(UnusableValues::new(format!("{} is not a path", shell::backquoted(path_argument)), help));
     };
     let matching: Vec<&Release> =
@@ -223,8 +223,7 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
         notes.push("No values are set at that path, so the chart's defaults are used.".to_owned());
     } else if !keys.are_mostly_known() {
         notes.push(
-            "The chart recognises few of the keys at that path, so most settings use the chart's \
-             defaults."
+            "Many keys at that path are unknown to the chart, so most settings use the chart's defaults."
                 .to_owned(),
         );
     }

@@ -36,7 +36,7 @@ pub struct Transfer {
 const UNRENDERED_TEMPLATE: &str = "only Helm can evaluate this template; write the result instead";
 
 /// The reason reported for a value of the wrong type, such as a string where the chart expects a list.
-pub const WRONG_FORM: &str = "it does not have the form that the chart expects";
+pub const WRONG_FORM: &str = "the chart expects a different type or format";
 
 /// Settings whose default in a stack differs from that of every chart. Each entry is (table, key, chart's behaviour,
 /// stack's behaviour). The difference is reported unless the stack file sets the key.

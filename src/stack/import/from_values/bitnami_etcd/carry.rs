@@ -16,7 +16,8 @@ pub fn version(values: &mut Transfer) {
     let unknown = values.unknown_paths_below("image");
     if !values.is_given("image.tag") && !unknown.is_empty() {
         values.notes.push(format!(
-            "The values have no `image.tag`, and no version was read from {}. Set `cluster.version` to the version that you run.",
+            "The values have no `image.tag`, so the etcd version is unknown (ignored: {}). Set \
+             `cluster.version` to the version that you run.",
             unknown.join(", ")
         ));
     }
@@ -148,8 +149,8 @@ fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
     let [older_enabled, newer_enabled] = [older, newer].map(|path| values.take_bool(path));
     if is_older && !older_enabled && newer_enabled {
         values.notes.push(format!(
-            "`{older}` is false, so clients need no password. Chart 6.13 and later still require a \
-             password unless `{newer}` is also false."
+            "`{older}` is false, so this file assumes that password authentication is off. Check this if \
+             you use chart 6.13 or later: those versions only turn it off when `{newer}` is also false."
         ));
     }
     if newer_enabled && !is_older { Some(newer) } else { older_enabled.then_some(older) }
