@@ -71,7 +71,7 @@ pub enum Error {
     #[error("this operation cannot issue a certificate with usage {0:?}")]
     WrongUsage(Usage),
     /// The requested number of days puts the expiry beyond the latest date that X.509 supports.
-    #[error("a validity of {0} days ends after the year 9999")]
+    #[error("a validity of {0} days is too long: the certificate would expire after the year 9999")]
     TooLong(u32),
     /// A name cannot be written into a certificate, or signing failed.
     #[error("cannot issue: {0}")]

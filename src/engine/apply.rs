@@ -412,5 +412,5 @@ fn describe_leftovers(plan: &Plan) -> String {
         return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));
     }
     let titles: Vec<&str> = plan.steps.iter().map(|step| step.title.as_str()).collect();
-    format!("all steps are done, but the next plan still has steps: {}", titles.join("; "))
+    format!("all steps are done, but a new plan shows that more steps are needed: {}", titles.join("; "))
 }

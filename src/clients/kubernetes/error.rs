@@ -84,7 +84,8 @@ pub enum Error {
     },
     /// The lock is held, but its holder may have died.
     #[error(
-        "{holder} holds the lock but may no longer be running: the lock expires if it is not renewed for {seconds} s"
+        "{holder} holds the lock but may no longer be running. The lock expires if it is not renewed for \
+         {seconds} s"
     )]
     Unrenewed {
         /// The holder's identity.
@@ -172,8 +173,8 @@ impl Error {
             Error::NewerJournal { .. } => "upgrade etcdctl-stack, then repeat the command",
             Error::NamespaceTerminating(_) => "wait until the namespace is deleted, then plan again",
             Error::Locked { .. } | Error::Unrenewed { .. } => {
-                "wait for that run to finish. If it is no longer running, repeat the command to take over \
-                 the lock after the lock expires"
+                "wait for that run to finish. If that run has crashed, wait for its lock to expire and \
+                 then repeat the command"
             }
             _ => return None,
         })

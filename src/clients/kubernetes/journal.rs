@@ -208,9 +208,9 @@ fn require_known_format(key: &ObjectKey, body: &Value) -> Result<(), Error> {
 /// journal from the members that respond.
 fn describe_invalid_journal(key: &ObjectKey, reason: &str) -> String {
     format!(
-        "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, delete it \
-         with `kubectl -n {} delete configmap {}`: the next apply records the members again, but the history of \
-         past runs is lost, and `--restore previous` will no longer work",
+        "`{key}` is not a valid journal: {reason}. If it cannot be repaired and all members are running, \
+         delete it with `kubectl -n {} delete configmap {}`. The next apply records the members again in a \
+         new journal. The history of past runs will be lost, and `--restore previous` will no longer work",
         key.namespace.as_deref().unwrap_or_default(),
         key.name
     )

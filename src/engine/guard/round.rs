@@ -225,7 +225,7 @@ impl Guard<'_> {
         self.status.get().count(proofs.into_keys(), ended.label());
         if let (Task::OpenBreaker(repair, reason), Ended::Failed(why)) = (&task, &ended) {
             let message =
-                format!("{reason}, but the circuit breaker for this repair could not be opened: {why}");
+                format!("{reason}. The guard tried to suspend this kind of repair, but failed: {why}");
             self.publish_problem(Notice::about(Reason::RepairBlocked, *repair, &message)).await;
         }
         Ok(if matches!(ended, Ended::Failed(_)) { Next::Failed } else { Next::Immediately })

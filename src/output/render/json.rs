@@ -196,7 +196,10 @@ pub(super) fn diagnostics(plan: &Plan, missing: &Consent) -> Vec<Diagnostic> {
         needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
     }
     for claim in &missing.at_risk {
-        let what = format!("the autoscaler may delete the data of PVC `{claim}` with its empty node");
+        let what = format!(
+            "the autoscaler may delete the data of PVC `{claim}` when it removes the PVC's \
+            node for being empty"
+        );
         needs("plan::needs_data_loss", &format!("--allow-data-loss {claim}"), what);
     }
     for object in &missing.delete {

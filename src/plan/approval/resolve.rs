@@ -255,7 +255,8 @@ fn require_unknown_member(desired: &Desired, roster: &Roster<'_>, id: Id) -> Res
         Some(member) if member.peer_urls.iter().all(|url| desired.names.ordinal_of(url).is_none()) => Ok(()),
         Some(member) => refuse(
             format!("member {id} is {}, which belongs to this stack", member.name),
-            "lower `members` to remove the highest-numbered member, or pass this member's name to `--replace`",
+            "to replace this member, pass its name to `--replace`. To remove the highest-numbered member, \
+             lower `members`",
         ),
         None => refuse(format!("etcd lists no member {id}"), "`etcdctl member list` shows the member IDs"),
     }

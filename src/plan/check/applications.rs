@@ -75,8 +75,8 @@ fn blocked_namespaces_note(desired: &Desired, live: &Live) -> Option<String> {
     let enable = if own.is_some() { "" } else { "set `network.policy = true`, and " };
     (!names.is_empty() && !namespaces.is_empty()).then(|| {
         format!(
-            "the members are selected by NetworkPolicy {}, and no policy allows pods in {} to connect to \
-             port {}. To allow access, {enable}add those clients to `network.allow_clients`",
+            "traffic to the members is restricted by NetworkPolicy {}, and no policy allows pods in {} to \
+             connect to port {}. To allow access, {enable}add those clients to `network.allow_clients`",
             names.join(" and "),
             namespaces.join(" or "),
             desired.names.ports.client

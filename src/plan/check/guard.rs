@@ -31,7 +31,7 @@ pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
     let resume = "`etcdctl-stack guard resume FILE`";
     let pause = live.paused(now).map(|pause| {
         format!(
-            "the guard is paused until {}, by {}. To end the pause now, run {resume}",
+            "the guard is paused until {} (requested by {}). To end the pause now, run {resume}",
             time(pause.until),
             sanitize_untrusted(&pause.by)
         )

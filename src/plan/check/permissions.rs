@@ -87,7 +87,7 @@ fn missing_permissions_help(missing: &[&Permission], has_guard: bool) -> String 
     }
     if !plan_only_files.is_empty() {
         help += &format!(
-            ". An identity that only plans needs {} in place of `deploy/apply.yaml`",
+            ". If this account runs `plan` but never `apply`, use {} instead of `deploy/apply.yaml`",
             join_with_and(&plan_only_files)
         );
     }

@@ -43,8 +43,9 @@ pub fn check_node_for_replacement(
         );
         return unchecked(Check::NODES, detail);
     }
-    let help = "removing the old member cannot be undone, so its replacement needs a node. First bring a \
-         node back, add a node, relax `[placement]`, or lower `members` by 2 (to no fewer than 3)";
+    let help = "a node must be available for the new member before the old member is removed, because the \
+        removal cannot be undone. First bring a node back, add a node, relax `[placement]`, or lower \
+        `members` by 2 (to no fewer than 3)";
     report_no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
 }
 
@@ -54,7 +55,8 @@ pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<String>)
     for node in given.observed.live.nodes.found()? {
         *reasons.entry(placement::rejection_reason(given.desired, node)?).or_default() += 1;
     }
-    let help = "check `[placement]`, or bring a node back first: a member that restarts would stay down";
+    let help = "a restarted member could not be scheduled and would stay down. First check `[placement]`, \
+        or bring a node back";
     (!reasons.is_empty()).then(|| report_no_node(given, "a member", &reasons, help, true, warnings))
 }
 

@@ -67,8 +67,9 @@ impl Comparison {
                     "`[tls.client]` would cut off every client: no client configuration works with both \
                      the old and the new setting",
                     format!(
-                        "first {upgrade}apply a TLS mode with `accept_plain = true`, reconfigure the \
-                         clients, and then apply the mode that you want"
+                        "first {upgrade}apply a TLS mode with `accept_plain = true`, so that members \
+                         accept both TLS and plaintext. Next, reconfigure the clients. Finally, apply the \
+                         mode that you want"
                     ),
                 )
                 .with_stack_key("tls.client"),
@@ -127,8 +128,8 @@ fn tool_lockout_reason(given: Given<'_>) -> Option<Blocked> {
     (stays_on && !can_log_in(given.desired)).then(|| {
         Blocked::because(
             Code::ClientsCutOff,
-            "this tool would be locked out: auth is enabled and the tool logs in with a client \
-             certificate, but members would not check client certificates",
+            "this tool would be locked out: members would not check client certificates, and the tool \
+             needs its certificate to log in while auth is enabled",
             format!("keep `tls.client.mode = \"mutual\"`, {help}"),
         )
         .with_stack_key("tls.client")

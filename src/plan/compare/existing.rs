@@ -37,7 +37,10 @@ impl Comparison {
                 Err(Unusable { reason, help }) => {
                     let trust = provided.trust.as_ref().map_or(ca.clone(), ToString::to_string);
                     let help = help.unwrap_or_else(|| {
-                        format!("it needs the keys `{certificate}` and `{private}`, and the CAs in `{trust}`")
+                        format!(
+                            "the Secret needs the keys `{certificate}` and `{private}`, and the CA \
+                            certificates must be in `{trust}`"
+                        )
                     });
                     let reason = format!("`{key}` cannot be used: {reason}");
                     self.blocked.push(
@@ -78,8 +81,8 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
         return unusable(format!("the certificate {}", end(left)), "renew it");
     }
     if signer_left < 0 {
-        let help = "add the renewed CA to the trusted CA bundle. If you use cert-manager, renew the CA \
-             first and then this certificate";
+        let help = "renew the CA, then add the new CA certificate to the trusted CA bundle. If you use \
+            cert-manager, finish by renewing this Secret's certificate";
         return unusable(format!("its CA {}", end(signer_left)), help);
     }
     require_suitable_usage(given, key, facts, sides)?;
@@ -145,7 +148,10 @@ fn require_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Resu
     let service = given.desired.names.client_service().name;
     let namespace = &given.desired.names.namespace;
     let client_hint = sides.contains(&Side::Client).then(|| {
-        format!(". Clients also need the name {service}.{namespace}.svc, and `connect` needs the address 127.0.0.1")
+        format!(
+            ". Also include {service}.{namespace}.svc for clients, and 127.0.0.1 for the `connect` \
+            command"
+        )
     });
     unusable(
         format!("the certificate lacks {} of the members' names", missing.len()),

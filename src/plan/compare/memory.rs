@@ -26,9 +26,9 @@ pub fn memory_limit_advice(desired: &Desired) -> Option<String> {
     let lower = stack.legacy_default_memory_limit(stack.etcd.quota)?;
     (lower < *limit).then(|| {
         format!(
-            "the memory limit of {limit} is a default, sized for a database of very small values. If your \
-             etcd values are 200 bytes or larger, you can set `limits.memory = \"{lower}\"` under \
-             `[resources]`"
+            "the memory limit of {limit} is a default that assumes the worst case: a database full of very \
+             small values. If your etcd values are 200 bytes or larger, you can set `limits.memory = \
+             \"{lower}\"` under `[resources]`"
         )
     })
 }

@@ -51,8 +51,8 @@ impl Comparison {
         if !desired.stack.pod.sidecars_in_jobs && self.changes.iter().any(is_job) {
             self.warnings.push(format!(
                 "CronJob pods run outside the mesh, so they cannot reach etcd if {} enforces mutual TLS. \
-                 In that case, exempt port {} of the members, or set `pod.sidecars_in_jobs = true` if the \
-                 mesh uses native sidecars",
+                 In that case, exempt port {} of the members from the mesh's mutual TLS. If the mesh uses \
+                 native sidecars, you can set `pod.sidecars_in_jobs = true` instead",
                 mesh.name, desired.stack.ports.client
             ));
         }

@@ -109,8 +109,8 @@ fn minor_change_obstacle(given: Given<'_>, runs: Version) -> Option<(&'static st
         Some(("while no member is running", help))
     } else {
         let help = format!(
-            "first fix what `status` reports; if the fix needs an apply, leave `cluster.version` at \"{usable}\" \
-             until the members respond"
+            "first fix what `status` reports. If you need to run `apply` for that, leave `cluster.version` \
+             at \"{usable}\" until the members respond"
         );
         would_skip_upgrade_checks(given).then_some(("while no member answers", help))
     }
@@ -134,8 +134,8 @@ fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_
     let can_go_back = before != kept && !before.lacks_probes();
     (can_go_back && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
         format!(
-            "`cluster.version` is not set, so members start with etcd {kept}, as in their current pod template. \
-             To go back to the previous version, set `cluster.version` to \"{before}\""
+            "`cluster.version` is not set, so members start with etcd {kept}, the version in their current \
+             pod template. To go back to the previous version, set `cluster.version` to \"{before}\""
         )
     })
 }

@@ -82,7 +82,7 @@ pub fn older_image_failure(desired: &Desired) -> Option<String> {
         backup.schedule.as_ref()?.keep_daily.and(Some("backup.keep_daily"))?
     };
     let log = if backup.compress && desired.streamer.is_some() {
-        ". Until then, the change log may not be written either"
+        ". Continuous backups may also fail until you update the image"
     } else {
         ""
     };

@@ -19,8 +19,8 @@ pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
         ),
         (_, true) => format!("new backups will NOT be encrypted. {older}"),
         _ => format!(
-            "backups will be encrypted to other keys: add the new private key to {VARIABLE} first, and keep a copy \
-             outside this Kubernetes cluster. {older}"
+            "the encryption keys for backups will change. Before you apply, add the new private key to \
+             {VARIABLE}, and keep a copy of it outside this Kubernetes cluster. {older}"
         ),
     })
 }

@@ -171,7 +171,8 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     warnings.push(match request.cluster_id {
         Some(_) => "keys are restored in batches of up to 100, not atomically. Watchers see ordinary puts with new \
          revisions",
-        None => "the keys get new, low revisions: restart every client that watched the earlier cluster",
+        None => "revision numbers start over in the new cluster, so restart every client that watched keys \
+            in the old cluster",
     }.to_owned());
     let first = (needs_snapshot && request.cluster_id.is_some()).then(Step::snapshot);
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
@@ -218,7 +219,8 @@ pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: 
     let why = match observed.live.keys.as_ref() {
         Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
             return Some(format!(
-                "compared with revision {compared_with}, this brings back {}, resets {reset}, and drops {delete}",
+                "compared with revision {compared_with}, this restore recreates {}, reverts {reset}, and \
+                 deletes {delete}",
                 count(*create, "key")
             ));
         }
@@ -251,7 +253,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
         } else {
             "first bring the cluster back up: run `status` for instructions".to_owned()
         };
-        return Some(cannot_restore("keys can only be put back while the cluster has a quorum", help));
+        return Some(cannot_restore("keys cannot be restored until the cluster has a quorum", help));
     }
     if request.cluster_id.is_none()
         && given.bootstrapped
@@ -265,7 +267,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     if request.cluster_id.is_none() && observed.live.is_restored() && !desired.names.data_in_pods {
         let help = "finish that first: `status` says how";
         return Some(cannot_restore(
-            "keys cannot be put back while a restore of the whole cluster is unfinished",
+            "individual keys cannot be restored while a restore of the whole cluster is unfinished",
             help,
         ));
     }
@@ -273,14 +275,15 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
     if !given.bootstrapped && observed.live.journal.found().is_some_and(|journal| journal.moving.is_some()) {
         let help = format!("first create the cluster with {}", Command::apply(Intent::default()));
         return Some(cannot_restore(
-            "keys cannot be put back yet: a move has prepared this stack, but has not created its cluster",
+            "keys cannot be restored yet: an earlier `--move-in` stopped before it created this stack's \
+             etcd cluster",
             help,
         ));
     }
     if oldest < WATCHES_FROM {
         let reason = format!(
-            "putting keys back needs etcd {WATCHES_FROM} or newer: in {oldest}, a watch can miss the deletion of \
-             a key"
+            "restoring keys needs etcd {WATCHES_FROM} or newer: in {oldest}, a watch can miss the deletion \
+             of a key"
         );
         return Some(cannot_restore(reason, "first upgrade with `cluster.version`"));
     }
@@ -288,7 +291,7 @@ fn check_preconditions(given: Given<'_>, request: &PutBack) -> Option<Blocked> {
         && request.cluster_id.is_some()
     {
         let reason = format!(
-            "`{}` is in the future: the keys are compared with revision {}",
+            "`{}` is in the future: this plan is based on revision {}",
             request.origin.argument_and_identity().0,
             request.planned_at
         );
@@ -348,7 +351,8 @@ fn comparison_error(given: Given<'_>, request: &PutBack, why: &NotCompared) -> B
                     plan_again(&from)
                 ),
                 None => format!(
-                    "the oldest revision that etcd has is `@{oldest}`. For older keys, name a snapshot: {}",
+                    "the oldest available revision is `@{oldest}`. To go further back, restore from a \
+                     snapshot: {}",
                     plan_again("latest")
                 ),
             };
@@ -394,7 +398,7 @@ fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> 
     let no_room = |reason: String, help: String| Some(Blocked::because(Code::NoRoom, reason, help));
     if limit::OLD_KEYS.admit(changes.old_bytes).is_err() {
         let reason = format!(
-            "the keys to restore total {}, but at most {} can be put back at once",
+            "the keys to restore total {}, but at most {} can be restored at once",
             Quantity::in_mebibytes(changes.old_bytes),
             limit::OLD_KEYS
         );

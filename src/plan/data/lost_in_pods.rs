@@ -51,8 +51,9 @@ pub fn warning(given: Given<'_>) -> Option<String> {
     let when = if is_guarded { "when the guard repairs it" } else { "with the next `apply`" };
     (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
         format!(
-            "members keep their data in their pods. A member that loses its pod copies the data from the other \
-             members {when}. If {fatal_losses} of {members} pods are lost before then, all data is lost"
+            "members keep their data in their pods. Deleting a pod deletes that member's data. The member \
+             resyncs from its peers {when}. If {fatal_losses} of {members} pods are lost before any of \
+             them has resynced, all data is lost"
         )
     })
 }
@@ -74,7 +75,7 @@ pub fn check_unsaved_data(Given { desired, roster, .. }: Given<'_>) -> Option<Bl
     let name = &roster.members().find(may_have_unsaved_data)?.name;
     Some(Blocked::because(
         Code::CannotRecover,
-        format!("{name} does not answer, and its pod may have newer data than any other copy"),
+        format!("{name} does not answer, and its pod may have newer data than any other member or backup"),
         Blocked::with_last_resort(
             &format!("keep the pod of {name}, and bring the member back"),
             "it cannot be brought back",
@@ -131,7 +132,8 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
             newer_backup.help?
         }
         Some(member) => format!(
-            "keep the pod of {}: {} saves its data, and starts a new cluster with the keys",
+            "keep the pod of {}, and run {} to save that member's data and restore the keys into a new \
+             cluster",
             member.name,
             Command::recover()
         ),
@@ -140,8 +142,8 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
     Some(Blocked::because(
         Code::DataGone,
         format!(
-            "{} of {voters} members lost their data with their pods ({}). A quorum needs {needed} with data, so \
-             the cluster cannot recover by itself",
+            "{} of {voters} members lost their data with their pods ({}). A quorum needs {needed} of the \
+             members to be intact, so the cluster cannot recover by itself",
             lost.len(),
             names.join(", ")
         ),

@@ -129,7 +129,8 @@ pub fn planning_override(
         }
         Stage::BeforeTheStop => require_source_status(live).map(|_| {
             let title =
-                "lift the fence: the source accepts writes again. This stack's objects and its PVC stay";
+                "disarm the source's CORRUPT alarm, so that the source accepts writes again. This stack's \
+                 objects and PVC are kept";
             Step::new(title, vec![Action::GiveSourceBack])
         }),
     })
@@ -268,11 +269,17 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
     let first = desired.names.member(0);
     let pod = move_in_restore_pod(&desired.stack, &desired.names);
     let title = match part {
-        MovePart::Prepare => format!("restore the source once as a trial, and prepare the volume of {first}"),
+        MovePart::Prepare => format!(
+            "run a trial restore of the source's data, and prepare the volume of \
+            {first}"
+        ),
         MovePart::Fence => "fence the source: its writes fail from now on".to_owned(),
-        MovePart::Copy => format!("restore its snapshot with its revisions on the volume of {first}"),
+        MovePart::Copy => format!(
+            "restore the source's snapshot to the volume of {first}, preserving \
+            revisions"
+        ),
         MovePart::Stop => {
-            "wait until you have stopped the source: from then on, there is no way back".to_owned()
+            "wait for you to stop the source: after that, the move cannot be abandoned".to_owned()
         }
     };
     let action = intended.move_source_id().zip(desired.claim_of(0));
@@ -291,9 +298,9 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
         (recorded_phase(&observed.live), &observed.live.source)
     {
         return vec![format!(
-            "the source cannot be compared with its copy: {why}. If anyone has disarmed the source cluster's \
-             CORRUPT alarm, start the source before you continue. Otherwise, any writes made after the alarm was \
-             disarmed will be lost"
+            "cannot check whether the source has changed since its data was copied: {why}. If anyone has \
+             disarmed the source cluster's CORRUPT alarm, start the source before you continue. Otherwise, \
+             any writes made after the alarm was disarmed will be lost"
         )];
     }
     let Some((id, source)) = intended.move_source_id().zip(require_source_status(&observed.live).ok()) else {
@@ -309,7 +316,8 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
             "the source is cluster {id}: etcd {version}, {members}, {size}. A trial restore estimates how long writes will pause"
         ),
         format!(
-            "the address that the source's clients use must route to {}{name}. Suspend any job that disarms the source's alarms",
+            "the etcd address that your clients use now must route to {}{name}. The move blocks writes to \
+             the source with an alarm, so suspend any job that disarms the source's alarms",
             desired.client_service_url()
         ),
         "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),

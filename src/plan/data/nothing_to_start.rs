@@ -55,7 +55,7 @@ pub fn check_startable_data(given: Given<'_>) -> Option<Blocked> {
 fn recovery_help(Given { desired, observed, .. }: Given<'_>, journal: &Journal) -> String {
     if let Some(intent) = previous::switch_back_intent(desired, &observed.live) {
         return format!(
-            "keep the PVCs and the journal: {} returns to the data that the members had before",
+            "keep the PVCs and the journal, and run {} to switch the members back to their previous data",
             Command::apply(intent)
         );
     }

@@ -305,12 +305,12 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
         Source::Cluster(_) => return None,
         Source::Survivors => {
             let lost = match may_revive(given.desired, live, roster) {
-                true => "writes that no member has saved to its database are gone",
-                false => "any writes that reached only the lost members are gone",
+                true => "writes will be lost unless at least one member has saved them to its database",
+                false => "any writes that were not replicated to a surviving member will be lost",
             };
             let old = match deletes_claims {
-                true => "Once the old, smaller volumes are deleted, the saved snapshot is the only copy of the data \
-                 until the first member runs".to_owned(),
+                true => "The old, smaller volumes will be deleted. From then until the first member \
+                    starts, the saved snapshot is the only copy of the data".to_owned(),
                 false => format!("The remaining members' current data stays on their volumes, in the folder {}", backquoted(folder)),
             };
             format!(
@@ -340,8 +340,9 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             backquoted(folder)
         ),
         Source::Snapshot { .. } => format!(
-            "the members' current data stays on their volumes, in the folder {}: `--restore previous` returns to \
-             it. Until a member is replaced, its volume holds both databases",
+            "the members' current data stays on their volumes, in the folder {}, so you can undo this \
+             restore with `--restore previous`. Each volume holds both the old and the restored database \
+             until its member is replaced",
             backquoted(folder)
         ),
         Source::Folder(_) => {
@@ -392,8 +393,8 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
             "adopt it first, then restore",
         ));
     } else if recreate && !larger::may_recreate_stateful_set(given) {
-        let help = "change `[storage]` before or after the restore; if the old storage is gone, delete the \
-                    StatefulSet and plan again";
+        let help = "change `[storage]` before or after the restore, in a separate apply. If the old \
+            storage is gone, delete the StatefulSet and plan again";
         blocked.push(cannot_restore("a restore cannot also recreate the StatefulSet", help));
     }
     blocked.extend(larger::check_full_volumes(given, recreate));
@@ -403,7 +404,8 @@ pub fn check_restore_preconditions(given: Given<'_>, recreate: bool) -> Vec<Bloc
         blocked.extend(check_nodes_ready(roster).or_else(|| check_pods_scheduled(given)));
     }
     if roster.has_quorum() && lost_authority::is_pending(given) {
-        let reason = "the members would refuse the new certificates, so their data could not be saved first";
+        let reason = "cannot take a snapshot before the restore, because the running members would reject \
+            this tool's new certificates";
         blocked
             .push(cannot_restore(reason, "first apply with `--allow-new-certificates` alone, then restore"));
     }

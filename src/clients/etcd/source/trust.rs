@@ -20,7 +20,8 @@ use crate::clients::{
     pki,
 };
 
-const SKIP_VERIFY_HINT: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true skips the check, but only use it if you trust the network to the source";
+const SKIP_VERIFY_HINT: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true skips certificate verification, \
+    which is unsafe unless you trust the network path to the source cluster";
 const KEY_TYPE_HINT: &str = "its certificate has an unsupported key type, such as ECDSA P-521 (used by \
                              `etcd --auto-tls`) or RSA below 2048 bits";
 

@@ -51,9 +51,9 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
         if desired.checks_certificates() { "a certificate, which `[[tls.users]]` can issue" } else { "TLS" };
     // With auth enabled, this tool logs in with a certificate, so we cannot suggest a weaker TLS mode.
     let otherwise = if has_auth || desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled) {
-        ". Auth is enabled, but clients that log in with a password must meet this requirement too".to_owned()
+        ". Even clients that log in with a password must meet this requirement".to_owned()
     } else {
-        format!(". Or set `tls.client.mode = \"{mode}\"`")
+        format!(". To keep accepting these clients, set `tls.client.mode = \"{mode}\"`")
     };
     Some(format!(
         "the source accepts clients {shows}, but this stack will refuse them: each needs {needs}{otherwise}"
@@ -75,8 +75,9 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
         Some(lost_authority::new_client_ca_warning(desired) + fix)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
-            "the CA of this stack is not in ETCDCTL_CACERT. Unless it was signed by a CA in that file, the \
-             source's clients will not trust this stack: check `[tls.ca]` or `[tls.existing]`"
+            "the CA of this stack is not in ETCDCTL_CACERT, so the source's clients may not trust this \
+             stack. Check `[tls.ca]` or `[tls.existing]`. You can ignore this warning if a CA in \
+             ETCDCTL_CACERT signed the stack's CA"
                 .to_owned()
         })
     }
@@ -137,8 +138,8 @@ fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
     });
     let history = etcd.auto_compaction.describe();
     let other_options = format!(
-        "the source's other options cannot be read, and are not copied. This stack {history}. If the source uses \
-         different compaction settings, set `etcd.auto_compaction`"
+        "the source's etcd settings are not copied, and most of them cannot be read for comparison. This \
+         stack {history}. If the source uses different compaction settings, set `etcd.auto_compaction`"
     );
     warnings.chain([other_options]).collect()
 }

@@ -62,9 +62,12 @@ pub enum CopyWrites {
 impl CopyWrites {
     fn describe_loss(self) -> &'static str {
         match self {
-            CopyWrites::None => "no member was started on the lost copy, so the source has every write",
+            CopyWrites::None => {
+                "this stack never started a member with the copied data, so the source has \
+                every write"
+            }
             CopyWrites::Possible => {
-                "the lost copy may have accepted writes that the source cluster does not have"
+                "this stack may have accepted writes that the source cluster does not have"
             }
         }
     }
@@ -151,7 +154,10 @@ impl<'a> Unfinished<'a> {
         let id = self.moving.fence.cluster_id;
         match self.stage {
             Stage::Serves if self.is_source_writable() => {
-                format!("both this stack and the source of its move, cluster {id}, accept writes")
+                format!(
+                    "both this stack and the source cluster {id} accept writes, so their data can \
+                    diverge"
+                )
             }
             Stage::MayServe if self.has_source_changed() => format!(
                 "the move from cluster {id} is unfinished. The source cluster became writable after its data was \
@@ -166,8 +172,7 @@ impl<'a> Unfinished<'a> {
             ),
             _ if self.is_source_writable() => {
                 format!(
-                    "the move from cluster {id} is unfinished. The source cluster is not fenced, so it accepts \
-                     writes"
+                    "the move from cluster {id} is unfinished. The source cluster currently accepts writes"
                 )
             }
             Stage::CopyLost(_) => format!(
@@ -175,16 +180,16 @@ impl<'a> Unfinished<'a> {
                  deleted or replaced"
             ),
             Stage::Stopped => format!(
-                "a move has fenced its source, cluster {id}, and the source has since been stopped: clients \
-                 cannot write until the move is finished"
+                "a move has blocked writes to the source cluster {id}, and the source has since been \
+                 stopped: clients cannot write until the move is finished"
             ),
             Stage::BeforeTheStop if self.source.is_some() => format!(
-                "a move has fenced its source, cluster {id}: clients cannot write until the move is finished or \
-                 abandoned"
+                "a move has blocked writes to the source cluster {id}: clients cannot write until the move \
+                 is finished or abandoned"
             ),
             Stage::BeforeTheStop => format!(
-                "a move has fenced its source, cluster {id}, or was about to. If the source has a CORRUPT alarm, \
-                 clients cannot write until the move is finished or abandoned"
+                "a move may have blocked writes to the source cluster {id}. If the source has a CORRUPT \
+                 alarm, clients cannot write until the move is finished or abandoned"
             ),
         }
     }
@@ -272,8 +277,8 @@ impl<'a> Unfinished<'a> {
         match (self.stage, ending) {
             (Stage::BeforeTheStop | Stage::Stopped, Ending::Destroy) => format!(
                 "this gives up the move from cluster {id}. The copied data will never be used, and another \
-                 `--move-in` starts over. The source has all the data, but stays fenced. Once it is running, \
-                 {DISARM_ADVICE}"
+                 `--move-in` starts over. The source has all the data, but its CORRUPT alarm still blocks \
+                 writes. Once the source is running, {DISARM_ADVICE}"
             ),
             (Stage::CopyLost(writes), _) if !self.is_copy_dispensable() => format!(
                 "the move from cluster {id} stays unfinished until all of this stack's PVCs are deleted, because \
@@ -281,14 +286,14 @@ impl<'a> Unfinished<'a> {
                 writes.describe_loss()
             ),
             (Stage::CopyLost(writes), _) => format!(
-                "this gives up the move from cluster {id}: {}. The source stays fenced. Once it is running, \
-                 {DISARM_ADVICE}",
+                "this gives up the move from cluster {id}: {}. The source's CORRUPT alarm still blocks \
+                 writes. Once the source is running, {DISARM_ADVICE}",
                 writes.describe_loss()
             ),
             (Stage::BeforeTheStop, Ending::Release) => {
                 format!(
-                    "the source of the unfinished move, cluster {id}, has all the data, but stays fenced: \
-                     {DISARM_ADVICE}"
+                    "the move from cluster {id} is unfinished. The source has all the data, but its \
+                     CORRUPT alarm still blocks writes: {DISARM_ADVICE}"
                 )
             }
             (Stage::Stopped, Ending::Release) => format!(
