@@ -47,8 +47,8 @@ pub fn existing_backups_warning(given: Given<'_>) -> Option<String> {
              back, {help}"
         ),
         None => format!(
-            "this plan creates an empty cluster. If this stack existed before, it may have snapshots that were \
-             not found: {}",
+            "this plan creates an empty cluster. If this stack existed before, it may have snapshots, but \
+             this tool could not check for them: {}",
             live.snapshots.unread.as_ref()?
         ),
     })

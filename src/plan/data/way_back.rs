@@ -109,7 +109,10 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
         _ => beyond.iter().collect(),
     };
     let left_out = describe_writes_in(&left_out).map(|writes| {
-        format!("this may leave out {writes}. The backups with those writes are kept, but no longer recommended: `etcdctl-stack backups FILE` lists them")
+        format!(
+            "this may leave out {writes}. The backups with those writes are kept, but this tool will no \
+            longer suggest restoring them. Run `etcdctl-stack backups FILE` to list them"
+        )
     });
     let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
         ". `--allow-rollback` accepts that risk"

@@ -127,12 +127,12 @@ fn block_cascading_deletes(plan: &mut Plan, live: &Live) {
         plan.blocked.push(Blocked::because(
             Code::OthersGoAlong,
             format!(
-                "Kubernetes would also delete objects that do not belong to this stack, because an object of \
-                 this stack owns {}",
+                "Kubernetes would also delete objects that do not belong to this stack, because they have \
+                 owner references to this stack's objects: {}",
                 owned.join(", ")
             ),
-            "edit `metadata.ownerReferences` on the listed objects to remove the owner from this stack, or \
-             delete the listed objects first",
+            "remove those references from `metadata.ownerReferences` of the listed objects, or delete the \
+             listed objects first",
         ));
     }
 }
@@ -204,7 +204,8 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
         if is_ca_secret(desired, key) && !is_named {
             continue;
         }
-        match why_not_ours(object, &recorded_inventory(desired, live), desired.has(key), &desired.stack.name) {
+        match why_not_ours(object, &recorded_inventory(desired, live), desired.has(key), &desired.stack.name)
+        {
             None => match recreated::unrecoverable_part(desired, live, object) {
                 Some(why) => deletions.unique.push((Target::of(object), why)),
                 None => deletions.objects.push(Target::of(object)),
@@ -212,8 +213,8 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
             Some(why) if *key == desired.names.stateful_set() => plan.blocked.push(Blocked::because(
                 Code::ForeignObject,
                 format!("`{key}` cannot be deleted, because {why}"),
-                "the StatefulSet's pods need objects that would be deleted. Run `apply` to see how to adopt the \
-                 StatefulSet",
+                "destroying the rest of the stack would break the StatefulSet's pods. Run `apply` to see \
+                 how to adopt the StatefulSet",
             )),
             Some(why) => plan.warnings.push(format!("`{key}` is left alone, because {why}")),
         }
@@ -284,7 +285,7 @@ fn warn_about_kept_objects(
         {
             "The PVCs keep all their data"
         } else if deletions.claims.is_empty() {
-            "`apply` with the same stack file brings the cluster back with them"
+            "`apply` with the same stack file brings the cluster back from the kept objects"
         } else {
             "Without the deleted PVCs, `apply` cannot bring the cluster back"
         };
@@ -315,8 +316,8 @@ fn warn_about_kept_objects(
     };
     if !unrecorded.iter().all(is_healthy) && !kept.is_empty() && !is_moving_in {
         plan.warnings.push(format!(
-            "the journal has no record of {}: run `apply` first, because only the volumes of recorded \
-             members can be used again",
+            "the journal has no record of {}: run `apply` first to record all members. The PVC of an \
+             unrecorded member cannot be reused after the stack is destroyed",
             unrecorded.join(", ")
         ));
     }

@@ -40,10 +40,10 @@ pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         }
     } else {
         plan.warnings.push(
-            "the adoption may have changed the peer URLs, and this plan cannot restore them without a quorum and \
-             a pod for every member. Once the stack is released, running `release` again will not restore them. \
-             To return the cluster to its chart, do not approve this plan, and run `release` when the members are \
-             back"
+            "the adoption may have changed the peer URLs, and this plan cannot restore them without a \
+             quorum and a pod for every member. If you want the previous chart to manage the cluster \
+             again, do not approve this plan: wait until all members are running, then run `release`. If \
+             you release the stack now, a second `release` will not restore the URLs"
                 .to_owned(),
         );
     }

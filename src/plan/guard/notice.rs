@@ -166,8 +166,9 @@ impl Notice {
 fn bucket_help(names: &Names) -> String {
     let labels = Vec::from_iter(pod_labels(names).iter().map(|(name, value)| format!("{name}={value}")));
     format!(
-        "It uses `backup.secret`, or the ServiceAccount `{}` with `guard.service_account_annotations`. It tries again \
-         every 2 minutes, but reads new keys only after `kubectl -n {} delete pod -l {}`",
+        "The guard gets its credentials from `backup.secret`, or from the ServiceAccount `{}` (see \
+         `guard.service_account_annotations`), and retries every 2 minutes. If you change the credentials, \
+         restart the guard with `kubectl -n {} delete pod -l {}`",
         names.guard(Kind::ServiceAccount).name,
         names.namespace,
         labels.join(",")

@@ -53,8 +53,8 @@ pub fn add_autoscaler_risk(plan: &mut Plan, desired: &Desired, live: &Live, inte
             .push(format!("if the members' volumes are on node-local disks, {}", describe_risk(&unknown)));
     }
     if !local.is_empty() {
-        let snapshot =
-            "A snapshot protects against this only if it is stored in a bucket or in a persistent directory";
+        let snapshot = "To be able to recover from that loss, store a snapshot in a bucket or in a persistent \
+             directory";
         plan.warnings.push(format!(
             "the members' volumes are tied to their nodes, so {}. {snapshot}",
             describe_risk(&local)

@@ -124,7 +124,7 @@ pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, int
 }
 
 const NOTHING_TO_ABANDON: &str = "`--abandon` has no effect on this plan, because no unfinished run is \
-    recorded for this stack. Note that the flag does not unblock writes to the source cluster of a move";
+    recorded for this stack. If a move has made its source cluster read-only, that cluster stays read-only";
 
 /// Describes each one-time operation that `run` was asked to perform.
 fn describe_operations(run: &Run) -> Vec<String> {

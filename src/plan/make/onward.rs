@@ -38,7 +38,8 @@ pub fn add_later_versions(plan: &mut Plan, given: Given<'_>, state: Option<State
             "an upgrade over several minor versions to {last} needs healthy members, and cannot be combined with \
              other changes to the members"
         );
-        let help = "make the other change first, with `cluster.version` set to the running version";
+        let help = "set `cluster.version` to the running version, repair the members or apply the other changes, \
+            and then upgrade";
         return plan
             .blocked
             .push(Blocked::because(Code::Upgrade, reason, help).with_stack_key("cluster.version"));

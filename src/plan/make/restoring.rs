@@ -205,8 +205,8 @@ fn block_if_snapshot_impossible(Given { desired, observed, roster, .. }: Given<'
         Blocked::because(
             Code::NoSnapshot,
             format!(
-                "the members belong to cluster {serves}, but the automatic snapshot only works for the \
-                 recorded cluster {recorded}"
+                "the members belong to cluster {serves}, but the journal records cluster {recorded}, so \
+                 their data cannot be saved automatically before the restore"
             ),
             "save their data with `etcdctl-stack backup FILE`, and add `--skip-snapshot`",
         )

@@ -392,7 +392,8 @@ fn blocked_by_alarms(roster: &Roster<'_>, alarms: &[&Alarm]) -> Option<Blocked> 
 fn alarm_advice(alarm: &Alarm, whose: Option<&Known<'_>>) -> String {
     if alarm.is_of_space() {
         "clear the alarm with `etcdctl alarm disarm`, then plan again. If the members are still running \
-         with a smaller quota, stop all client writes first, or etcd will raise the alarm again"
+         with a smaller quota, any write will raise the alarm again, so stop all client writes before you \
+         clear it"
             .to_owned()
     } else if alarm.is_of_corruption()
         && let Some(Known { name, .. }) = whose

@@ -38,8 +38,8 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
             && known.mixup() == Some(&Mixup::Unseen)
         {
             plan.warnings.push(format!(
-                "{what}. If that volume holds another member's data, the recovery ignores that data, even \
-                 if it is the most recent"
+                "{what}. The recovery ignores a volume that holds another member's data, even if that \
+                 volume has the most recent writes"
             ));
         }
     }

@@ -164,9 +164,11 @@ fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) 
         () if !can_register_urls => (
             "the members have no quorum, so their peer URLs cannot be changed",
             if names.peer_tls {
-                "their pods run without TLS: first apply with `mode = \"off\"` until every member is healthy"
+                "the members are running without peer TLS: first apply with `mode = \"off\"`, and wait \
+                 until every member is healthy"
             } else {
-                "their pods run with TLS: first apply without `mode = \"off\"` until every member is healthy"
+                "the members are running with peer TLS: first apply without `mode = \"off\"`, and wait \
+                 until every member is healthy"
             },
         ),
         () if names.data_in_pods => (
@@ -183,8 +185,8 @@ fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) 
         ),
         () if begins_unhealthy && !is_adopting_self_signed(given) => (
             "a member is unhealthy",
-            "first apply with the old mode until every member is healthy. Run `status` to see what is \
-             wrong, and use `--replace` to rebuild a member that has lost its data",
+            "first apply with the old mode, and wait until every member is healthy. Run `status` to see \
+             what is wrong, and use `--replace` to rebuild a member that has lost its data",
         ),
         () if moves.iter().any(|moved| moved.before.rollout.rotations.contains_key(&Side::Peer)) => {
             ("the peer CA is being replaced", "first apply the stack with the old mode")

@@ -32,8 +32,9 @@ pub fn unprotected_pods_warning(inputs: &Inputs<'_>) -> Option<String> {
     is_exposed.then(|| {
         format!(
             "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
-             recreated. This tool can prevent that only if you have permission to `patch` pods. If \
-             that application exists, run {} before you make this change",
+             recreated. This tool needs permission to `patch` pods to protect running pods from pruning. \
+             If that application exists, run {} before you make this change, so that the pods are \
+             recreated with prune protection",
             names.stack,
             Command::restart()
         )

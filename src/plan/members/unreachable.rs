@@ -63,8 +63,8 @@ pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<S
     };
     let name = &given.roster.members().find(is_stuck_learner)?.name;
     Some(format!(
-        "{name} is a learner that does not answer, so it cannot be promoted. If its pod template is the cause, \
-         {} lets it rejoin with the current template",
+        "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
+         template. If that is the cause, run {} to replace the member using the current template",
         Command::replace(name)
     ))
 }

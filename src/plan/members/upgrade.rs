@@ -311,9 +311,9 @@ fn major_minor(version: Version) -> String {
 }
 
 /// Before 3.5, etcd only records how much of its log is in the database when a client writes a key.
-const WRITE_A_KEY_WARNING: &str = "if no key has been written since the last member joined, write any key \
-    first. Otherwise, etcd 3.5 can mark that member as removed, and you would have to replace the member \
-    before an upgrade to 3.6";
+const WRITE_A_KEY_WARNING: &str = "etcd 3.5 can wrongly mark the newest member as removed if no key has \
+    been written since that member joined. You would then have to replace the member before an upgrade to \
+    3.6. To prevent this, write any key first";
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
 fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> String {
@@ -351,7 +351,7 @@ fn block_if_version_unreachable(given: Given<'_>, running: &RunningVersions) -> 
 /// format.
 fn rollback_warning(runs: Version, wanted: Version) -> String {
     format!(
-        "rolling back to {wanted} only works if at least one member has never run {}. Otherwise, `apply` \
+        "rolling back to {wanted} will fail if every member has already run {}. In that case, `apply` \
          stops at the first restart, and you have to set `cluster.version` to \"{runs}\" again",
         major_minor(runs)
     )
@@ -407,8 +407,8 @@ fn blocked_by_removing_last_old_member(given: Given<'_>, moves: &[Moved]) -> Opt
         ""
     };
     let reason = format!(
-        "etcd cannot roll back to {wanted} now: {name} would leave the cluster, and the other members \
-         would then finish the upgrade to {}",
+        "etcd cannot roll back to {wanted} now: {name} would leave the cluster, but it is the last member \
+         on the old version. Without it, the other members would finish the upgrade to {}",
         major_minor(runs)
     );
     Some(blocked_version_change(reason, format!("set `cluster.version` to \"{runs}\" and apply{or}")))

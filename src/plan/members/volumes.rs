@@ -97,8 +97,8 @@ fn cannot_expand_reason(given: Given<'_>, size: Quantity, stuck: &[&(usize, &Cla
         describe_sizes(stuck, |claim| claim.capacity.or(claim.requested)),
         classes.join("; ")
     );
-    let help = "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or \
-        restore the old size";
+    let help = "set `allowVolumeExpansion` on the StorageClass if its driver supports expansion, or set \
+        `storage.size` back to its previous value";
     Blocked::because(Code::VolumeCannotGrow, reason, with_replace_advice(given, help, stuck))
         .with_stack_key("storage.size")
 }

@@ -22,14 +22,14 @@ pub fn blocked_by_platform(code: Code, reason: &str, message: &str) -> Option<Bl
     {
         (
             "pod",
-            "OpenShift assigns user and group IDs itself: set `platform_ids = true` under `[pod]`, without \
-             `run_as_user` and `fs_group`",
+            "OpenShift assigns user and group IDs itself: set `platform_ids = true` under `[pod]`, and \
+             remove `run_as_user` and `fs_group`",
         )
     } else if mentions("Autopilot minimum") && mentions("cpu requests") {
         (
             "resources.requests",
             "GKE Autopilot needs more CPU for pods with anti-affinity: set `requests.cpu = \"500m\"` under \
-             `[resources]`, or more if the message says so",
+             `[resources]`, or more if the error names a higher minimum",
         )
     } else {
         return None;

@@ -45,7 +45,7 @@ pub fn recorded_cluster(desired: &Desired, live: &Live) -> Result<Option<Id>, Bl
                     "annotation `{CLUSTER_ID}` of `{}` is not a cluster ID",
                     desired.names.stateful_set()
                 ),
-                "set it to the `cluster_id` that `etcdctl member list -w json --hex` shows",
+                "set the annotation to the `cluster_id` that `etcdctl member list -w json --hex` shows",
             ));
         }
     };

@@ -33,9 +33,10 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
 pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
     match known.uid(&object.key) {
         Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
-        None if !named => {
-            Some("the apply that created it was killed before recording it in the journal".to_owned())
-        }
+        None if !named => Some(
+            "it was created by an interrupted apply, and its UID was never recorded in the journal"
+                .to_owned(),
+        ),
         _ => stays_because(object, stack),
     }
 }

@@ -53,9 +53,11 @@ pub(super) fn previous_data_directory(
     };
     match why_cannot_switch_back(desired, live, previous) {
         None => Ok(folder.to_owned()),
-        Some(why) => {
-            refuse(why, "restore a snapshot instead: if the last restore saved one, `history` names the file")
-        }
+        Some(why) => refuse(
+            why,
+            "restore a snapshot instead. Run `history` to see whether an earlier run saved a snapshot, \
+                and where",
+        ),
     }
 }
 

@@ -230,8 +230,8 @@ fn check_terminating_pvcs(
         help = Blocked::with_last_resort(&help, "the database cannot be copied", &give_up);
     }
     let reason = format!(
-        "no member answers, and the PVC of {} is being deleted, so no other pod can mount the volume to read its \
-         data",
+        "no member answers, and the PVC of {} is being deleted, so the data cannot be read: Kubernetes \
+         does not let a new pod mount a terminating PVC",
         join_names(&kept)
     );
     Some(Blocked::because(Code::ClaimLost, reason, help))
@@ -338,8 +338,9 @@ pub fn describe_writes_only_in_wal(roster: &Roster<'_>) -> Option<String> {
     let has_others = roster.members().any(|member| member.may_hold_data() && behind(member).is_none());
     (!roster.has_answers()).then(|| {
         format!(
-            "{} newest database ends at Raft entry {database}, and the write-ahead logs reach entry {log} or more. Logs are not replayed, \
-             so the writes in at least {} entries are lost. The logs stay in the old folders on the volumes",
+            "{} newest database ends at Raft entry {database}, and the write-ahead logs reach entry {log} \
+             or more. The recovery does not replay these logs, so the writes in at least {} entries are \
+             lost. The logs stay in the old folders on the volumes",
             if has_others { "Unless another volume has more recent data, the" } else { "The" },
             log - database
         )
@@ -371,8 +372,9 @@ pub fn recovery_advice(given: Given<'_>) -> Option<Blocked> {
         let names: Vec<String> = ordinals.iter().map(|ordinal| desired.names.member(*ordinal)).collect();
         Some(names.join(separator)).filter(|names| !names.is_empty())
     };
-    let stay = list(&answering, " or ")
-        .map(|names| format!("do not restart {names}, because a restarted member would stop responding"));
+    let stay = list(&answering, " or ").map(|names| {
+        format!("do not restart {names}, because a member that restarts without a quorum stops responding")
+    });
     let keep = list(&volumes, ", ").map(|names| {
         format!("keep the PVC of {names}: the database there may be intact, and newer than any snapshot")
     });

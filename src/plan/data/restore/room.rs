@@ -90,8 +90,8 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Strin
     ) {
         (Some((member, free)), _) => {
             format!(
-                "The volume of {} has only {free} free, not counting the space that is freed when the member \
-                 stops",
+                "The volume of {} has only {free} free, which may not be enough. Stopping the member will \
+                 free some more space",
                 member.name
             )
         }

@@ -131,8 +131,9 @@ impl Delivery {
     }
 }
 
-const STOP_FIRST_HINT: &str = "Or add `--stop-first`, which needs half the disk space and runs no extra pod while the members are up, but \
- keeps the cluster down while the snapshot is sent";
+const STOP_FIRST_HINT: &str = "Or add `--stop-first` to stop the members before the snapshot is \
+    transferred. The downtime is longer, but the restore needs half the disk space and runs no extra pod \
+    alongside the members";
 
 /// Returns the objects to dry-run: the pods that restore snapshots or run on a schedule, and the staging pod's PVC.
 /// Each object requests as much disk space as it would in a real run.

@@ -52,7 +52,7 @@ pub fn explain_premature_recovery(Given { roster, .. }: Given<'_>) -> Option<Blo
             let member = roster.members().find(|member| member.may_serve_unseen())?;
             let why = match member.pod.is_some_and(|pod| pod.ready) {
                 true => "its pod is Ready",
-                false => "neither its node nor its log can be read",
+                false => "this tool can reach neither its node nor its log to confirm that it has stopped",
             };
             let help = match member.answer() {
                 Some(_) => {

@@ -139,8 +139,9 @@ pub(super) fn check_restore_version(given: Given<'_>) -> Option<Blocked> {
     } else if can_roll_back_version(given) {
         (
             format!(
-                "the upgrade or downgrade to etcd {current} is unfinished and no member answers, so {wanted} may no \
-                 longer be able to read the data"
+                "the upgrade or downgrade to etcd {current} is unfinished, and etcd {wanted} may no longer \
+                 be able to read the data. This tool cannot check the data format, because no member \
+                 answers"
             ),
             format!(
                 "to restore now, set `cluster.version` to \"{current}\". To try {wanted} first, apply with `--abandon` \

@@ -61,7 +61,8 @@ fn owned_pvc_reason(desired: &Desired, deletions: &Deletions, kept: &[&Claim]) -
     (stops_members(desired, deletions) && !owned.is_empty()).then(|| {
         Blocked::because(
             Code::ClaimsNotKept,
-            format!("deleting the owners of PVCs would delete the PVCs and their data: {}", owned.join("; ")),
+            format!("Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
+                {}", owned.join("; ")),
             "if the owner is a StatefulSet, set its PVC retention policy back to `Retain` and wait for \
              Kubernetes to remove the owner reference. Remove any other owner reference yourself. To delete the \
              PVCs and their data instead, name them with `--delete`",

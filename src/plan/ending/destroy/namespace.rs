@@ -36,8 +36,8 @@ pub fn namespace_to_delete(
         block(
             Code::NamespaceNotEmpty,
             reason,
-            "name these objects with `--delete` as well where possible, or leave the namespace out of \
-             `--delete`",
+            "leave the namespace out of `--delete`, or also name these objects with `--delete` (it accepts \
+             PVCs and CA Secrets)",
         );
     }
     if let Some(others) = live.neighbours.describe() {

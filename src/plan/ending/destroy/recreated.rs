@@ -20,6 +20,7 @@ pub fn unrecoverable_part(desired: &Desired, live: &Live, object: &Object) -> Op
         return Some(format!("the Secret's data under {more} cannot be created again"));
     }
     let others = set_by_others(object);
-    (!others.is_empty())
-        .then(|| format!("the values that {} set in the Secret cannot be created again", others.join(", ")))
+    (!others.is_empty()).then(|| {
+        format!("the Secret has values that were set by {} and cannot be created again", others.join(", "))
+    })
 }

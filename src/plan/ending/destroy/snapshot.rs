@@ -64,7 +64,8 @@ fn no_quorum_reason(reading: &EtcdReading) -> Blocked {
     let responding = reading.statuses.iter().find(|(_, status)| status.is_ok());
     Blocked::because(
         Code::NoSnapshot,
-        "no snapshot can be saved, because the members have no quorum: a member that stops now may never answer again",
+        "no snapshot can be saved, because the members have no quorum. If a member stops now, it may never \
+         respond again",
         format!(
             "first save the remaining data with {}, then continue with `--skip-snapshot`",
             responding.map(|(name, _)| member_snapshot_command(name)).unwrap_or_default()
@@ -104,7 +105,8 @@ fn obstacle_to_disconnecting(
     } else if has_untested_template(desired, observed) {
         cannot_restart(
             "no responding member runs the current pod template",
-            "first run `apply` (after reverting the last change to the stack file, if its rollout failed)",
+            "revert any stack file change that failed to roll out. Then run `apply` before you destroy the \
+             stack",
         )
     } else if !can_be_disconnected(desired, &observed.live) {
         // Without a StatefulSet, nothing can tell the members to listen elsewhere.
@@ -213,9 +215,9 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, Strin
         ))
     } else {
         Err(format!(
-            "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this command on \
-             the machine that has the file, {restart_advice}, or delete the data without checking that snapshot: \
-             `--skip-snapshot`"
+            "{who} saved a snapshot to `{path}`, but this machine does not have that file. Run this \
+             command on the machine that has the file. Alternatively, {restart_advice} so that a new \
+             snapshot can be saved, or delete the data without checking that snapshot: `--skip-snapshot`"
         ))
     }
 }

@@ -59,8 +59,8 @@ pub fn block_if_member_count_unknown(given: Given<'_>, id: Id, state: &State) ->
         // backup.
         others => format!(
             "keep the PVCs, and restore `{journal}` from a backup to recover the member list. If you have \
-             no backup, annotate the PVCs that hold this cluster's data. Remove all other PVCs from \
-             this command before you run it: `kubectl annotate pvc -n {} {} {CLUSTER_ID}={id}`",
+             no backup, annotate the PVCs that hold this cluster's data. Edit this command so that it \
+             lists only those PVCs, then run it: `kubectl annotate pvc -n {} {} {CLUSTER_ID}={id}`",
             desired.names.namespace,
             others.join(" ")
         ),
@@ -199,29 +199,32 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
         && listed().all(|known| known.recorded_pvc_problem() == Some(Doubt::Recreated));
     let effect =
         if are_all_recreated { "may not have its latest data" } else { "cannot restart with its data" };
-    let lost = listed().filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known)).filter_map(|known| {
-        let what = known.recorded_pvc_problem()?;
-        let member = &known.name;
-        Some(Blocked::because(
-            Code::ClaimLost,
-            format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
-            match what {
-                Doubt::Recreated if are_all_recreated => {
-                    let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
-                format!("if a backup tool has restored the PVCs, run {adopt} to use them")
-                }
-                Doubt::Recreated if !state.has_pods => format!(
-                    "if every PVC holds the data that its member had when it stopped, delete `{}` and apply. \
-                     That also deletes the history of past runs, and `--restore previous` will no longer work",
-                    names.journal()
-                ),
-                Doubt::Another if !state.has_pods => {
-                    "if the PVC is empty, delete it so that the cluster can start without this member".to_owned()
-                }
-                _ => lost_data_advice(given.roster, state, member),
-            },
-        ))
-    });
+    let lost =
+        listed().filter(|known| !is_leaving(&known.ordinal) && !has_logged_loss(known)).filter_map(|known| {
+            let what = known.recorded_pvc_problem()?;
+            let member = &known.name;
+            Some(Blocked::because(
+                Code::ClaimLost,
+                format!("{} {what}, so {member} {effect}", names.holder(known.ordinal)),
+                match what {
+                    Doubt::Recreated if are_all_recreated => {
+                        let adopt = Command::apply(Intent { adopt_restored: true, ..Intent::default() });
+                        format!("if a backup tool has restored the PVCs, run {adopt} to use them")
+                    }
+                    Doubt::Recreated if !state.has_pods => format!(
+                        "if every PVC holds its member's latest data, delete `{}` and apply. Deleting the \
+                     journal also deletes the history of past runs, and `--restore previous` will no \
+                     longer work",
+                        names.journal()
+                    ),
+                    Doubt::Another if !state.has_pods => {
+                        "if the PVC is empty, delete it so that the cluster can start without this member"
+                            .to_owned()
+                    }
+                    _ => lost_data_advice(given.roster, state, member),
+                },
+            ))
+        });
     lost.collect()
 }
 
@@ -240,8 +243,8 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
         && are_all_seen
     {
         return format!(
-            "too few members have their data to form a quorum again: save the data of {} with {}, then \
-             restore that snapshot with {}",
+            "the cluster cannot regain its quorum, because too many members have lost their data: save the \
+             data of {} with {}, then restore that snapshot with {}",
             survivor.name,
             member_snapshot_command(&survivor.name),
             Command::restore_with_placeholder()
@@ -255,8 +258,9 @@ fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String 
             Command::restore_with_placeholder()
         ),
         _ if !state.quorum && may_revive => format!(
-            "this member cannot be replaced without a quorum. If your changes to the stack file will let the other \
-             members start, run {} to restart them, then apply again to replace {member}",
+            "this member cannot be replaced without a quorum. If your changes to the stack file fix the \
+             other members, run {}. That run only restarts those members, so apply again afterwards to \
+             replace {member}",
             Command::replace(member)
         ),
         _ if !state.quorum => {
@@ -364,7 +368,7 @@ fn unstarted_voter_blockers(desired: &Desired, state: &State) -> Vec<Blocked> {
         let member = desired.names.member(*ordinal);
         let url = desired.names.peer_url(*ordinal);
         let help = if state.quorum {
-            format!("{} removes it and lets it join as a learner", Command::replace(&member))
+            format!("{} removes the voter from etcd and adds it back as a learner", Command::replace(&member))
         } else {
             format!(
                 "the cluster lost its quorum when this voter was added, and cannot regain it until the \
@@ -449,7 +453,7 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
             Command::apply(Intent { restore: Some(Restore::Moved), ..Intent::default() })
         ),
         None if names.data_in_pods => format!(
-            "if its data is not needed, {} deletes the pod, and you can start over",
+            "if you do not need the pod's data, run {} to delete the pod, then start over",
             Command::apply(Intent { end: Some(Ending::Destroy), skip_snapshot: true, ..Intent::default() })
         ),
         None => "delete the PVC if its data is not needed, or choose another stack name".to_owned(),
@@ -517,7 +521,8 @@ pub fn no_quorum_reason(Given { desired, roster, .. }: Given<'_>, reading: &Etcd
         );
     }
     let help = format!(
-        "bring members back {with}: once {} members answer in total, the cluster recovers by itself. {meanwhile}",
+        "bring members back {with}: once at least {} members are responding, the cluster recovers by \
+         itself. {meanwhile}",
         quorum(voters),
     );
     Blocked::because(

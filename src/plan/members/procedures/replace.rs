@@ -134,10 +134,13 @@ fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Ste
     let name = inputs.desired.names.member(ordinal);
     let restart = restart_pod(inputs, ordinal, RestartReason::NoVolume, before.leader_candidates(ordinal));
     let may_restart = Precondition::MayRestart { ordinal, full: false, unreachable: false };
-    Step::new(format!("recreate the pod of {name} with a volume: its data was in the pod"), vec![restart])
-        .requires([Precondition::Sealed, may_restart])
-        .waits_for([Wait::Emptied { ordinal, claim_uid: String::new() }])
-        .costing([Cost::Restart { member: name }])
+    Step::new(
+        format!("recreate the pod of {name} with a volume, discarding the data stored in the old pod"),
+        vec![restart],
+    )
+    .requires([Precondition::Sealed, may_restart])
+    .waits_for([Wait::Emptied { ordinal, claim_uid: String::new() }])
+    .costing([Cost::Restart { member: name }])
 }
 
 fn remove_unknown_member(inputs: &Inputs<'_>, id: Id) -> Step {
