@@ -339,7 +339,8 @@ fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blo
 fn warning_about(obstacle: &Obstacle, namespace: &str) -> String {
     match obstacle.command(namespace) {
         Some(command) => format!(
-            "{obstacle}, so `apply` will wait until the finalizer's controller removes it, or you run `{command}`"
+            "{obstacle}, so `apply` will wait until the finalizer is removed. If its controller does not \
+             remove it, run `{command}`"
         ),
         None => format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help()),
     }

@@ -128,8 +128,8 @@ pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) 
         .map(|text| format!(": {text}"))
         .unwrap_or_default();
     format!(
-        "a Helm release never rolls data back, so you have to choose which data to keep{restore_advice}. \
-         To continue with the planned data instead, run {}. Then upgrade again",
+        "this plan may discard writes, and a Helm release never rolls data back. You have to choose which \
+         data to keep{restore_advice}. To accept the loss of those writes, run {}. Then upgrade again",
         Command::apply(Intent::default())
     )
 }

@@ -144,7 +144,8 @@ pub fn secret_mount_refusal(Probing { desired, observed, sender, .. }: Probing<'
         None => "was not read".to_owned(),
     };
     Some(format!(
-        "`{secret}` {finding}. In another namespace, the probe only mounts a Secret with the annotation `{COPY_OF}: {}/{}`",
+        "`{secret}` {finding}. To be mounted by the probe, a Secret outside the stack's namespace must \
+         have the annotation `{COPY_OF}: {}/{}`",
         names.namespace, names.stack
     ))
 }

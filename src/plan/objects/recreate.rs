@@ -112,18 +112,20 @@ pub fn recreation_blockers(
             "move everything that is not part of the certificate into another Secret, then plan again",
         )
     });
-    let left = settle::fields_left_to_others(desired, found).into_iter().map(|Owned { field, manager, .. }| {
-        Blocked::because(
-            Code::ToleratedField,
-            format!(
-                "`{key}` would be recreated ({what}) and lose {}, a tolerated field that is managed by {}",
-                backquoted(&field),
-                sanitize_untrusted(&manager)
-            ),
-            "for this apply only, put the field's current value into the stack file and remove the field from \
-             `[[ownership.tolerate]]`",
-        )
-    });
+    let left =
+        settle::fields_left_to_others(desired, found).into_iter().map(|Owned { field, manager, .. }| {
+            Blocked::because(
+                Code::ToleratedField,
+                format!(
+                    "`{key}` would be recreated ({what}) and lose {}. That field is listed under \
+                 `[[ownership.tolerate]]` and is managed by {}",
+                    backquoted(&field),
+                    sanitize_untrusted(&manager)
+                ),
+                "put the field's current value into the stack file, remove the field from \
+             `[[ownership.tolerate]]`, and apply. You can undo both edits afterwards",
+            )
+        });
     held.into_iter().chain(left).collect()
 }
 

@@ -206,12 +206,12 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
     };
     if can_adopt && is_policy_of_adopted_cluster(desired, &observed.live, found) {
         let reason = format!(
-            "`{key}` selects the members, but does not belong to this stack. The adoption of a cluster leaves \
-             its previous NetworkPolicy in place"
+            "`{key}` selects the members, but does not belong to this stack. Adopting a cluster does not \
+             adopt or delete its existing NetworkPolicy"
         );
-        let help = "if no chart manages this NetworkPolicy any more, list your clients in \
-            `network.allow_clients`, and adopt the policy to replace its rules. To keep the existing \
-            rules, remove `network.policy`";
+        let help = "to replace the rules of this NetworkPolicy, check that no chart still manages it, \
+             list your clients in `network.allow_clients`, and adopt it. To keep the existing rules, \
+             remove `network.policy` from the stack file";
         return Blocked::because(Code::ForeignObject, reason, help).with_facts([adoption_fact]);
     }
     let reason = format!("`{key}` exists and does not belong to this stack: {whose}");
@@ -311,13 +311,15 @@ fn service_refusal(wanted: &Object, found: &Object) -> Option<String> {
 fn bootstrap_list_refusal(desired: &Desired, live: &Live, found: &Object) -> Option<String> {
     if !matches!(recorded_cluster(desired, live), Ok(Some(_))) && !live.is_restored() {
         return Some(
-            "no cluster is recorded for this stack, so it cannot be the stack's bootstrap ConfigMap"
+            "no cluster is recorded for this stack, so this bootstrap ConfigMap may belong to another \
+             cluster"
                 .to_owned(),
         );
     }
     let sealed = Window::read(&desired.names, found) == Some(Window::Sealed);
     (!sealed || desired::token(found).is_none_or(str::is_empty)).then(|| {
-        "it is not this stack's sealed bootstrap ConfigMap, so it could let a member start without data"
+        "its contents do not match this stack's sealed bootstrap ConfigMap, and could let a member start \
+         without data"
             .to_owned()
     })
 }

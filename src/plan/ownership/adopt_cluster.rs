@@ -170,11 +170,11 @@ pub fn lost_quorum_without_pvcs_blocker(
         Code::AdoptCluster,
         "the cluster has no quorum, and its members have no volumes yet",
         format!(
-            "a member that still has its original pod can recover, but a member whose pod was deleted has \
-             lost its data. If fewer than {} members still have their data: (1) {snapshot}; (2) run \
+            "without a volume, a member loses its data when its pod is deleted. If fewer than {} members \
+             still have their original pods, restore the cluster from a snapshot: (1) {snapshot}; (2) run \
              `kubectl --namespace {} delete statefulset {} --cascade=foreground`, which permanently \
-             deletes the data in the remaining pods; (3) apply with `--restore SNAPSHOT`, which needs \
-             a stack file with volumes",
+             deletes the data in the remaining pods; (3) apply with `--restore SNAPSHOT`, which needs a \
+             stack file with volumes",
             quorum(desired.stack.members.into()),
             desired.stack.namespace,
             set.key.name
@@ -188,7 +188,10 @@ pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
     let key = desired.names.stateful_set();
     Blocked::because(
         Code::AdoptCluster,
-        format!("`{key}` no longer runs every member, and it has not been adopted yet"),
+        format!(
+            "`{key}` no longer runs every member. This tool cannot scale the StatefulSet up until it \
+             is adopted"
+        ),
         format!(
             "start the missing members, then plan again: `kubectl --namespace {} scale statefulset {} --replicas {replicas}`",
             desired.stack.namespace, key.name

@@ -70,8 +70,9 @@ pub fn copied_journal_blocker(desired: &Desired, live: &Live) -> Option<Blocked>
         format!("`{}` was copied from namespace `{from}`: it lists `{first}`{more}", names.journal()),
         format!(
             "to change the original stack in `{from}`, use its stack file. If the members' volumes were \
-             copied to this namespace too, {} starts a cluster here with their data. Otherwise delete this \
-             journal with kubectl: the objects here are then recognized by their labels",
+             copied to this namespace too, {} starts a cluster here with their data. Otherwise delete \
+             this journal with kubectl. Without a journal, this tool finds the stack's objects by their \
+             labels",
             Command::recover()
         ),
     ))
@@ -86,7 +87,8 @@ pub fn ignored_entries_warning(desired: &Desired, live: &Live) -> Option<String>
         invalid_entries(desired, live).filter(is_local).map(|key| format!("`{key}`")).collect();
     (!keys.is_empty()).then(|| {
         format!(
-            "`{}` lists objects that `apply` would never record; they are ignored: {}",
+            "`{}` lists objects that `apply` cannot have created for this stack. These entries are \
+             ignored: {}",
             names.journal(),
             keys.join(", ")
         )

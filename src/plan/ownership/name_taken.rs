@@ -89,7 +89,10 @@ fn foreign_cluster_blocker(desired: &Desired, observed: &Observed, intent: &Inte
             desired.names.namespace, desired.names.stack
         ),
     };
-    let reason = format!("{what} that does not belong to this stack, and the stack needs the same names");
+    let reason = format!(
+        "{what} that does not belong to this stack, and its name conflicts with this \
+         stack's objects"
+    );
     Some(Blocked::because(Code::ForeignCluster, reason, help).with_facts(facts))
 }
 

@@ -21,9 +21,9 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     let others: Vec<String> = others.map(|(stack, claims)| describe(stack, *claims)).collect();
     (!others.is_empty()).then(|| {
         format!(
-            "`{}` is a new stack, but namespace `{}` holds the data of {}, which no stack file in this \
-             folder describes. If you renamed the stack, restore its old name: this plan creates a second, \
-             empty cluster and does not move any data",
+            "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
+             matches that data. This plan creates a second, empty cluster and does not move any data. If \
+             you renamed the stack, restore its old name",
             names.stack,
             names.namespace,
             others.join(" and of ")

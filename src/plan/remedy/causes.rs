@@ -157,10 +157,10 @@ pub fn abort_stalled_snapshot(given @ Given { desired, roster, .. }: Given<'_>) 
 /// must decide.
 pub fn advise_on_inherited_alarm(Given { roster, .. }: Given<'_>) -> Option<Advice> {
     let is_inherited = |alarm: &Alarm| alarm.is_fence(|id| roster.with_id(id).is_some());
-    let look = "find out whether this stack has been moved into another stack. The CORRUPT alarm is for a member \
-         ID that is not in this cluster, and a move raises such an alarm to block writes to its source. If \
-         the move has finished, destroy this old cluster, and do not disarm the alarm. If the move is \
-         unfinished, finish or abandon it";
+    let look = "find out whether this stack has been moved into another stack. The CORRUPT alarm is for a \
+         member ID that is not in this cluster. `--move-in` raises this kind of alarm on purpose, to \
+         block writes to the old cluster. If the move has finished, destroy this old cluster, and do not \
+         disarm the alarm. If the move is unfinished, finish or abandon it";
     let disarm = "run `etcdctl-stack connect FILE -- etcdctl alarm disarm`, or restore an earlier snapshot";
     let step = Remedy::ByHand { what: disarm.to_owned() };
     let has_inherited_alarm = roster.reading?.alarms.iter().any(is_inherited);

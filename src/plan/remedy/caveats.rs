@@ -31,7 +31,8 @@ pub fn unread_volumes(Given { desired, roster, .. }: Given<'_>) -> String {
     let claims = pvc_names_of(roster.members().filter(is_unread)).join(", ");
     if !claims.is_empty() {
         return format!(
-            ". This tool has not read {claims}, which may have been bound to an old volume with newer data"
+            ". This tool has not read {claims}. A PVC that was bound to an existing volume may hold newer \
+             data"
         );
     }
     let is_any_gone = roster.members().any(|known| !known.may_hold_data());
@@ -47,8 +48,8 @@ pub fn other_cluster_caveat(given: Given<'_>, snapshot: &KnownSnapshot) -> Strin
         return String::new();
     }
     format!(
-        ". Check that cluster {} belonged to this stack, and not to a stack with the same name and \
-         namespace in another Kubernetes cluster",
+        ". Check that cluster {} belonged to this stack. Snapshots are found by stack name and namespace, \
+         so this snapshot could be from another Kubernetes cluster",
         snapshot.cluster_id
     )
 }

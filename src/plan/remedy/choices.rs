@@ -53,7 +53,7 @@ pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
     (!choices.is_empty()).then_some(Remedy::Choose { what, choices })
 }
 
-const RESTORE_PREVIOUS_PURPOSE: &str = "returns to the data that the members had before";
+const RESTORE_PREVIOUS_PURPOSE: &str = "switches the members back to their previous data directory";
 
 /// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. Returns `None`
 /// if its plan is blocked anyway.
@@ -90,7 +90,12 @@ pub(super) fn advise_with_backup_choices(given: Given<'_>, planned: PlannedAdvic
     }
     let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
     let backups = beyond.iter().map(|backup| {
-        restore(given, backup, ". Writes that are on the members but not in this backup are not restored")
+        restore(
+            given,
+            backup,
+            ". The restored cluster will not have any writes that exist only on the \
+             members",
+        )
     });
     Remedy::Choose {
         what: format!(

@@ -53,8 +53,8 @@ fn stop_mixed_up_pods(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Kno
     let image = format!("{CONTAINER}={}", first.mixup()?.image_to_stop_pod(first.pod?.image.as_deref()?)?);
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
     let is_needed = !first.has_other_cluster_data() && roster.relies_on_unresponsive_voters();
-    let downtime = ". The quorum depends on members that have the wrong volume, so expect downtime until they have \
-         their own volumes back";
+    let downtime = ". Stopping these members breaks the quorum, so expect downtime until their original \
+         volumes are reattached";
     Some(Remedy::Kubectl {
         arguments: command.iter().chain(&pods).map(|word| (*word).to_owned()).chain([image]).collect(),
         purpose: format!(
@@ -85,7 +85,7 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
         (Intent { replace, maintain, ..Intent::default() }, what)
     } else {
         let what = format!(
-            "recovers the cluster from the data that members still have on their own volumes{}",
+            "recovers the cluster from the members that still have their original volumes{}",
             choices::missing_writes_caveat(given)
         );
         (Intent { restore: Some(Restore::Survivors), ..Intent::default() }, what)

@@ -110,8 +110,8 @@ fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Op
     Some(Remedy::Edit {
         set: [("storage.size".to_owned(), size.to_string())].into(),
         purpose: format!(
-            "the volumes of {} are full and cannot grow. First try to free space on them. If that works, \
-             you do not need this change. Otherwise `--recover` has to move the data to new volumes",
+            "the volumes of {} are full and cannot grow. First try to free space on them. If you cannot, \
+             make this change so that `--recover` can move the data to larger volumes",
             full.iter().map(|known| known.name.as_str()).collect::<Vec<_>>().join(", ")
         ),
     })

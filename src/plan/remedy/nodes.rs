@@ -56,8 +56,8 @@ pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advi
         return Some(Advice::conditional(start, &format!("{node_list} will never come back"), delete_nodes?));
     } else if roster.has_quorum() {
         format!(
-            "bring the kubelet on {node_list} back. Do not delete any node. The cluster has a quorum, so \
-             members that this tool cannot reach must still be voting"
+            "bring the kubelet on {node_list} back. Do not delete any node. The cluster still has a \
+             quorum, so etcd must still be running on a node that this tool cannot reach"
         )
     } else {
         let start =
@@ -102,8 +102,8 @@ fn advise_rescheduling_on_volume_node(
             roster.members().find(|other| other.pod.is_some_and(|pod| pod.node.as_ref() == Some(&node.name)))
     {
         let add = format!(
-            "add a node for {name}. Anti-affinity keeps it from running next to {} on {}, the node \
-                 with its volume",
+            "add a node for {name}. Anti-affinity keeps it from sharing a node with {}, but that member \
+             already runs on {}, the node with the volume",
             other.name, node.name
         );
         return Some(Advice::with_manual_last_resort(
@@ -147,7 +147,7 @@ fn scheduling_hint(node: Option<&Node>, trouble: &Trouble) -> String {
             ", by moving away the pods that cause the anti-affinity conflict".to_owned()
         }
         _ if message.contains("Insufficient") || message.contains("Too many pods") => {
-            ", by making room there, or with a higher `placement.priority_class`".to_owned()
+            ", by freeing resources on the node or setting a higher `placement.priority_class`".to_owned()
         }
         _ => String::new(),
     }

@@ -71,8 +71,8 @@ fn remove_stray_endpoint(
         |name: &&str| observed.live.pod(name).is_some_and(|pod| pod.missing_labels.is_empty());
     let pod = endpoint.pod.filter(|pod| names.ordinal_named(pod).is_none()).filter(poses_as_member)?;
     let label = names.inherited.labels.keys().next().map_or(crate::desired::STACK_LABEL, String::as_str);
-    let purpose = "stops routing new connections to that pod. Existing connections stay open until the pod stops, \
-         and anything that clients wrote to it exists only there";
+    let purpose = "stops routing new connections to that pod. Existing connections stay open until the \
+         pod stops. Data that clients wrote to that pod is not in this cluster";
     kubectl_remedy(
         &["-n", &names.namespace, "label", "pod", pod],
         &[&format!("{label}-")],

@@ -40,8 +40,9 @@ pub fn revert_if_dialing_fails(
     }
     Some(Remedy::ByHand {
         what: format!(
-            "compare the pod of {names} with the healthy pods: it differs in {fields}. Unless the problem \
-             above has another cause, revert that difference in the stack file, and run `status` again"
+            "compare the pod of {names} with the healthy pods: it differs in {fields}. If you find no \
+             other cause for the problem above, change the stack file to match the healthy pods, and run \
+             `status` again"
         ),
     })
 }

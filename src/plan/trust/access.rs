@@ -200,7 +200,7 @@ fn http_warning(desired: &Desired) -> Option<String> {
     Some(format!(
         "with auth enabled, etcd's HTTP API refuses every certificate that has a common name. If {named} \
          uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
-         password, and a certificate with `login = \"password\"`"
+         password, and set `login = \"password\"` so that its certificate has no common name"
     ))
 }
 
@@ -342,8 +342,9 @@ impl AuthComparison<'_> {
             if is_theirs && wanted.enabled && !current.enabled && user.password_secret.is_none() {
                 let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
                 changes.warnings.push(format!(
-                    "someone else created the user {}, and any password that they gave it stays valid: if \
-                     you did not expect this user, run `etcdctl user delete {end_of_flags}{}` first",
+                    "someone else created the user {}, and may know a password that will work once auth \
+                     is enabled. If you did not expect this user, run `etcdctl user delete \
+                     {end_of_flags}{}` first",
                     backquoted(name),
                     quoted(name)
                 ));
@@ -485,7 +486,10 @@ fn compare_user(
                  Secret/{secret} afterwards"
             )
         } else {
-            format!("new password, because Secret/{secret} has changed: the old one is refused at once")
+            format!(
+                "new password, because Secret/{secret} has changed: the old password stops working \
+                 immediately"
+            )
         });
         edits.password = Some(Action::ChangeAuth { change, password: Some(version) });
     }
@@ -612,7 +616,7 @@ impl Changes {
         self.gives.extend(passwords.map(|(of, action)| {
             Step::new(
                 format!(
-                    "change the password of {}: the old one is refused at once",
+                    "change the password of {}: the old password stops working immediately",
                     sanitize_untrusted(&of.to_string())
                 ),
                 vec![action],

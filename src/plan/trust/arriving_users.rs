@@ -41,8 +41,9 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
             let without_users = Auth { enabled: true, ..Auth::default() };
             warnings.extend(unknown(desired, &without_users).map(|name| {
                 format!(
-                    "the snapshot has auth enabled, and its users were not read. Unless the snapshot has \
-                     the user {}, etcd will refuse that user's certificate: {LIST_IT}",
+                    "the snapshot has auth enabled, but this tool has not read its list of users. If the \
+                     user {} is missing from that list, etcd will refuse that user's certificate: \
+                     {LIST_IT}",
                     backquoted(name)
                 )
             }));

@@ -197,7 +197,8 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
         if !live.passwords.get(name).is_some_and(Lookup::is_absent) {
             let namespace = &desired.names.namespace;
             plan.warnings.push(format!(
-                "a generated password is kept until you run `kubectl -n {namespace} delete secret {name}`"
+                "a generated password is kept in its Secret. To delete it, run `kubectl -n {namespace} \
+                 delete secret {name}`"
             ));
         }
     }

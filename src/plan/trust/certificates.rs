@@ -328,7 +328,7 @@ fn describe_name_changes(wanted: &Request, has: &Facts) -> Option<String> {
 fn lost_ca_reason(secret: &SecretRequest) -> Blocked {
     Blocked::because(
         Code::AuthorityLost,
-        format!("`{}` is gone, but the cluster was bootstrapped with it", secret.object.key),
+        format!("`{}` is gone. It held a CA that this cluster's certificates depend on", secret.object.key),
         "restore the Secret from a backup. If you have no backup, `--allow-new-certificates` creates a new \
          CA: running members restart together, and clients need new certificates. If another program \
          issued the certificates, add `[tls.existing]` back to the stack file",
@@ -342,9 +342,10 @@ fn replaced_ca_reason(leaf: &SecretRequest, authority: &SecretRequest) -> Blocke
         Code::AuthorityReplaced,
         format!("`{authority}` holds a different CA from the one that issued `{leaf}`"),
         format!(
-            "restore the previous CA in `{authority}`: running members would reject certificates signed by \
-             any other CA. If you are sure that the CA is correct and that `{leaf}` was replaced instead, \
-             delete `{leaf}` and plan again. If the previous CA is lost, use `--allow-new-certificates`"
+            "restore the previous CA in `{authority}`: running members would reject certificates signed \
+             by any other CA. If you are sure that the CA is correct and the certificate in `{leaf}` is \
+             wrong, delete `{leaf}` and plan again. If the previous CA is lost, use \
+             `--allow-new-certificates`"
         ),
     )
 }

@@ -139,8 +139,8 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
             None => blocked.push(Blocked::because(
                 Code::NoAuthority,
                 format!("`{key}` holds no CA that could be replaced"),
-                "leave out `--rotate-ca`: no CA exists before the first apply, and with `[tls.existing]` another \
-                 tool manages the CA",
+                "leave out `--rotate-ca`. A new stack has no CA until its first apply. If the stack uses \
+                 `[tls.existing]`, rotate the CA with the tool that manages it",
             )),
         }
     }

@@ -99,7 +99,8 @@ pub(super) fn describe_next_step(
             "allow traffic on port {port} from pods in {namespace} to the members: check NetworkPolicies in \
              both namespaces, firewalls, routes and the MTU. {label_hint}"
         ),
-        Some(Link::Tls) => "replace the certificate that the error names, or add its CA to the other side".to_owned(),
+        Some(Link::Tls) => "replace the certificate named in the error, or add its CA to the CA bundle of \
+             the client or member that rejects it".to_owned(),
         Some(Link::Login) => {
             "run `etcdctl-stack plan FILE` to check whether the etcd user, password and roles match the \
              stack file".to_owned()

@@ -80,8 +80,8 @@ pub fn refusal(desired: &Desired, observed: &Observed, roster: &Roster<'_>) -> O
             json!([add("selector", json!(names.selector())), add("publishNotReadyAddresses", json!(true))]);
         return Some(Refusal {
             why: format!(
-                "{why}. That DNS name does not resolve unless Service `{name}` selects all of the pods and \
-                 publishes their addresses even when they are not Ready"
+                "{why}. For that DNS name to resolve, Service `{name}` must select all of the pods and \
+                 set `publishNotReadyAddresses`"
             ),
             help: format!(
                 "run {}`kubectl --namespace {namespace} patch service {name} --type=json --patch {}`. That restarts nothing",

@@ -109,9 +109,9 @@ fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &Hel
     });
     let shared = (!part.shared.is_empty()).then(|| {
         format!(
-            "the members need objects that stay in Helm release `{name}`, so `helm uninstall` would delete \
-             them. To keep them through upgrades and rollbacks, run `kubectl --namespace {} annotate {} \
-             {}={}`",
+            "the members need objects that stay in Helm release `{name}` after the adoption. `helm \
+             uninstall` would delete those objects. To stop upgrades and rollbacks from deleting them, \
+             run `kubectl --namespace {} annotate {} {}={}`",
             desired.names.namespace,
             Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
             KEPT_FROM_HELM.0,
@@ -173,9 +173,9 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
         "applies it, and would undo the plan"
     };
     let reason = format!("`{}` cannot be adopted: {who} {risk}", set.key);
-    let help = "first check that nothing else prevents the adoption. Then follow these steps in order, and \
-        plan again. None of them restarts a member, and the adoption removes any remaining tracking \
-        metadata";
+    let help = "first check that nothing else prevents the adoption. Then follow these steps in order, \
+         and plan again. The steps do not restart any member. The adoption removes any GitOps tracking \
+         labels and annotations that remain";
     Some(Blocked::because(Code::AdoptCluster, reason, help).with_facts(facts))
 }
 
@@ -220,7 +220,8 @@ fn detach_instructions(
     };
     let first = format!(
         "annotate these objects so that they are not pruned. Do the same for any other object that etcd \
-         needs, such as a Certificate.{policies} If Git sets the same annotation, change it there"
+         needs, such as a Certificate.{policies} If a manifest in Git already sets this annotation, \
+         change the value in Git"
     );
     let without_commands = |text: &str| (text.to_owned(), Vec::new());
     let rest = match mark.applier {
@@ -255,9 +256,10 @@ fn helm_release_instructions(
         mark.namespace.as_ref().unwrap_or(&desired.names.namespace),
         mark.name.as_deref().unwrap_or_default()
     );
-    let suspend_advice = "suspend the HelmRelease, so that deleting it uninstalls nothing. If it comes from Git, suspend it \
-         there too";
-    let delete = "delete the HelmRelease, in Git if it comes from there, and wait until it is gone";
+    let suspend_advice = "suspend the HelmRelease, so that Flux does not uninstall etcd when you delete \
+         it. If the HelmRelease is defined in Git, suspend it there too";
+    let delete = "delete the HelmRelease, and wait until it is gone. If the HelmRelease is defined in \
+         Git, delete it from Git";
     match release {
         Some(release) if is_standalone_etcd_chart(release) => {
             vec![(suspend_advice.to_owned(), vec![suspend]), (delete.to_owned(), Vec::new())]

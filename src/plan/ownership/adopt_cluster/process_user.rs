@@ -26,7 +26,10 @@ fn describe_change(desired: &Desired, live: &Live, set: &Object) -> Option<Strin
         Some(current) if current == wanted => None,
         Some(0) => Some(format!("etcd runs as root, and will run as user {wanted}")),
         Some(current) => Some(format!("etcd runs as user {current}, and will run as user {wanted}")),
-        None => Some(format!("etcd will run as user {wanted}, and its current user could not be read")),
+        None => Some(format!(
+            "etcd will run as user {wanted}. This may be a different user, because the \
+             current user could not be read"
+        )),
     }
 }
 

@@ -93,7 +93,8 @@ fn release_and_pdb_refusals(namespace: &str, former: &Lookup<Former>) -> Vec<Ref
         let runs = release.runs.iter().cloned().collect::<Vec<_>>().join(", ");
         refusal(
             format!(
-                "Helm release `{}` also runs {runs}, and etcd cannot be taken out of its manifest",
+                "Helm release `{}` also runs {runs}, and this tool cannot remove etcd's objects from the \
+                 release's manifest",
                 release.name
             ),
             "if you are planning against a recording, make a new recording. Otherwise annotate etcd's \
@@ -171,8 +172,8 @@ fn member_refusals(
         return vec![address_refusal];
     }
     if found.claim_template().is_none() && uses_peer_auto_tls(found, &observed.live) {
-        let why = "its members have no volumes, so each must rejoin as a new member, but their self-signed peer \
-             certificates prevent new members from joining";
+        let why = "its members have no volumes, so each must rejoin as a new member. New members cannot \
+             join, because the cluster uses self-signed peer certificates";
         return vec![refusal(why, INTO_A_NEW_STACK)];
     }
     let mut why = Vec::new();
@@ -189,9 +190,7 @@ fn member_refusals(
     if replicas != members {
         why.push(refusal(
             format!("it has {}, but the stack file says {members}", count(replicas, "member")),
-            format!(
-                "set `cluster.members` to {replicas}, and change it once the cluster belongs to this stack"
-            ),
+            format!("set `cluster.members` to {replicas}. You can scale the cluster after the adoption"),
         ));
     }
     why.extend(auth_refusal(desired, &reading.auth));
@@ -275,7 +274,7 @@ fn auth_refusal(desired: &Desired, auth: &Lookup<Auth>) -> Option<Refusal> {
         Lookup::Found(auth) if !auth.enabled || has_password || has_certificate => return None,
         Lookup::Absent => return None,
         Lookup::Failed(reason) if has_certificate => (
-            format!("its members do not accept this tool as `root`: {reason}"),
+            format!("this tool cannot log in to its members as `root`: {reason}"),
             "with TLS, this tool logs in with a certificate instead of a password. Configure the members \
              to verify client certificates, and set `tls.existing.operator_secret` to a Secret with a \
              certificate for `root`",
@@ -330,7 +329,10 @@ fn new_volumes_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>, set:
     let mut versions = roster.members().filter_map(|known| known.answer()?.version.parse::<Version>().ok());
     if let Some(version) = versions.find(|version| version.minor < 4) {
         return Some(refusal(
-            format!("{location} and must join again as learners, which etcd {version} does not support"),
+            format!(
+                "{location}. To move to volumes they must rejoin as learners, but etcd {version} does \
+                 not support learners"
+            ),
             "upgrade the cluster to 3.4 with the tool that deployed it, or copy its keys to a new stack \
              with `etcdctl make-mirror`",
         ));
@@ -350,8 +352,8 @@ fn peer_tls_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Opti
     if known.listed?.peer_urls.iter().all(|url| url.starts_with("http://")) {
         return Some(refusal(
             format!(
-                "{} has a peer URL without TLS, but its pod spec does not show whether it listens for \
-                 peers with TLS",
+                "cannot tell whether {} uses peer TLS. Its peer URL starts with `http://`, but its pod \
+                 spec does not show that it listens without TLS",
                 known.name
             ),
             "use the tool that deployed the cluster to set `--listen-peer-urls` in the container's \

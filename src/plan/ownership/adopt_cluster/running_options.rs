@@ -33,7 +33,8 @@ fn unrecorded_options_refusal(set: &Object) -> Option<Refusal> {
     let source = sources_elsewhere(set.etcd()?).into_iter().next()?;
     Some(Refusal {
         why: format!(
-            "`{source}` may set etcd options, but the options that the members run with were not read"
+            "`{source}` may set etcd options that the StatefulSet does not show. Checking them requires \
+             the configuration of the running members, and it was not read"
         ),
         help: "plan against the cluster, or against a new recording".to_owned(),
     })
@@ -50,7 +51,8 @@ pub fn misplaced_data_refusals(desired: &Desired, live: &Live, set: &Object) -> 
     let other = members.iter().find(|(_, member_set)| data_dir_of(member_set) != data_dir_of(set));
     let folders = members.first().zip(other).map(|((first, _), (pod, member_set))| Refusal {
         why: format!(
-            "{first} keeps its data in `{}` and {pod} in `{}`, but a stack uses one folder for all members",
+            "{first} keeps its data in `{}` but {pod} uses `{}`. All members of a stack must use the same \
+             data directory path",
             path(set),
             path(member_set)
         ),
@@ -65,7 +67,9 @@ fn misplaced_wal_refusal(desired: &Desired, etcd: &Value, claim: Option<&str>) -
     let Some(path) = separate_log(etcd) else {
         return wanted.map(|wanted| Refusal {
             why: format!("a member has its write-ahead log in the default location instead of `{wanted}`"),
-            help: "remove `inherited.wal_dir`, unless other members do keep their log there".to_owned(),
+            help: "remove `inherited.wal_dir`, but first check that no other member keeps its write-ahead \
+                 log in that directory"
+                .to_owned(),
         });
     };
     let why = match path.as_str() {

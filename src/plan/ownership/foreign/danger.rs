@@ -27,10 +27,9 @@ pub(super) fn describe_danger(
             "this ConfigMap lists the members that may start without data, and must not contain other \
                  keys",
         ),
-        (Kind::ConfigMap, ["immutable"]) => Some(
-            "no member could ever join again, because the list of members that may start could not be \
-                  changed",
-        ),
+        (Kind::ConfigMap, ["immutable"]) => {
+            Some("no member could ever join again, because each join has to update this ConfigMap")
+        }
         // An immutable CA Secret is only reported once its renewal is due.
         (Kind::Secret, ["immutable"]) if is_leaf_certificate(desired, key) => Some(
             "the certificate in an immutable Secret cannot be renewed, and members lose contact with each \
@@ -64,19 +63,21 @@ fn pod_field_danger(segments: &[&str]) -> Option<&'static str> {
 
 fn etcd_container_field_danger(segments: &[&str]) -> Option<&'static str> {
     match segments {
-        ["env", "[ETCD_FORCE_NEW_CLUSTER]", ..] => {
-            Some("at its next start each member removes the others and continues alone, permanently")
-        }
-        ["env", name, ..] if name.starts_with("[ETCD_") => Some(
-            "etcd reads this variable as an option at its next start, although it is not in the stack \
-                 file",
+        ["env", "[ETCD_FORCE_NEW_CLUSTER]", ..] => Some(
+            "this variable permanently splits the cluster: each member that restarts becomes a \
+                 separate one-member cluster",
         ),
-        ["envFrom", ..] => {
-            Some("the imported variables become etcd options at the next start, and can change unnoticed")
-        }
+        ["env", name, ..] if name.starts_with("[ETCD_") => Some(
+            "this variable sets an etcd option that is not in the stack file. The option takes effect \
+             when a member restarts",
+        ),
+        ["envFrom", ..] => Some(
+            "the imported variables can set etcd options when a member restarts, and plans do not \
+                 show changes to their values",
+        ),
         ["livenessProbe" | "readinessProbe" | "startupProbe", ..] => Some(
-            "probes control when members are killed, so losing the quorum could turn into a restart \
-                 storm",
+            "if a probe fails whenever the cluster has no quorum, the kubelet may restart all members \
+             repeatedly",
         ),
         ["lifecycle", ..] => Some("lifecycle hooks run when etcd starts and stops, and can delay both"),
         ["args" | "command", ..] => Some("this field controls which options etcd starts with"),
