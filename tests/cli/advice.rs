@@ -32,7 +32,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["suspend"], "tip: `etcdctl-stack guard pause FILE`"),
         (&["resume"], "tip: `etcdctl-stack guard resume FILE`"),
         (&["guard", "stop"], "`guard pause`"),
-        (&["restore"], "without `--prefix`, the whole cluster"),
+        (&["restore"], "Without `--prefix`, the cluster is stopped"),
         (&["list"], "`etcdctl-stack status -A`"),
         (&["version"], "`etcdctl-stack --version`"),
         (&["snapshot", "save"], "`etcdctl-stack backup FILE`"),

@@ -165,7 +165,7 @@ fn omitted_chart_value_gives_the_same_stack_as_its_default() {
 #[test]
 fn chart_conversion_uses_volumes_unless_memory_mode_is_set() {
     let made = |values: Value| stack_file("incubator/etcd", &values);
-    let volume = "kind = \"volume\"  # persistentVolume.enabled: without volumes, members lost their data";
+    let volume = "kind = \"volume\"  # persistentVolume.enabled: changed to PVCs, so that members keep";
     assert!(made(json!({ "persistentVolume": { "enabled": false } })).contains(volume));
     assert!(made(json!({ "memoryMode": true })).contains("kind = \"memory\""));
 }

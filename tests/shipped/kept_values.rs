@@ -211,7 +211,7 @@ fn chart_conversion_explains_values_that_it_changes_or_drops() {
         ("{statefulset: {replicaCount: 5}, replicaCount: 3}", "`replicaCount` replaces it in newer releases"),
         ("envVarsConfigMap: more", "envVarsConfigMap: write its variables under"),
         ("removeMemberOnContainerTermination: false", "Termination: only used by older chart versions"),
-        ("auth: {rbac: {enabled: false}}", "Chart 6.13 and later still require a password"),
+        ("auth: {rbac: {enabled: false}}", "Check this if you use chart 6.13 or later"),
         ("replicaCount: 3", "nodes = \"preferred\" # podAntiAffinityPreset"),
         ("podAntiAffinityPreset: ''", "nodes = \"off\""),
         ("replicaCount: 3", "the chart's default (no compaction): a stack keeps 1h"),
@@ -220,8 +220,8 @@ fn chart_conversion_explains_values_that_it_changes_or_drops() {
             "on port 2381 now, without TLS; change `a/",
         ),
         ("auth: {rbac: {create: '${AUTH}'}}", "auth.rbac.create: it is neither true nor false"),
-        ("extraEnvVars: {TZ: UTC}", "extraEnvVars: it does not have the form"),
-        ("podAnnotations: owner", "podAnnotations: it does not have the form"),
+        ("extraEnvVars: {TZ: UTC}", "extraEnvVars: the chart expects a different type"),
+        ("podAnnotations: owner", "podAnnotations: the chart expects a different type"),
         ("{replicaCount: 3, service.type: NodePort}", "service.type: the chart ignores a key with dots"),
         ("replicaCount: 3\nreplicaCount: 5", "Line 2 of a repeats a key"),
         ("extraVolumes: [{name: key, secret: {secretName: key, defaultMode: 0400}}]", "defaultMode = 256"),
@@ -262,7 +262,7 @@ fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
             "`replicas` sets the number of members under `etcd`, but not in bitnami/etcd",
             &["--chart incubator/etcd"],
         ),
-        ("containerPorts.client: 12379", "Helm does not split a key at its dots", &[]),
+        ("containerPorts.client: 12379", "Helm does not expand dotted keys", &[]),
         (
             &argo_cd("apisix", "{values: 'dashboard: {service: {type: NodePort}}'}"),
             "belongs to the chart `apisix`",
@@ -287,7 +287,7 @@ fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
         ("{etcd: ETCD, externalEtcd: {enabled: true}}", "`externalEtcd.enabled` is true", &["etcd"]),
         ("{replicaCount: 2, externalEtcd: {host: [a], password: hunter2}}", "names another cluster", &[]),
         ("{replicaCount: 2, store: {replicaCount: 3}}", "bitnami/etcd has no `store`", &["store", "."]),
-        ("{replicaCount: 2, image: {repository: apache/apisix}}", "its image is not etcd", &["."]),
+        ("{replicaCount: 2, image: {repository: apache/apisix}}", "an image other than etcd", &["."]),
         ("{replicas: 5, clientPort: 1}", "none of the keys at the top level", &["--chart incubator/etcd"]),
         (
             "etcd: {host: a, prefix: b}",
@@ -296,7 +296,7 @@ fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
         ),
         (
             &flux("web", "nginx", "values: {replicaCount: 2}"),
-            "top level belongs to the chart `nginx`",
+            "top-level values are for the chart `nginx`",
             &["."],
         ),
         (&two, "2 releases have values for etcd", &["--values-of one", "--values-of two"]),
@@ -420,12 +420,8 @@ fn values_path_flag_is_not_suggested_for_input_that_is_not_meant_for_the_chart()
     let cases = [
         ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
         (&druid, "spec.sharedConfig", "the resource of an etcd operator"),
-        ("etcd: {replicaCount: 3, tls: {peer: {enabled: true}}}", "etcd", "`tls` is a table"),
-        (
-            "{replicaCount: 3, persistence: {size: 2Gi}, tls: {peer: {enabled: true}}}",
-            ".",
-            "`tls` is a table",
-        ),
+        ("etcd: {replicaCount: 3, tls: {peer: {enabled: true}}}", "etcd", "the `tls` table"),
+        ("{replicaCount: 3, persistence: {size: 2Gi}, tls: {peer: {enabled: true}}}", ".", "the `tls` table"),
         (
             "etcd: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}",
             "etcd.sharedConfig",
@@ -452,7 +448,7 @@ fn values_path_flag_is_not_suggested_for_input_that_is_not_meant_for_the_chart()
 fn chart_conversion_says_which_chart_version_its_assumed_defaults_come_from() {
     let converted = made(&["{replicaCount: 3, image: {name: 'etcd:3.5.16'}}"], "");
     assert!(
-        converted.notes.concat().contains("no version was read from image.name"),
+        converted.notes.concat().contains("version is unknown (ignored: image.name"),
         "{:?}",
         converted.notes
     );

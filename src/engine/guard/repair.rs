@@ -115,7 +115,6 @@ async fn execute_repair<W: World>(
         plan.steps.is_empty() && journal.unfinished().is_some() && plan.guard == journal.guard;
     let outcome = if has_nothing_to_resume {
         // The unfinished run has no work left: its remaining changes are already in place or no longer needed.
-        world.hold_lock().await?;
         finished(world).await?;
         Outcome::Completed
     } else {

@@ -90,7 +90,8 @@ fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
         plan.warnings,
         ["kept: PersistentVolumeClaim/data-orders-0, PersistentVolumeClaim/data-orders-1, \
              PersistentVolumeClaim/data-orders-2, Secret/orders-client-ca, Secret/orders-peer-ca. `apply` with the \
-             same stack file brings the cluster back with them; to delete them as well, name them with `--delete`"]
+             same stack file brings the cluster back from the kept objects; to delete them as well, \
+             name them with `--delete`"]
     );
 }
 
@@ -429,8 +430,8 @@ fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
 fn destroy_is_blocked_if_garbage_collection_would_delete_foreign_objects() {
     let mut world = destroyed(World::founded(), &[]);
     world.live.neighbours.owned = ["PersistentVolumeClaim/backups".to_owned()].into();
-    let reason = "Kubernetes would also delete objects that do not belong to this stack, because an object \
-                  of this stack owns PersistentVolumeClaim/backups";
+    let reason = "Kubernetes would also delete objects that do not belong to this stack, because they have \
+                  owner references to this stack's objects: PersistentVolumeClaim/backups";
     assert_eq!(reasons(&world.plan()), [("plan::others_go_along", reason)]);
 }
 

@@ -51,8 +51,8 @@ fn destroy_is_blocked_if_the_retention_policy_would_delete_pvcs() {
 fn destroy_is_blocked_if_a_pvc_to_keep_has_an_owner_or_is_terminating() {
     let mut world = destroyed(World::founded(), &[]);
     world.claims()[1].owners = vec!["StatefulSet/orders".to_owned()];
-    let told = "deleting the owners of PVCs would delete the PVCs and their data: PersistentVolumeClaim/data-orders-1 belongs to \
-                StatefulSet/orders";
+    let told = "Kubernetes would garbage-collect these PVCs and their data when their owners are deleted: \
+                PersistentVolumeClaim/data-orders-1 belongs to StatefulSet/orders";
     assert_eq!(reasons(&world.plan()), [("plan::claims_not_kept", told)]);
     world.intent.delete = ["PersistentVolumeClaim/data-orders-1".parse().expect("a claim")].into();
     assert!(world.plan().is_applicable(), "it goes anyway");
@@ -143,8 +143,8 @@ fn deleting_a_secret_that_cannot_be_recreated_requires_an_allowance() {
     );
     assert_eq!(
         title_of(&plan, "orders-operator"),
-        "delete Secret/etcd-orders/orders-operator: the values that reloader set in the Secret cannot be created \
-         again"
+        "delete Secret/etcd-orders/orders-operator: the Secret has values that were set by reloader and \
+         cannot be created again"
     );
     let secrets = [names.server_secret(), names.operator_secret()];
     assert_eq!(plan.needs().delete, secrets.iter().map(Named::from).collect());

@@ -85,10 +85,10 @@ fn move_prepares_before_blocking_writes_and_starts_members_after_the_source_stop
     let at = |words: &str| titles(&plan).iter().position(|title| title.contains(words)).expect(words);
     let order = [
         "certificates",
-        "as a trial",
+        "run a trial restore",
         "fence the source",
-        "with its revisions",
-        "have stopped",
+        "preserving revisions",
+        "wait for you to stop",
         "is the leader",
     ];
     assert!(order.map(at).is_sorted(), "{:?}", titles(&plan));
@@ -210,7 +210,7 @@ fn move_and_restore_warn_about_lost_roles_and_missing_users() {
     restores.intent.restore =
         Some(Restore::Snapshot { path: "/a.db".into(), sha256: "5a".into(), bytes: 9, contents });
     restores.live.source = None;
-    assert!(warning(&restores.plan(), "Unless the snapshot has the user `other`").is_some());
+    assert!(warning(&restores.plan(), "If the user `other` is missing from that list").is_some());
     restores.live.snapshot_auth = Some(with_writer());
     for plan in [moves.plan(), restores.plan()] {
         for words in
@@ -238,7 +238,7 @@ fn move_updates_an_existing_application_secret_only_after_the_source_stops() {
         let mut world = moving(APPLICATION);
         world.live.bound.insert(key.clone(), Ok(Bound { exists, is_ours: exists, ..Bound::default() }));
         let plan = world.plan();
-        let stop = titles(&plan).iter().position(|title| title.contains("have stopped")).unwrap();
+        let stop = titles(&plan).iter().position(|title| title.contains("wait for you to stop")).unwrap();
         let written = step_with(&plan, |action| matches!(action, Action::Bind { .. }));
         assert_eq!(written > stop, exists, "{:?}", titles(&plan));
     }

@@ -61,8 +61,8 @@ fn restore_over_another_cluster_requires_skip_snapshot() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);
     world.intent.restore = crate::harness::records::snapshot();
-    let reason =
-        "the members belong to cluster d2, but the automatic snapshot only works for the recorded cluster c1";
+    let reason = "the members belong to cluster d2, but the journal records cluster c1, so their data \
+         cannot be saved automatically before the restore";
     assert_eq!(reasons(&world.plan()), [("plan::no_snapshot", reason)]);
     world.intent.skip_snapshot = true;
     assert!(world.plan().is_applicable());

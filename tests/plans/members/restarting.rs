@@ -249,7 +249,7 @@ fn replace_is_suggested_for_a_learner_that_rejects_this_tool() {
     assert!(
         warnings
             .iter()
-            .any(|one| one.contains("`etcdctl-stack apply FILE --replace orders-2` lets it rejoin")),
+            .any(|one| one.contains("`etcdctl-stack apply FILE --replace orders-2` to replace the member")),
         "{warnings:?}"
     );
 }

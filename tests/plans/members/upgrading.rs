@@ -305,7 +305,7 @@ fn upgrade_stalled_by_a_missing_pod_can_be_rolled_back_without_a_downgrade() {
         world.reading().statuses.remove("orders-0");
         let plan = world.plan();
         assert_eq!(reasons(&plan), [], "{runs}");
-        assert_eq!(plan.warnings.concat().contains("has never run 3.5"), before == "3.4.35");
+        assert_eq!(plan.warnings.concat().contains("has already run 3.5"), before == "3.4.35");
         assert!(!titles(&plan).iter().any(|title| title.contains("format")), "{:?}", titles(&plan));
     }
 }

@@ -79,7 +79,7 @@ fn object_with_uncertain_ownership_gets_a_warning_instead_of_being_pruned() {
             world.journal().inventory.forget(key);
             world.journal().inventory.announce(key);
         },
-        "the apply that created it was killed before recording it in the journal",
+        "it was created by an interrupted apply, and its UID was never recorded in the journal",
     );
     let owner = json!([{ "kind": "Deployment", "name": "app", "uid": "u" }]);
     is(

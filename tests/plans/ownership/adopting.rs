@@ -205,7 +205,7 @@ fn plan_explains_why_an_object_cannot_be_adopted() {
             &|body| {
                 body["data"]["initial-cluster"] = json!("orders-0=https://orders-0:2380");
             },
-            "it is not this stack's sealed bootstrap ConfigMap, so it could let a member start without data",
+            "its contents do not match this stack's sealed bootstrap ConfigMap, and could let a member start without data",
         ),
         (
             "StatefulSet/orders",

@@ -169,7 +169,7 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
             &|world| {
                 world.live.former = helm(&["deployments/web"]);
             },
-            "Helm release `shop` also runs deployments/web, and etcd cannot be taken out of its manifest",
+            "Helm release `shop` also runs deployments/web, and this tool cannot remove etcd's objects from the release's manifest",
         ),
         (
             &|world| {
@@ -207,8 +207,8 @@ fn each_obstacle_to_cluster_adoption_is_reported_and_no_steps_are_planned() {
                 etcd(world)["args"] = json!(["--peer-auto-tls"]);
                 world.pods().iter_mut().for_each(|pod| pod.plain.clear());
             },
-            "its members have no volumes, so each must rejoin as a new member, but their self-signed \
-             peer certificates prevent new members from joining",
+            "its members have no volumes, so each must rejoin as a new member. New members cannot join, \
+             because the cluster uses self-signed peer certificates",
         ),
         (&|world| world.reading().linearizable = false, "its members have no quorum"),
         (
@@ -326,7 +326,7 @@ fn adopting_members_without_volumes_is_blocked_by_existing_pvcs_or_etcd_3_3() {
     world.body(&key)["spec"]["volumeClaimTemplates"] = json!([]);
     assert!(reasons(&world.plan())[0].1.contains("PVC `datadir-orders-0` already exists"));
     world.status("orders-1").version = "3.3.27".into();
-    assert!(reasons(&world.plan())[0].1.contains("as learners, which etcd 3.3.27 does not"));
+    assert!(reasons(&world.plan())[0].1.contains("as learners, but etcd 3.3.27 does not"));
 }
 
 #[test]

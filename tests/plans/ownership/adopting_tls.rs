@@ -13,7 +13,7 @@ use crate::{
 fn adoption_is_blocked_if_peer_tls_is_unknown_or_would_reject_the_new_ca() {
     let mut world = theirs();
     world.pods().iter_mut().for_each(|pod| pod.plain.clear());
-    assert!(reasons(&world.plan())[0].1.contains("does not show whether it listens"));
+    assert!(reasons(&world.plan())[0].1.contains("does not show that it listens"));
     for member in world.listed() {
         member.peer_urls = vec![format!("https://{}.orders:2380", member.name)];
     }

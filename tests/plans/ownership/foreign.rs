@@ -266,7 +266,10 @@ fn error_about_a_dangerous_field_says_who_set_it_and_what_it_does_and_how_to_tak
         [
             ("now", "(not shown)"),
             ("set by", "kubectl-edit, 2026-11-17T09:12:44Z"),
-            ("meaning", "at its next start each member removes the others and continues alone, permanently"),
+            (
+                "meaning",
+                "this variable permanently splits the cluster: each member that restarts becomes a separate one-member cluster"
+            ),
             (
                 "remove",
                 "--take 'StatefulSet/orders:spec.template.spec.containers[name=\"etcd\"].env[name=\"ETCD_FORCE_NEW_CLUSTER\"]@kubectl-edit'"

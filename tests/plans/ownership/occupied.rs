@@ -45,7 +45,7 @@ fn name_clash_with_a_helm_cluster_gives_one_error_and_no_steps() {
         world.intent.adopt = adopt.into_iter().map(|named| named.parse().expect("an object")).collect();
         let plan = world.plan();
         let reason = "`StatefulSet/etcd-orders/orders` runs 3 pods of an etcd cluster that does not belong \
-                      to this stack, and the stack needs the same names";
+                      to this stack, and its name conflicts with this stack's objects";
         assert_eq!(reasons(&plan), [("plan::foreign_cluster", reason)]);
         let facts: Vec<(&str, &str)> =
             plan.blocked[0].facts.iter().map(|fact| (fact.label.as_str(), fact.text.as_str())).collect();
@@ -79,8 +79,8 @@ fn foreign_pod_with_a_member_name_blocks_the_plan() {
     let names = world.desired.names.clone();
     world.delete(&names.stateful_set());
     world.answers.insert(names.pod(0), Proposal::Exists);
-    let reason = "`Pod/etcd-orders/orders-0` is a pod that does not belong to this stack, and the stack \
-                  needs the same names";
+    let reason = "`Pod/etcd-orders/orders-0` is a pod that does not belong to this stack, and its name \
+                  conflicts with this stack's objects";
     assert_eq!(reasons(&world.plan()), [("plan::foreign_cluster", reason)]);
 }
 

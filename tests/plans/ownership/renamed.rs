@@ -20,8 +20,8 @@ fn plan_warns_of_a_possible_rename_if_it_finds_pvcs_that_have_no_stack_file() {
         told.as_deref(),
         Some(
             "`orders` is a new stack, but namespace `etcd-orders` holds the data of stack `payments` (3 \
-             PVCs), which no stack file in this folder describes. If you renamed the stack, restore its \
-             old name: this plan creates a second, empty cluster and does not move any data"
+             PVCs). No stack file in this folder matches that data. This plan creates a second, empty \
+             cluster and does not move any data. If you renamed the stack, restore its old name"
         )
     );
 }

@@ -66,7 +66,7 @@ fn journal_entries_that_apply_never_writes_are_ignored_with_a_warning() {
         assert_eq!(
             told,
             [
-                "`ConfigMap/etcd-orders/orders-journal` lists objects that `apply` would never record; they are ignored: \
+                "`ConfigMap/etcd-orders/orders-journal` lists objects that `apply` cannot have created for this stack. These entries are ignored: \
               `ConfigMap/etcd-orders/orders-journal`, `PersistentVolumeClaim/etcd-orders/data-orders-0`"
             ],
             "{end:?}"

@@ -209,7 +209,10 @@ fn new_secret_version_changes_the_password_of_the_etcd_user() {
     let mut world = after(ORDERS);
     world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(password("2")));
     let plan = world.plan();
-    assert_eq!(titles(&plan), ["change the password of user legacy: the old one is refused at once"]);
+    assert_eq!(
+        titles(&plan),
+        ["change the password of user legacy: the old password stops working immediately"]
+    );
     let change = Change::ChangePassword { user: "legacy".into(), password_secret: "legacy-etcd".into() };
     let password = Some(password("2").secret);
     assert_eq!(plan.steps[0].actions, [Action::ChangeAuth { change, password }]);

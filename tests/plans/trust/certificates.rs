@@ -348,7 +348,7 @@ fn ca_deleted_after_bootstrap_blocks_the_plan_and_is_not_recreated() {
     for key in [names.client_authority(), names.peer_authority()] {
         let mut world = World::founded();
         world.delete(&key);
-        let lost = format!("`{key}` is gone, but the cluster was bootstrapped with it");
+        let lost = format!("`{key}` is gone. It held a CA that this cluster's certificates depend on");
         stops(&world, "plan::authority_lost", &lost);
         assert_eq!((world.plan().steps, world.plan().changes), (Vec::new(), Vec::new()));
     }

@@ -19,7 +19,7 @@ fn soak_production_stack_file_passes_check_and_applies_once_it_is_filled_in() {
     place.variables.extend(KEYS.map(|(name, value)| (name, value.to_owned())));
     says(
         &place.tool("check", &["--production"]).expect(2),
-        &["`backup.schedule`", "16Gi of memory but request 512Mi"],
+        &["`backup.schedule`", "16Gi but request only 512Mi"],
     );
     let text = starter(&place);
     assert!(text.lines().count() <= 40);

@@ -289,7 +289,7 @@ fn point_in_time_restore_works_and_a_damaged_change_log_is_detected() {
     place.follows(&revision, "Apply it:").expect(0);
     assert_eq!(has(place, "/app/key"), "a-known-value");
     let whole = plan(&["--restore", &format!("@{}", first + 1), "--keys"]).expect(3);
-    says(&whole, &["resets 1, and drops 1"]);
+    says(&whole, &["reverts 1, and deletes 1"]);
     place.follows(&whole, "Apply it:").expect(0);
     assert_eq!([has(place, "/app/key"), has(place, "other")], ["second", ""]);
 

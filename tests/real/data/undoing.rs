@@ -79,7 +79,7 @@ fn deleted_prefix_is_found_and_restored_under_load() {
     refused(&["--restore", &point, "--prefix", ""], 1, "empty");
     let now = place.put(&["other", "1"]).to_string();
     place.etcdctl(&["compact", &now]).expect(0);
-    refused(&["--restore", &point, "--prefix", "/app/"], 3, &format!("that etcd has is `@{now}`"));
+    refused(&["--restore", &point, "--prefix", "/app/"], 3, &format!("available revision is `@{now}`"));
 
     // A snapshot has the history that etcd had.
     let overwrite = ["--restore", &format!("{snapshot}{point}"), "--prefix", "/app/", "--overwrite"];

@@ -77,8 +77,12 @@ fn soak_alone_status_advises_freeing_node_capacity_for_preempted_members() {
         let spec = json!({ "spec": { "priorityClassName": place.namespace, "nodeSelector": { "kubernetes.io/hostname": node }, "containers": [container] } });
         place.kubectl(&["run", node, "--image=unused", "--overrides", &spec.to_string()]).expect(0);
     }
-    let status =
-        person.sees(&["no quorum", "Preempted by", &format!("onto {}", nodes[0]), "making room there"]);
+    let status = person.sees(&[
+        "no quorum",
+        "Preempted by",
+        &format!("onto {}", nodes[0]),
+        "freeing resources on the node",
+    ]);
     assert!(!status.stdout.contains("uncordon") && !status.stdout.contains("delete pvc"));
     place.kubectl(&["delete", "pod", &nodes[0], &nodes[1]]).expect(0);
     person.sees(&["· healthy"]);
@@ -97,7 +101,7 @@ fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
     place.write(&format!("{}extra_env.HTTPS_PROXY = \"http://127.0.0.1:9\"\n", steady(3)));
     says(&place.tool("apply", &["--auto-approve"]).expect(5), &["cannot open a connection", "proxyconnect"]);
     assert_eq!(place.pods().iter().filter(|pod| !before.contains(pod)).count(), 1);
-    person.sees(&["HTTPS_PROXY", "revert that difference in the stack file"]);
+    person.sees(&["HTTPS_PROXY", "change the stack file to match the healthy pods"]);
     place.write(&steady(3));
     person.follows(&["Next: etcdctl-stack apply"]);
     assert_eq!(person.ends("a proxy variable", 3), 0);

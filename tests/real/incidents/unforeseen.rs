@@ -115,7 +115,7 @@ fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
     let _back = Finally(|| drop(fs::create_dir(&folder)));
     place.kubectl(&["delete", "pod", "folder-1", "--grace-period=1"]).expect(0);
     let status = person.sees(&[
-        "cause: the path of its volume does not exist",
+        "cause: its volume's directory or device does not exist",
         "event: FailedMount",
         "mount the disk",
     ]);

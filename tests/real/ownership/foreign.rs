@@ -22,7 +22,7 @@ fn dangerous_foreign_env_var_blocks_apply_until_take_removes_it() {
 
     let take = format!("StatefulSet/{}:{FIELD}@kubectl-edit", place.name);
     let plan = place.tool("plan", &[]).expect(3);
-    says(&plan, &["plan::dangerous_field", &format!("--take '{take}'"), "removes the others"]);
+    says(&plan, &["plan::dangerous_field", &format!("--take '{take}'"), "splits the cluster"]);
     place.tool("apply", &["--auto-approve"]).expect(3);
     assert_eq!(place.pods(), before);
 

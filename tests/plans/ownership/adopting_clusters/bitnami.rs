@@ -91,7 +91,7 @@ fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
     let key = world.desired.network_policy.as_ref().unwrap().key.clone();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "etcd" } });
-    assert!(world.plan().blocked[0].reason.contains("previous NetworkPolicy"));
+    assert!(world.plan().blocked[0].reason.contains("its existing NetworkPolicy"));
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "web" } });
     assert!(world.plan().blocked[0].reason.contains("exists and does not belong"));
 }

@@ -153,7 +153,7 @@ fn older_recording_without_member_options_blocks_adoption() {
     let former = serde_json::from_value(json!({ "release": null, "budgets": [] })).expect("readable");
     let mut world = all_with(&[]);
     world.live.former = Lookup::Found(former);
-    assert!(refusal(&world).contains("the members run with were not read"));
+    assert!(refusal(&world).contains("the running members, and it was not read"));
 }
 
 #[test]

@@ -52,8 +52,8 @@ fn soak_move_is_blocked_if_the_source_restarts_and_can_start_over_after_destroy(
     says(&destroyed, &["gives up the move", "`etcdctl alarm disarm` against the source"]);
     company.etcdctl("alarm disarm").expect(0);
     company.etcdctl("put after 2").expect(0);
-    says(&shown(place.tool("status", &[])), &["is not fenced, so it accepts writes"]);
-    says(&moves(&place, &kill(&source)).expect(0), &["as a trial", "fence the source"]);
+    says(&shown(place.tool("status", &[])), &["source cluster currently accepts writes"]);
+    says(&moves(&place, &kill(&source)).expect(0), &["run a trial restore", "fence the source"]);
     assert_eq!(has(&place, "after"), "2");
 }
 
@@ -113,8 +113,8 @@ fn soak_plan_reports_the_alarm_left_on_the_source_if_a_stack_is_deleted_during_a
     moves(&place, "false").expect(5);
     kubectl(&["delete", "namespace", &place.namespace]).expect(0);
     company.signs_for(&place);
-    says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["A move raises such an alarm", "alarm disarm"]);
-    says(&shown(place.tool("plan", &["--abandon"])), &["no unfinished run", "unblock writes"]);
+    says(&shown(place.tool("plan", &MOVE[..2])).expect(3), &["probably raised this alarm", "alarm disarm"]);
+    says(&shown(place.tool("plan", &["--abandon"])), &["no unfinished run", "stays read-only"]);
 }
 
 #[test]

@@ -68,7 +68,7 @@ fn soak_members_with_per_pod_services_are_adopted_once_pod_dns_names_resolve() {
     let manifest = plain(&[(".kv:2380", ":2380"), ("serviceName: kv", "serviceName: kv-pods")]);
     let place = running(&format!("{manifest}{}", ["kv-0", "kv-1", "kv-2"].map(service).concat()), 3);
     let adoption = Adoption::begin(&place);
-    says(&adoption.init, &["does not resolve unless Service `kv-pods`"]);
+    says(&adoption.init, &["to resolve, Service `kv-pods` must select"]);
     for command in quoted(&adoption.init.stderr, "kubectl") {
         place.types(&command).expect(0);
     }
