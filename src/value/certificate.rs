@@ -8,6 +8,9 @@ use jiff::{SignedDuration, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// The server name (SNI) for probe handshakes. It identifies us when the member logs the rejected connection.
+pub(crate) const PROBE_SERVER_NAME: &str = "check-by-etcdctl-stack.invalid";
+
 /// How far certificates are backdated to allow for clock skew between nodes and clients. Public CAs do the same:
 /// <https://community.letsencrypt.org/t/time-zone-considerations-needed-for-certificates/23130>
 pub const BACKDATED: SignedDuration = SignedDuration::from_hours(1);

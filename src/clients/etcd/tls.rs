@@ -27,7 +27,7 @@ use tokio_rustls::{TlsConnector, client::TlsStream};
 use super::{CONNECT_TIMEOUT, Dial, Error, Stream};
 use crate::{
     clients::pki,
-    value::certificate::{Credentials, Refused},
+    value::certificate::{Credentials, PROBE_SERVER_NAME, Refused},
 };
 
 mod anyone;
@@ -37,9 +37,6 @@ pub(super) use anyone::AcceptAnyServer;
 /// How long to wait for a member to reject our certificate. A member that accepts it may send nothing until it
 /// receives a request.
 const REJECTION_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// The server name (SNI) for probe handshakes. It identifies us when the member logs the rejected connection.
-const PROBE_SERVER_NAME: &str = "check-by-etcdctl-stack.invalid";
 
 /// The information that a member sends in a TLS handshake. None of it is secret.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

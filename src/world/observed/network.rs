@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde_json::Value;
 
 use super::Lookup;
-use crate::value::shell::sanitize_untrusted;
+use crate::value::{certificate::PROBE_SERVER_NAME, shell::sanitize_untrusted};
 
 /// The observed state of the network path. Each field is `Absent` or empty unless it was requested.
 #[derive(Clone, Debug, PartialEq)]
@@ -59,7 +59,7 @@ impl Rejection {
     /// Parses the rejections in a member's log, where each line starts with a timestamp. The callback redacts
     /// each error message.
     ///
-    /// Skips this tool's own handshakes, which arrive on the loopback interface, and connections that close
+    /// Skips this tool's own handshakes, whether from a port-forward or from the guard's pod, and connections that close
     /// before the handshake, such as load balancer health checks.
     pub fn in_log(member: &str, log: &str, redact: impl Fn(&str) -> String) -> Vec<Rejection> {
         let rejection = |line: &str| {
@@ -67,7 +67,8 @@ impl Rejection {
             let entry: Value = serde_json::from_str(entry).ok()?;
             let address = entry["remote-addr"].as_str()?.parse::<SocketAddr>().ok()?.ip();
             let is_loopback = ["127.0.0.1", "::1"].contains(&address.to_string().as_str());
-            let error = entry["error"].as_str().filter(|error| error.contains("tls: ") && !is_loopback)?;
+            let is_ours = is_loopback || entry["server-name"] == PROBE_SERVER_NAME;
+            let error = entry["error"].as_str().filter(|error| error.contains("tls: ") && !is_ours)?;
             Some(Rejection {
                 member: member.to_owned(),
                 at: at.parse().ok()?,
@@ -89,4 +90,21 @@ impl Rejection {
 /// Validates a server name. Any client can send arbitrary text there, even without a certificate.
 fn is_host_name(name: &str) -> bool {
     name.len() <= 253 && name.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_guards_own_certificate_checks_are_not_reported() {
+        let count = |name: &str| {
+            let entry = serde_json::json!({
+                "msg": "rejected connection on client endpoint", "remote-addr": "10.0.0.1:5", "server-name": name,
+                "error": "tls: client didn't provide a certificate",
+            });
+            Rejection::in_log("a-0", &format!("2027-01-01T00:00:00Z {entry}"), str::to_owned).len()
+        };
+        assert_eq!([count("a.b.svc"), count(PROBE_SERVER_NAME)], [1, 0]);
+    }
 }
