@@ -125,7 +125,7 @@ impl Client {
         if answers.len() != writes.len() {
             return Err(Error::Ambiguous("the response does not match the request".to_owned()));
         }
-        Ok(answers.into_iter().map(|one| one.txn.is_some_and(|txn| txn.succeeded)).collect())
+        Ok(answers.into_iter().map(|answer| answer.txn.is_some_and(|txn| txn.succeeded)).collect())
     }
 
     /// Returns a lease's original TTL in seconds, or `None` if the lease no longer exists.

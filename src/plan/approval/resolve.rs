@@ -81,7 +81,7 @@ pub fn resolve(
     unresolved.extend(rotation::resolve(desired, live, intent, &mut intended));
     lost_authority::resolve(desired, live, intent, &mut intended, now);
     unresolved.extend(keys::resolve(desired, observed, intent, &mut intended));
-    let restore = intent.restore.clone().filter(|_| !keys::is_key_restore_requested(desired, intent));
+    let restore = if keys::is_key_restore_requested(desired, intent) { None } else { intent.restore.clone() };
     let intent = &Intent { restore, ..intent.clone() };
     unresolved.extend(restore::resolve(desired, live, roster, intent, &mut intended));
     let warning =
@@ -145,7 +145,7 @@ fn resolve_fields_to_take(
             Err(reason) => blocked.push(reason),
         }
     }
-    take.extend(standing.iter().filter(|one| may_take(one).is_ok()).cloned());
+    take.extend(standing.iter().filter(|conflict| may_take(conflict).is_ok()).cloned());
     let scales = intent.scope.as_ref().is_some_and(|scope| scope.any(Repair::scales));
     if desired.stack.sizes().is_some() || scales {
         take.extend(

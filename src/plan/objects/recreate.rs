@@ -57,7 +57,9 @@ pub fn change(
         // Predict the new StatefulSet, and compare it with the live StatefulSet.
         let mut after = immutable::with_desired_immutable_fields(stored, wanted);
         drop_foreign_fields(&mut after, live);
-        let (kind, before, sent) = (wanted.key.kind, &live.body, &wanted.body);
+        let kind = wanted.key.kind;
+        let before = &live.body;
+        let sent = &wanted.body;
         let fields = source::differences(&Sides { kind, before, after: &after, sent, defaults });
         (after, fields)
     };
@@ -104,7 +106,8 @@ pub fn recreation_blockers(
     found: &Object,
     unchangeable: &[Unchangeable],
 ) -> Vec<Blocked> {
-    let (key, what) = (&found.key, immutable::summary(unchangeable));
+    let key = &found.key;
+    let what = immutable::summary(unchangeable);
     let held = certificates::describe_unrelated_keys(key, live).map(|others| {
         Blocked::because(
             Code::Immutable,
