@@ -4,7 +4,10 @@
 use etcdctl_stack::{
     plan::{Plan, Restore, action_hashes, is_left_of},
     report::run_summary,
-    value::{certificate::Side, member::Role},
+    value::{
+        certificate::Side,
+        member::{Member, Role},
+    },
     world::observed::{
         Intended, Lookup, Members, Trouble,
         journal::{Restored, Run, Snapshot, Source},
@@ -16,9 +19,21 @@ use crate::{
     harness::{
         faults::losing,
         records::{run, snapshot},
-        worlds::{NOW, World, codes, titles},
+        worlds::{NOW, World, codes, titles, voter},
     },
 };
+
+#[test]
+fn recovery_needs_no_wait_if_an_unstarted_voter_and_a_lost_pvc_rule_out_a_quorum() {
+    let mut world = World::founded();
+    losing(&mut world, &[1]);
+    world.intent.restore = Some(Restore::Survivors);
+    assert_eq!(codes(&world.plan()), ["plan::cannot_recover"]);
+    let unstarted = Member { name: String::new(), client_urls: Vec::new(), ..voter(&world.desired, 3) };
+    world.listed().push(unstarted);
+    let plan = world.plan();
+    assert!(plan.is_applicable(), "{:?}", plan.blocked);
+}
 
 #[test]
 fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {

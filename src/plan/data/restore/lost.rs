@@ -110,6 +110,19 @@ fn has_too_few_voters(
         let exits = member.trouble().is_some_and(|trouble| trouble.exit_code.is_some());
         roster.reading.is_some() && member.listed.is_none() && exits
     };
-    let left = all_voters.iter().filter(|member| !is_lost(member) && !is_removed(member));
-    !all_voters.is_empty() && left.count() < quorum(all_voters.len())
+    let left = all_voters.iter().filter(|member| !is_lost(member) && !is_removed(member)).count();
+    // If no data is lost, `--replace` can restore the quorum by starting a voter that someone added by hand.
+    let added_by_hand = if left < all_voters.len() { count_unstarted_voters(roster, &all_voters) } else { 0 };
+    !all_voters.is_empty() && left < quorum(all_voters.len() + added_by_hand)
+}
+
+/// Counts the voters that etcd lists, but that have never started and have no pod. They raise the quorum. Skips
+/// those that are already `counted`.
+fn count_unstarted_voters(roster: &Roster<'_>, counted: &[&Known<'_>]) -> usize {
+    roster
+        .members()
+        .filter(|member| member.pod.is_none() && counted.iter().all(|voter| voter.ordinal != member.ordinal))
+        .filter_map(|member| member.listed)
+        .filter(|listed| listed.role == Role::Voter && listed.name.is_empty())
+        .count()
 }
