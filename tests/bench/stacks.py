@@ -164,7 +164,7 @@ class Stack:
         said = (self.folder / "log").read_text()
         if os.environ.get("VERBOSE"):
             print(said, file=sys.stderr)
-        if process.returncode != 0 or "through this machine" in said:
+        if process.returncode != 0 or "through this machine" in said or "uploaded from this machine" in said:
             sys.exit(f"{words} failed:\n{(self.folder / 'answer').read_text()}{said}")
         gap = max(self.writer.gap, time.monotonic() - self.writer.last) if self.writer else 0
         return Figures(seconds, *self.proxy.passed, gap, memory, disk, (self.folder / "answer").read_text().strip())

@@ -80,7 +80,7 @@ fn soak_all_helper_pods_run_in_a_namespace_with_strict_admission_rules() {
         let restored = place.apply(&[&["--restore", &snapshot], flags, &ALLOWED].concat());
         assert!(
             !restored.stderr.contains("this machine")
-                && !restored.stderr.contains("could not record which data you chose"),
+                && !restored.stderr.contains("could not record in the backup location"),
             "{restored:?}"
         );
         assert_eq!(has(&place, "key"), "kept");
