@@ -125,7 +125,7 @@ fn soak_missing_permission_to_list_nodes_is_reported_by_plan_and_status_and_guar
     says(&place.tool("plan", &[]).expect(0), &[lacks]);
     let deployer = Identity::new(&place, "deployer", &["apply.yaml", "apply-guard.yaml"]);
     says(&deployer.tool("apply", &["--auto-approve"]).expect(0), &[lacks]);
-    place.tells("RepairBlocked", "may not list nodes, persistentvolumes, storageclasses");
+    place.tells("RepairBlocked", "no permission to list nodes, persistentvolumes, storageclasses");
     assert_eq!(place.metric("guard_repair_blocked", "lost-node"), Some(1.0));
     let (plan, status) = (place.tool("plan", &[]).expect(0), place.tool("status", &[]).expect(0));
     println!("{}{}{:#?}", plan.stdout, status.stdout, place.told());

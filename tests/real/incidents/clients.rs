@@ -176,7 +176,7 @@ fn soak_status_notes_rejected_clients_and_a_foreign_network_policy_without_faili
     place.sees(&[
         &format!("pod {}/app", shop.namespace),
         "must use https://",
-        "asked for etcd",
+        "connected to etcd, but the server certificate is not valid for that name",
         "extra_dns_names",
     ]);
 
