@@ -45,7 +45,7 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["plan", "good.toml", "--only", "Service/orders"], "a plan always covers the whole stack"),
         (&["plan", "good.toml", "--auto-approve"], "only `apply`, `destroy` and `release` ask for approval"),
         (&["apply", "good.toml", "--detailed-exitcode"], "only `plan` and `status` accept it"),
-        (&["destroy", "good.toml", "--parallelism", "3"], "only `plan` and `apply` accept it"),
+        (&["destroy", "good.toml", "--parallelism", "3"], "only `plan` and `apply` can work on several"),
         (&["plan", "good.toml", "--compact-warnings"], "already one line each"),
         (&["apply", "good.toml", "--server-side"], "every apply is server-side"),
         (&["apply", "good.toml", "--dry-run=server"], "use `plan`"),

@@ -187,7 +187,7 @@ impl OnCall {
             self.world.let_time_pass(45);
             self.require_writes_survived()?;
             // The clients stay stopped after a last backup.
-            if !self.told.last().is_some_and(|(line, _)| line.contains("Stop the clients")) {
+            if !self.told.last().is_some_and(|(line, _)| line.contains("Stop the clients, and run")) {
                 self.world.write_a_key();
             }
             let Some(told) = self.ask()? else { return Ok(End::Healthy(self.commands)) };

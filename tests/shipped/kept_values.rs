@@ -259,13 +259,13 @@ fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
         ),
         (
             "etcd: {replicas: 5, nodeSelector: {disk: ssd}}",
-            "`replicas` sets the number of members under `etcd`, but not in bitnami/etcd",
+            "`replicas` sets the number of members under `etcd`, but bitnami/etcd does not use that key",
             &["--chart incubator/etcd"],
         ),
         ("containerPorts.client: 12379", "Helm does not expand dotted keys", &[]),
         (
             &argo_cd("apisix", "{values: 'dashboard: {service: {type: NodePort}}'}"),
-            "belongs to the chart `apisix`",
+            "top-level values are for the chart `apisix`",
             &[],
         ),
         ("web: {auth: {rbac: {admins: [a]}}, theme: a, locale: b, title: c}", "it has no `web`", &[]),

@@ -162,6 +162,8 @@ mod tests {
         assert!(strict.fatal_error().unwrap().contains(reasons));
         assert_eq!((lenient.fatal_error(), lenient.warning()), (None, None));
         lenient.record_local_only("/a.db");
-        assert!(lenient.warning().unwrap().contains(&format!("only on this machine, in `/a.db`: {reasons}")));
+        let warning =
+            format!("only on this machine, in `/a.db`, because the upload to the bucket failed: {reasons}");
+        assert!(lenient.warning().unwrap().contains(&warning));
     }
 }

@@ -125,7 +125,8 @@ fn passing_probe_reports_what_it_could_not_check() {
     let passed = diagnose_logs(&[ANSWER; 4]);
     assert!(advice(&passed).starts_with("if an application still fails") && passed.notes.is_empty());
     let unread = diagnose_with_policies(&Lookup::Failed("not allowed".into()), &[ANSWER; 4]);
-    assert!(unread.has_passed() && unread.notes[0].ends_with("are unknown: not allowed"));
+    assert!(unread.has_passed());
+    assert!(unread.notes[0].ends_with("may not apply to the application: not allowed"));
 }
 
 #[test]

@@ -253,7 +253,7 @@ mod tests {
         assert_eq!(help, PLAN_AGAIN_HELP);
         assert_unapproved(
             approved_digest(Note { body: note().body.replace(HEAD, "41d9e0a"), ..note() }),
-            "is about 41d9e0a",
+            "was written for 41d9e0a,",
         );
         assert_unapproved(
             approved_digest(Note { body: note().body.replace("orders", "users"), ..note() }),

@@ -129,7 +129,7 @@ fn ready_endpoint_that_is_not_a_member_makes_the_status_unhealthy() {
     let words = [
         "endpoints: Service orders routes to 10.0.0.99:2379",
         "delete endpointslice orders-x",
-        "only if nobody",
+        "only if that EndpointSlice was added by mistake",
     ];
     says(&world, State::Unhealthy, &words);
     let failure = &json!(status(&world))["path"][2];
@@ -244,7 +244,7 @@ fn status_notes_rejected_client_connections_with_their_reasons() {
     says(
         &world,
         State::Healthy,
-        &["pod shop/app (10.0.1.1) has failed 2 times", "asked for etcd", "must use https://"],
+        &["pod shop/app (10.0.1.1) has failed 2 times", "connected to etcd,", "must use https://"],
     );
 }
 

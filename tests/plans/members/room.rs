@@ -146,7 +146,7 @@ fn replacement_needs_a_node_that_satisfies_the_required_zone_spread() {
         zones(["a", "b", "c"])(world);
         nodes(world)[1].ready = false;
     };
-    assert_eq!(why(file, &down), Some("1 not Ready; 2 excluded by a topology spread constraint".to_owned()));
+    assert_eq!(why(file, &down), Some("2 excluded by a topology spread constraint; 1 not Ready".to_owned()));
 }
 
 #[test]

@@ -92,7 +92,7 @@ fn partition_between_followers_is_unhealthy_and_blocks_replacing_the_leader() {
 #[test]
 fn peer_connection_failure_blocks_the_plan_only_once_both_members_report_it() {
     let mut world = replacing(reporting(World::founded(), &[(1, 2)]), "orders-0");
-    let doubt = "orders-1 reports no connection to orders-2, which orders-2 does not confirm";
+    let doubt = "orders-1 reports no connection to orders-2, but orders-2 does not confirm the failure";
     assert_eq!(checked(&planned(&world), "links"), (Outcome::Unchecked, doubt.to_owned()));
     assert_eq!((status(&world).state, status(&world).notes), (State::Healthy, vec![doubt.to_owned()]));
     let vitals = world.reading().vitals.get_mut("orders-2").expect("read").as_mut().expect("an answer");

@@ -344,7 +344,9 @@ fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     world.members = Members::Failed("connection refused".into());
     unfinished_from(&mut world, "3.6.16");
-    let names_both = |one: &String| one.contains("with etcd 3.7.3") && one.ends_with("set it to \"3.6.16\"");
+    let names_both = |one: &String| {
+        one.contains("with etcd 3.7.3") && one.ends_with("set `cluster.version` to \"3.6.16\"")
+    };
     let is_told = |world: &World| world.plan().warnings.iter().any(names_both);
     assert!(!is_told(&world));
     world.desired = settle(&stack(""), &world.live);

@@ -246,7 +246,7 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
         let Planned { plan, desired, observed } = planned(&world, file);
         assert!(plan.is_empty(), "{file}: {:?}", plan.changes);
         assert!(
-            plan.warnings.concat().contains(&format!("new defaults ({subjects}) wait")),
+            plan.warnings.concat().contains(&format!("new defaults ({subjects}) are postponed")),
             "{:?}",
             plan.warnings
         );

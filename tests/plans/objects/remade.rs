@@ -218,7 +218,7 @@ fn smaller_storage_size_blocks_the_plan_because_pvcs_cannot_shrink() {
          can never shrink",
     );
     let help = world.plan().blocked.remove(0).help.unwrap_or_default();
-    assert!(help.starts_with("set `storage.size` to \"8Gi\"; or"), "{help}");
+    assert!(help.starts_with("set `storage.size` to \"8Gi\". Alternatively"), "{help}");
 }
 
 #[test]

@@ -158,7 +158,7 @@ pub const TABLES: [Table; 5] = [
             ("persistence.accessModes", "'accessModes':['ReadWriteOncePod']"),
             (
                 "persistence.annotations",
-                "persistence.annotations.example.com/backup: there is no such option",
+                "persistence.annotations.example.com/backup: a stack file has no equivalent option",
             ),
             ("persistentVolumeClaimRetentionPolicy.enabled", "on_scale_down = 'delete'"),
             ("persistentVolumeClaimRetentionPolicy.whenScaled", "on_scale_down = 'delete'"),

@@ -61,7 +61,8 @@ fn adoption_lists_the_helm_hooks_it_removes_and_those_that_remain() {
     }
     let plan = owned_by(None, None, Some(release)).plan();
     assert!(titles(&plan)[2].contains("and the hooks of etcd's chart (Job/wipe) out of every revision"));
-    let warns = |warning: &String| warning.contains("runs: Job/tidy.") && warning.contains("`--no-hooks`");
+    let warns =
+        |warning: &String| warning.contains("`helm rollback`: Job/tidy.") && warning.contains("`--no-hooks`");
     assert!(plan.warnings.iter().any(warns), "{:?}", plan.warnings);
 }
 

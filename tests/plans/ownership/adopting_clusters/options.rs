@@ -110,7 +110,7 @@ fn adoption_checks_the_data_directory_that_each_member_reports() {
     let other = [("data-dir", "/var/run/etcd/other")];
     assert!(refusal(&all_with(&other)).contains("the folder with its data is `other`, not `default.etcd`"));
     let world = asked(theirs(), [started(&[]), started(&other), started(&[])]);
-    assert!(refusal(&world).contains("and orders-1 in `/var/run/etcd/other`"));
+    assert!(refusal(&world).contains("but orders-1 uses `/var/run/etcd/other`"));
 }
 
 #[test]
