@@ -181,7 +181,7 @@ fn killed_destroy_blocks_other_plans_until_it_is_resumed() {
                 &[
                     "plan::unfinished_destroy",
                     &format!("`etcdctl-stack destroy {}", place.file.display()),
-                    "` resumes it",
+                    "` resumes the run",
                 ],
             );
         }
