@@ -48,7 +48,7 @@ fn soak_cluster_with_two_certificates_in_one_secret_is_adopted_without_downtime(
         fs::write(&place.file, text.replace("[tls.existing]\n", &format!("[tls.existing]\n{lines}")))
     };
     with("operator_secret = \"kv-root\"\n").expect("a writable file");
-    says(&plan(), &["it has tls.crt, tls.key", "`tls.existing.operator_keys`"]);
+    says(&plan(), &["its keys are tls.crt, tls.key", "`tls.existing.operator_keys`"]);
     with("operator_secret = \"kv-root\"\noperator_keys = {}\n").expect("a writable file");
     let (load, plan) = (Load::start(&place), plan().expect(0));
     says(&plan, &["loses port metrics (2381)"]);

@@ -95,7 +95,7 @@ fn adopted_out_of_a_parent(driver: &str, etcd: &[(&str, &str)], members: usize) 
     let adoption = Adoption::begin(&place);
     let plan = adoption.apply();
     assert!(!plan.stdout.contains("open-sesame"));
-    says(&plan, &["the hooks of etcd's chart (Secret/kv-root)", "runs: Secret/scratch"]);
+    says(&plan, &["the hooks of etcd's chart (Secret/kv-root)", "`helm rollback`: Secret/scratch"]);
     let etcd_pods = || place.pods().into_iter().filter(|pod| pod.0.starts_with("kv-")).collect::<Vec<_>>();
     let pods = etcd_pods();
     adoption.load.lap("etcd is adopted out of its parent");
