@@ -22,8 +22,8 @@ fn former(world: &mut World) -> &mut Former {
 
 fn subchart_of(chart: &str, mut world: World) -> World {
     former(&mut world).charts = [chart.to_owned()].into();
-    let release = former(&mut world).release.as_mut().unwrap();
-    release.part.as_mut().unwrap().switch = Some("etcd.enabled".to_owned());
+    let release = former(&mut world).release.as_mut().expect("a release");
+    release.part.as_mut().expect("a subchart").switch = Some("etcd.enabled".to_owned());
     world.reading().auth = Lookup::Found(Auth::default());
     world
 }
