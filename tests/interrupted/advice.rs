@@ -126,7 +126,8 @@ impl OnCall {
         Ok(())
     }
 
-    /// Fails if an acknowledged write was on a volume before `Next:` was typed, and is now on none.
+    /// Fails if an acknowledged write was on a volume before `Next:` was typed, and is now neither on a volume nor in
+    /// a snapshot.
     fn require_writes_survived(&self) -> Result<(), String> {
         let Some(before) = &self.before_next else { return Ok(()) };
         let [mut lost, kept] = [before, &self.world].map(|world| {
@@ -135,7 +136,8 @@ impl OnCall {
                 (0..state.urls.len()).filter_map(|ordinal| state.on_volume(ordinal)).flatten().copied(),
             )
         });
-        lost.retain(|key| !kept.contains(key) && before.read().acknowledged.contains(key));
+        let is_saved = |key: &u64| self.world.read().snapshots.values().any(|keys| keys.contains(key));
+        lost.retain(|key| !kept.contains(key) && !is_saved(key) && before.read().acknowledged.contains(key));
         if lost.is_empty() { Ok(()) } else { Err(format!("`Next:` deleted the last copy of {lost:?}")) }
     }
 
