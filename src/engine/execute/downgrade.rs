@@ -42,7 +42,7 @@ impl<W: World> Run<'_, W> {
         .await
     }
 
-    /// Cancels a possible hidden downgrade, which is active although no voter reports it (see [`hides_downgrade`]).
+    /// Cancels a possible hidden downgrade, which is active although no voter reports it (see [`cannot_report_downgrade`]).
     /// Such a downgrade would keep a new member from starting. We cannot tell whether there is one, so etcd's "no
     /// inflight downgrade" error counts as success.
     pub(super) async fn cancel_hidden_downgrade(&mut self, membership: &Membership) -> Result<(), Halt> {

@@ -56,7 +56,7 @@ pub struct PlanOptions<'a> {
 /// stacks.
 pub struct PlanOfFile<'e> {
     pub loaded: &'e StackFile,
-    /// The [outline](render::outline) of the plan.
+    /// The plan, [without its unused manifests](render::drop_unused_manifests).
     pub plan: Plan,
     /// The plan's full changes as JSON text, which takes less memory than a tree of values.
     changes: Box<str>,
