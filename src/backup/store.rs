@@ -1,7 +1,7 @@
 //! Where a stack's snapshots are kept: a folder on this machine, or a bucket.
 
 use std::{
-    fmt, fs, io,
+    fs, io,
     path::{Path, PathBuf},
     time::Duration,
 };
@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::{
-    bucket::{self, Bucket, Described},
+    bucket::{self, Bucket},
     log::{
         self, Log,
         catalog::Catalog,
-        recipe::{Found, On, Recipe},
+        recipe::{Found, On},
         retention::Retention,
     },
     snapshot::{self, Place, Saved},
@@ -25,10 +25,9 @@ use crate::{
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
     value::{
-        canonical::hex,
         limit,
         member::Id,
-        point::{self, Point},
+        point::Point,
         quantity::count,
         shell::quoted,
         snapshot_name::{Encoding, is_compressed},
@@ -36,7 +35,10 @@ use crate::{
     world::observed::{KnownSnapshot, Snapshots, ancestry::Choice, journal::Snapshot},
 };
 
+mod location;
 pub mod pod;
+
+pub use location::Location;
 
 /// The timeout for bucket requests whose result is optional.
 const OPTIONAL_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
@@ -86,18 +88,6 @@ impl Stored {
     pub fn into_journal_record(self, saved_at: Timestamp) -> Snapshot {
         Snapshot { path: self.location.into(), revision: self.revision, sha256: self.sha256, saved_at }
     }
-}
-
-/// The location of a snapshot, or of a directory of snapshots.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(into = "String", try_from = "String")]
-pub enum Location {
-    /// On this machine.
-    Local(PathBuf),
-    /// In a bucket.
-    Bucket(Address),
-    /// A restore point that has not been built yet: the address of its base snapshot, and the revision to replay up to.
-    Point(Address, i64),
 }
 
 /// Why a store cannot be used.
@@ -156,108 +146,6 @@ impl Error {
             ),
             Error::NoFolder => Some("choose one with --snapshot-dir".to_owned()),
             _ => None,
-        }
-    }
-}
-
-impl Location {
-    /// Parses a local path, or an address such as `s3://bucket/name` with an optional `@REVISION`.
-    pub fn named(name: &str) -> Result<Self, Error> {
-        if Cloud::of(name).is_none() {
-            return Ok(Location::Local(name.into()));
-        }
-        let parsed = match point::split_url_and_revision(name) {
-            Some((base, revision)) => base.parse().map(|base| Location::Point(base, revision)),
-            None => name.parse().map(Location::Bucket),
-        };
-        parsed.map_err(|why| Error::Address(name.to_owned(), why))
-    }
-
-    /// Returns the snapshot as a local file, downloading or building it in `folder` unless it is already there.
-    pub async fn fetch(&self, stack: &Stack, folder: &Path) -> Result<PathBuf, Error> {
-        match self {
-            Location::Local(path) => Ok(path.clone()),
-            Location::Bucket(address) => {
-                with_stack_bucket(address, stack, async |bucket| bucket.fetch(address, folder).await).await
-            }
-            Location::Point(base, revision) => {
-                let build = async |bucket: &Bucket, recipe: Recipe| {
-                    let file = recipe.file_in(folder);
-                    if snapshot::sha256(&file).is_err() {
-                        recipe.build(bucket, &bucket.fetch(base, folder).await?, &file).await?;
-                    }
-                    Ok(file)
-                };
-                with_recipe(base, *revision, stack, build).await
-            }
-        }
-    }
-
-    /// Returns the snapshot's metadata, without downloading the whole snapshot.
-    pub async fn describe(&self, stack: &Stack) -> Result<Described, Error> {
-        match self {
-            Location::Local(path) => Described::from_file(path).map_err(|error| Error::Log(error.into())),
-            Location::Bucket(address) => {
-                with_stack_bucket(address, stack, async |bucket| bucket.describe(address).await).await
-            }
-            Location::Point(base, revision) => {
-                with_recipe(base, *revision, stack, async |bucket, recipe| recipe.describe(bucket).await)
-                    .await
-            }
-        }
-    }
-
-    /// Like [`fetch`](Self::fetch), but also returns the SHA-256 that the file must have.
-    ///
-    /// For a restore point, the planned `sha256` identifies the `Recipe` rather than the built file. We check that the
-    /// recipe is unchanged, and return the built file's hash. For other snapshots, `sha256` is returned unchecked.
-    pub async fn fetch_as_planned(
-        &self,
-        stack: &Stack,
-        folder: &Path,
-        sha256: &str,
-    ) -> Result<(PathBuf, String), Error> {
-        let is_point = matches!(self, Location::Point(..));
-        if is_point && self.describe(stack).await?.sha256 != sha256 {
-            return Err(Error::Log(snapshot::Error::Another(self.to_string().into()).into()));
-        }
-        let file = self.fetch(stack, folder).await?;
-        let built = if is_point { snapshot::tail(&file).ok() } else { None };
-        Ok((file, built.map_or(sha256.to_owned(), |tail| hex(&tail))))
-    }
-
-    /// Returns the snapshot's address if the stack's pods can download it directly.
-    pub fn address_for_pods(&self, stack: &Stack) -> Option<&Address> {
-        let (Location::Bucket(address) | Location::Point(address, _)) = self else { return None };
-        stack.can_fetch(address).then_some(address)
-    }
-
-    /// Uploads a proof for this snapshot. `copy` is the local copy that passed the drill. Does nothing for local
-    /// snapshots, restore points and read-only PVCs.
-    pub async fn upload_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
-        let Location::Bucket(address) = self else { return Ok(()) };
-        if stack.is_read_only_pvc(address) {
-            return Ok(());
-        }
-        with_stack_bucket(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
-    }
-
-    /// Returns the disk space needed to download or build the snapshot, or `None` on an error or timeout.
-    pub async fn size(&self, stack: &Stack) -> Option<u64> {
-        match self {
-            Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
-            Location::Bucket(address) => {
-                optional_request(address, stack, async |bucket| bucket.size_on_disk(address).await).await
-            }
-            // The base and the result are on the disk at once.
-            Location::Point(base, _) => {
-                let result = tokio::time::timeout(4 * OPTIONAL_REQUEST_TIMEOUT, self.describe(stack))
-                    .await
-                    .ok()?
-                    .ok()?
-                    .bytes;
-                Some(result + Box::pin(Location::Bucket(base.clone()).size(stack)).await?)
-            }
         }
     }
 }
@@ -339,17 +227,6 @@ async fn own_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     all
 }
 
-async fn with_recipe<T>(
-    base: &Address,
-    revision: i64,
-    stack: &Stack,
-    work: impl AsyncFnOnce(&Bucket, Recipe) -> Result<T, log::Error>,
-) -> Result<T, Error> {
-    let bucket = Store::of(stack, Location::Bucket(base.clone())).open(base).await?;
-    let done = async { work(&bucket, Recipe::of(&bucket, base, revision).await?).await };
-    Box::pin(done).await.map_err(|error| Error::from_log_error(base.cloud, error.with_base(base)))
-}
-
 /// Whether a snapshot that a run saved still exists. A local file is read in full, which can be slow.
 ///
 /// A pod can save a snapshot in a bucket that this machine cannot read. We therefore assume that the snapshot exists
@@ -429,30 +306,6 @@ async fn optional_request<T>(
         .await
         .ok()?;
     tokio::time::timeout(OPTIONAL_REQUEST_TIMEOUT, ask(&bucket)).await.ok()?.ok()
-}
-
-impl fmt::Display for Location {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Location::Local(path) => path.display().fmt(f),
-            Location::Bucket(address) => address.fmt(f),
-            Location::Point(base, revision) => write!(f, "{base}@{revision}"),
-        }
-    }
-}
-
-impl From<Location> for String {
-    fn from(location: Location) -> Self {
-        location.to_string()
-    }
-}
-
-impl TryFrom<String> for Location {
-    type Error = Error;
-
-    fn try_from(name: String) -> Result<Self, Error> {
-        Location::named(&name)
-    }
 }
 
 /// Returns the path of the bucket's CA in a pod. It is trusted in addition to the image's CAs.
