@@ -55,6 +55,7 @@ mod webhook;
 mod write;
 
 pub use answers::Answers;
+pub(crate) use binding::BindingOutcome;
 pub(crate) use changes::Since;
 pub use clock::Clock;
 pub use connect::Connect;

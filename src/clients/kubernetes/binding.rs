@@ -43,13 +43,22 @@ impl Reader {
     }
 }
 
+/// The outcome of writing a binding's Secret.
+#[must_use]
+pub(crate) enum BindingOutcome {
+    /// The Secret was written, or no write was needed.
+    Done,
+    /// We refused to write, for this reason.
+    Refused(String),
+}
+
 impl Writer {
-    /// Performs the write that `binds` selects. The inner error explains why we refused to write.
+    /// Performs the write that `binds` selects.
     pub(crate) async fn write_binding(
         &self,
         binding: &Binding,
         binds: Binds,
-    ) -> Result<Result<(), String>, Error> {
+    ) -> Result<BindingOutcome, Error> {
         let key = &binding.object.key;
         let (found, mut wanted) =
             futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
@@ -65,13 +74,17 @@ impl Writer {
                     if bound.has_password { secret::decode_data(&found).remove("password") } else { None };
                 return self.store_password(binding, existing_password).await;
             }
-            Binds::Nothing if !bound.is_ours => return Ok(Ok(())),
+            Binds::Nothing if !bound.is_ours => return Ok(BindingOutcome::Done),
             Binds::Nothing => body["metadata"] = json!({ "name": key.name }),
             _ if bound.is_taken => {
-                return Ok(Err(format!("`{key}` now contains data that does not belong to this stack")));
+                return Ok(BindingOutcome::Refused(format!(
+                    "`{key}` now contains data that does not belong to this stack"
+                )));
             }
             _ if !needed.all(|name| wanted.contains_key(name)) => {
-                return Ok(Err(format!("the certificate or the password for `{key}` is gone")));
+                return Ok(BindingOutcome::Refused(format!(
+                    "the certificate or the password for `{key}` is gone"
+                )));
             }
             Binds::Values | Binds::Renewal => body["data"] = secret::encode_data(wanted),
         }
@@ -82,7 +95,7 @@ impl Writer {
             body["metadata"]["resourceVersion"] = found["metadata"]["resourceVersion"].clone();
             path.push_str("&force=true");
         }
-        self.http.send(Method::PATCH, &path, Content::Apply(&body)).await.map(|_| Ok(()))
+        self.http.send(Method::PATCH, &path, Content::Apply(&body)).await.map(|_| BindingOutcome::Done)
     }
 
     /// Creates the password Secret if it is missing. The Secret is never updated, because a new resource version is
@@ -91,11 +104,11 @@ impl Writer {
         &self,
         binding: &Binding,
         existing_password: Option<Vec<u8>>,
-    ) -> Result<Result<(), String>, Error> {
+    ) -> Result<BindingOutcome, Error> {
         let Some((key, password)) =
             binding.password.as_ref().zip(existing_password.or_else(pki::generate_password))
         else {
-            return Ok(Err("no password could be generated".to_owned()));
+            return Ok(BindingOutcome::Refused("no password could be generated".to_owned()));
         };
         let mut metadata = json!({ "name": key.name, "annotations": protected(BTreeMap::new()) });
         metadata["labels"] = get_or_null(&self.http, &binding.original).await?["metadata"]["labels"].take();
@@ -106,7 +119,7 @@ impl Writer {
             path::collection(Kind::Secret, key.namespace.as_deref())
         );
         match self.http.send(Method::POST, &path, Content::Json(&body)).await {
-            Ok(_) | Err(Error::AlreadyExists(_)) => Ok(Ok(())),
+            Ok(_) | Err(Error::AlreadyExists(_)) => Ok(BindingOutcome::Done),
             Err(error) => Err(error),
         }
     }

@@ -195,7 +195,7 @@ impl<W: World> Run<'_, W> {
                 }
             })
         });
-        read.await?.map_err(|reason| Halt::because(format!("{what} cannot be read: {reason}")))
+        read.await?.or_halt(|reason| Halt::because(format!("{what} cannot be read: {reason}")))
     }
 
     /// Applies an object, after filling in the values that were unknown at planning time. Every attempt reads the live

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, Probe, SECOND, halt_unless_retryable},
+    until::{Deadline, PollOutcome, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::Change,
@@ -39,13 +39,13 @@ impl<W: World> Run<'_, W> {
             let via = run.find_responsive_voter().await?;
             // Even if this request succeeds, the next iteration confirms it by reading the member list.
             let answer = run.world.change(via, &Change::AddLearner(peer_url.to_owned())).await;
-            let Err(reason) = halt_unless_retryable(answer)? else { return Ok(Probe::Again) };
+            let Retryable::TryAgain(reason) = halt_unless_retryable(answer)? else { return Ok(Probe::Again) };
             run.report_waiting_for(format!("etcd to add {name}: {reason}"));
             refusals += 1;
             run.select_next_voter(&membership, None, refusals);
             Ok(Probe::NotYet(reason))
         });
-        added.await?.map_err(|reason| Halt::because(format!("etcd could not add {name}: {reason}")))
+        added.await?.or_halt(|reason| Halt::because(format!("etcd could not add {name}: {reason}")))
     }
 
     /// Promotes a learner once it has caught up and has shown that it is connected. etcd's own check is not enough:
@@ -69,7 +69,7 @@ impl<W: World> Run<'_, W> {
             }
             Ok(Probe::NotYet(format!("could not confirm that {name} is connected and has caught up")))
         });
-        let Err(reason) = promoted.await? else { return Ok(()) };
+        let PollOutcome::TimedOut(reason) = promoted.await? else { return Ok(()) };
         Err(self.diagnose_timeout(ordinal, reason).await)
     }
 
@@ -91,7 +91,10 @@ impl<W: World> Run<'_, W> {
         let name = self.names.member(ordinal);
         let peer_url = self.names.peer_url(ordinal);
         let listed = self.try_read_member_list(Some(ordinal)).await?;
-        if !listed.is_ok_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty())) {
+        if !listed
+            .response()
+            .is_some_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty()))
+        {
             return Ok(());
         }
         // The pod's status can still show an earlier crash just after the member has started, so check again.
@@ -111,7 +114,7 @@ impl<W: World> Run<'_, W> {
         let voter = self.find_responsive_voter().await?;
         let status = self.wait_for_status(voter).await?;
         let via = self.leader_ordinal(membership, &status)?;
-        Ok(halt_unless_retryable(self.world.change(via, &Change::Promote(id)).await)?.err())
+        Ok(halt_unless_retryable(self.world.change(via, &Change::Promote(id)).await)?.reason_to_retry())
     }
 
     /// Waits until the learner is at most `MAX_LAG` entries behind the leader. The wait continues for as long as the
@@ -136,7 +139,7 @@ impl<W: World> Run<'_, W> {
             highest_applied = highest_applied.max(applied);
             Ok(if has_advanced { Probe::Progress(leader_index) } else { Probe::NotYet(leader_index) })
         });
-        let Err(leader_index) = caught_up.await? else { return Ok(()) };
+        let PollOutcome::TimedOut(leader_index) = caught_up.await? else { return Ok(()) };
         let reason = format!(
             "{name} has made no progress for {} s: it is stuck at Raft entry {highest_applied} of {leader_index}",
             STALL_TIMEOUT.as_secs()
@@ -158,7 +161,9 @@ impl<W: World> Run<'_, W> {
     /// that it is connected. Returns `None` on success, or the reason why the check failed.
     async fn why_not_connected(&mut self, ordinal: usize, member: &Member) -> Result<Option<String>, Halt> {
         let via = self.find_responsive_voter().await?;
-        if let Err(reason) = halt_unless_retryable(self.world.change(via, &Change::WriteEntry).await)? {
+        if let Retryable::TryAgain(reason) =
+            halt_unless_retryable(self.world.change(via, &Change::WriteEntry).await)?
+        {
             return Ok(Some(reason));
         }
         let index = match self.world.status(via).await {

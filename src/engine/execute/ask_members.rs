@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe, Retryable, SECOND, halt_unless_retryable},
+    until::{Deadline, HALF_A_SECOND, PollOutcome, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     desired::ORDINALS,
@@ -21,8 +21,8 @@ impl<W: World> Run<'_, W> {
         let mut since = self.world.now();
         let answer = self.poll_until_done(Deadline::Step, HALF_A_SECOND, async |run| {
             let reason = match halt_unless_retryable(run.world.status(ordinal).await)? {
-                Ok(status) => return Ok(Probe::Done(status)),
-                Err(reason) => reason,
+                Retryable::Succeeded(status) => return Ok(Probe::Done(status)),
+                Retryable::TryAgain(reason) => reason,
             };
             run.fail_if_joiner_lost_data(ordinal).await?;
             run.unblock_starting_member(ordinal, &mut since).await?;
@@ -30,8 +30,8 @@ impl<W: World> Run<'_, W> {
             Ok(Probe::NotYet(reason))
         });
         match answer.await? {
-            Ok(status) => Ok(status),
-            Err(reason) => {
+            PollOutcome::Done(status) => Ok(status),
+            PollOutcome::TimedOut(reason) => {
                 Err(self.diagnose_timeout(ordinal, format!("{name} does not answer: {reason}")).await)
             }
         }
@@ -71,8 +71,8 @@ impl<W: World> Run<'_, W> {
     ) -> Result<Membership, Halt> {
         let listed = self.poll_until_done(Deadline::Step, SECOND, async |run| {
             match run.try_read_member_list(excluded).await? {
-                Ok(membership) => Ok(Probe::Done(membership)),
-                Err(reason) => {
+                Retryable::Succeeded(membership) => Ok(Probe::Done(membership)),
+                Retryable::TryAgain(reason) => {
                     run.report_waiting_for(format!("a voter to answer: {reason}"));
                     Ok(Probe::NotYet(reason))
                 }
@@ -80,7 +80,7 @@ impl<W: World> Run<'_, W> {
         });
         listed
             .await?
-            .map_err(|reason| Halt::because(format!("no voter answers, or there is no quorum: {reason}")))
+            .or_halt(|reason| Halt::because(format!("no voter answers, or there is no quorum: {reason}")))
     }
 
     /// Tries each member except `excluded` once, until a voter returns the member list, and remembers that voter for
@@ -94,17 +94,17 @@ impl<W: World> Run<'_, W> {
         {
             self.world.hold_lock().await?;
             match self.member_list_from(ordinal).await? {
-                Ok(membership) => {
+                Retryable::Succeeded(membership) => {
                     self.answered = Some(ordinal);
-                    return Ok(Ok(membership));
+                    return Ok(Retryable::Succeeded(membership));
                 }
-                Err(failed) => {
+                Retryable::TryAgain(failed) => {
                     reason.get_or_insert(failed);
                 }
             }
         }
         self.answered = None;
-        Ok(Err(reason.unwrap_or_else(|| "no members are known".to_owned())))
+        Ok(Retryable::TryAgain(reason.unwrap_or_else(|| "no members are known".to_owned())))
     }
 
     /// Returns all ordinals in the order to query them: the voter that responded last, then the members in the
@@ -126,7 +126,9 @@ impl<W: World> Run<'_, W> {
         if self.answered != Some(ordinal) {
             match self.world.status(ordinal).await {
                 Ok(status) if status.role == Role::Voter => {}
-                Ok(_) => return Ok(Err(format!("{} is a learner", self.names.member(ordinal)))),
+                Ok(_) => {
+                    return Ok(Retryable::TryAgain(format!("{} is a learner", self.names.member(ordinal))));
+                }
                 Err(failure) => return reason_or_halt(failure),
             }
         }
@@ -135,12 +137,12 @@ impl<W: World> Run<'_, W> {
             Err(failure) => return reason_or_halt(failure),
         };
         Ok(match self.journal.cluster_id {
-            Some(id) if id != membership.cluster_id => Err(format!(
+            Some(id) if id != membership.cluster_id => Retryable::TryAgain(format!(
                 "{} belongs to cluster {}, not to {id}",
                 self.names.member(ordinal),
                 membership.cluster_id
             )),
-            _ => Ok(membership),
+            _ => Retryable::Succeeded(membership),
         })
     }
 
@@ -173,6 +175,6 @@ impl<W: World> Run<'_, W> {
 fn reason_or_halt<T>(failure: Failure) -> Result<Retryable<T>, Halt> {
     match failure {
         Failure::LockLost(_) | Failure::Stale(_) => Err(failure.into()),
-        failure => Ok(Err(failure.to_string())),
+        failure => Ok(Retryable::TryAgain(failure.to_string())),
     }
 }

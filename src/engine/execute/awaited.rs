@@ -7,7 +7,7 @@
 //! "orders-1 to catch up: entry 900 of 1000", "orders-1 to be Ready", and finally `None`. If orders-1 comes back with
 //! a different member ID, it no longer has its original data, and the run fails.
 
-use super::{Failure, Halt, Run, World, unanswered};
+use super::{Failure, Halt, Run, World, unanswered, until::Retryable};
 use crate::{
     clients::etcd::NO_USER,
     plan::Wait,
@@ -210,8 +210,8 @@ impl<W: World> Run<'_, W> {
             return Ok(Some(unanswered::describe_wait(&name, &failure)));
         }
         let membership = match self.try_read_member_list(None).await? {
-            Ok(membership) => membership,
-            Err(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
+            Retryable::Succeeded(membership) => membership,
+            Retryable::TryAgain(reason) => return Ok(Some(format!("a voter to answer: {reason}"))),
         };
         if let Some(missing) = self.why_not_caught_up(ordinal, peer_url, &membership).await? {
             return Ok(Some(missing));
@@ -264,8 +264,11 @@ impl<W: World> Run<'_, W> {
     /// Returns the first voter in `ordinals` that is unresponsive, disagrees about the leader, or is not Ready. If the
     /// member list cannot be read, every ordinal is treated as a voter.
     async fn first_unready_voter(&mut self, ordinals: &[usize]) -> Result<Missing, Halt> {
-        let listed =
-            self.try_read_member_list(None).await?.ok().map(|membership| self.voter_ordinals(&membership));
+        let listed = self
+            .try_read_member_list(None)
+            .await?
+            .response()
+            .map(|membership| self.voter_ordinals(&membership));
         let mut leader = None;
         // Only wait for voters. A learner is never Ready, and a member that etcd does not list serves no clients.
         for ordinal in

@@ -6,7 +6,7 @@
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe, SOON, halt_unless_retryable},
+    until::{Deadline, HALF_A_SECOND, PollOutcome, Probe, Retryable, SOON, halt_unless_retryable},
 };
 use crate::{
     desired::SNAPSHOT_LABEL,
@@ -123,8 +123,8 @@ impl<W: World> Run<'_, W> {
         Ok(match delivery.task.next(&name, progress(&live_pod), !delivery.nothing_to_send) {
             Next::Finish => Probe::Done(uid),
             Next::MarkStopped => match halt_unless_retryable(self.world.mark_stopped(&key).await)? {
-                Ok(()) => Probe::NotYet(waiting_for_task),
-                Err(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
+                Retryable::Succeeded(()) => Probe::NotYet(waiting_for_task),
+                Retryable::TryAgain(reason) => Probe::NotYet(format!("{name} to answer ({reason})")),
             },
             Next::Failed(why) => {
                 return self
@@ -217,8 +217,9 @@ impl<W: World> Run<'_, W> {
             })
         });
         match reported.await {
-            Err(Halt::LockLost(_)) => Ok(None),
-            reported => Ok(reported?.ok()),
+            Ok(PollOutcome::Done(message)) => Ok(Some(message)),
+            Ok(PollOutcome::TimedOut(())) | Err(Halt::LockLost(_)) => Ok(None),
+            Err(halt) => Err(halt),
         }
     }
 

@@ -14,7 +14,7 @@ use futures::future::join_all;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe},
+    until::{Deadline, HALF_A_SECOND, Probe, Retryable},
 };
 use crate::{
     value::member::{Ailment, Alarm, Membership, Role, Status, committed},
@@ -52,7 +52,7 @@ impl<W: World> Run<'_, W> {
             run.report_waiting_for(waiting_for);
             Ok(Probe::NotYet(Halt::Stopped { reason, details }))
         });
-        healthy.await?
+        healthy.await?.or_halt(|objection| objection)
     }
 
     /// Checks whether the voters are healthy enough for the precondition, without waiting for them to recover.
@@ -112,8 +112,10 @@ impl<W: World> Run<'_, W> {
     ) -> Result<Option<Objection>, Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(None) };
         match self.try_read_member_list(None).await? {
-            Ok(membership) => Ok(self.check_voters_and_alarms(precondition, &membership).await),
-            Err(list_error) => {
+            Retryable::Succeeded(membership) => {
+                Ok(self.check_voters_and_alarms(precondition, &membership).await)
+            }
+            Retryable::TryAgain(list_error) => {
                 let is_responsive = self.world.status(ordinal).await.is_ok();
                 Ok(self.check_restart_without_member_list(&pod, is_responsive, list_error).await)
             }

@@ -11,7 +11,7 @@ use futures::future::join_all;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, Probe, SOON, halt_unless_retryable, wait_timeout_error},
+    until::{Deadline, PollOutcome, Probe, SOON, halt_unless_retryable, wait_timeout_error},
 };
 use crate::{
     clients::etcd::Change,
@@ -64,7 +64,7 @@ impl<W: World> Run<'_, W> {
             run.report_waiting_for(waiting_for.clone());
             Ok(Probe::NotYet(waiting_for))
         });
-        moved.await?.map_err(|waiting_for| wait_timeout_error(self.rejection_timeout(), &waiting_for))?;
+        moved.await?.or_halt(|waiting_for| wait_timeout_error(self.rejection_timeout(), &waiting_for))?;
         self.wait_for_followers(stopping, &followers.unwrap_or_default()).await
     }
 
@@ -107,14 +107,14 @@ impl<W: World> Run<'_, W> {
             run.report_waiting_for(format!("{} to follow the new leader", run.names.member(*straggler)));
             Ok(Probe::NotYet((*straggler, leader.map(|(ordinal, _)| *ordinal))))
         });
-        let Err((straggler, leader)) = followed.await? else { return Ok(()) };
+        let PollOutcome::TimedOut((straggler, leader)) = followed.await? else { return Ok(()) };
         let name = stopping.name;
         let straggler = self.names.member(straggler);
         let mut details = vec![format!("{name} was not stopped")];
         if let Some(leader) = leader {
             let is_leader_again =
                 halt_unless_retryable(self.world.change(leader, &Change::MoveLeader(stopping.id)).await)?
-                    .is_ok();
+                    .has_succeeded();
             if is_leader_again {
                 details.push(format!("{name} is the leader again"));
             }
@@ -152,7 +152,8 @@ impl<W: World> Run<'_, W> {
         else {
             return Ok("no other voter is healthy and has caught up".to_owned());
         };
-        let refused = halt_unless_retryable(self.world.change(leader, &Change::MoveLeader(id)).await)?.err();
+        let refused = halt_unless_retryable(self.world.change(leader, &Change::MoveLeader(id)).await)?
+            .reason_to_retry();
         // After an accepted request, the other voters still need a moment to learn of the new leader.
         Ok(refused.unwrap_or_else(|| {
             format!("leadership is being transferred to {}", self.names.member(successor))

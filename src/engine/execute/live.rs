@@ -21,7 +21,7 @@ use crate::{
     },
     clients::{
         etcd::{self, Change, KeyWrite},
-        kubernetes::{self, Expect, Lock, Reader, Version, Writer},
+        kubernetes::{self, BindingOutcome, Expect, Lock, Reader, Version, Writer},
         pki::{self, Signer},
         tunnel,
     },
@@ -431,7 +431,10 @@ impl World for LiveWorld {
     }
 
     async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure> {
-        self.writer.write_binding(binding, binds).await?.map_err(Failure::Refused)
+        match self.writer.write_binding(binding, binds).await? {
+            BindingOutcome::Done => Ok(()),
+            BindingOutcome::Refused(reason) => Err(Failure::Refused(reason)),
+        }
     }
 
     async fn handshake(&self, ordinal: usize, side: Side) -> Option<Handshake> {
@@ -441,7 +444,7 @@ impl World for LiveWorld {
     }
 
     async fn status(&self, ordinal: usize) -> Result<Status, Failure> {
-        self.send_member_request(ordinal, async |member| member.status().await).await?.map_err(Failure::from)
+        self.send_member_request(ordinal, async |member| member.status().await).await?.or_fail(Failure::from)
     }
 
     async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure> {
@@ -457,30 +460,30 @@ impl World for LiveWorld {
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
-        self.send_member_request(via, async |member| member.members(true).await).await?.map_err(Failure::from)
+        self.send_member_request(via, async |member| member.members(true).await).await?.or_fail(Failure::from)
     }
 
     async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
         self.send_member_request(via, async |member| member.members(false).await)
             .await?
-            .map_err(Failure::from)
+            .or_fail(Failure::from)
     }
 
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
-        self.send_member_request(via, async |member| member.alarms().await).await?.map_err(Failure::from)
+        self.send_member_request(via, async |member| member.alarms().await).await?.or_fail(Failure::from)
     }
 
     async fn hash(&self, via: usize, revision: i64) -> Result<DataHash, Failure> {
         self.send_member_request(via, async |member| member.hash(revision).await)
             .await?
-            .map_err(Failure::from)
+            .or_fail(Failure::from)
     }
 
     async fn change(&self, via: usize, change: &Change) -> Result<(), Failure> {
         let changing = self.send_member_request(via, async |member| member.change(change).await);
         let changed = self.with_keepalive(async || self.hold_lock().await, changing).await?;
         // The first three errors may mean that the change has already been made. The next read will tell.
-        changed.map_err(|error| match (change, error) {
+        changed.or_fail(|error| match (change, error) {
             (Change::AddLearner(_), error @ (etcd::Error::PeerUrlExists | etcd::Error::MemberExists))
             | (Change::Remove(_), error @ etcd::Error::MemberNotFound)
             | (Change::Promote(_), error @ etcd::Error::NotLearner) => Failure::Unknown(error.to_string()),
@@ -505,7 +508,7 @@ impl World for LiveWorld {
             None => None,
         };
         let ask = async |member: etcd::Client| member.change_auth(change, password.as_deref()).await;
-        self.send_member_request(via, ask).await?.map_err(Failure::from)
+        self.send_member_request(via, ask).await?.or_fail(Failure::from)
     }
 
     async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
@@ -517,7 +520,9 @@ impl World for LiveWorld {
     }
 
     async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
-        Ok(self.send_member_request(via, async |member| member.write_keys(writes).await).await??)
+        self.send_member_request(via, async |member| member.write_keys(writes).await)
+            .await?
+            .or_fail(Failure::from)
     }
 
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure> {

@@ -11,7 +11,7 @@ use futures::future::{OptionFuture, join_all};
 use super::{
     Halt, Run, World,
     health::SETTLE,
-    until::{Deadline, Probe, SECOND},
+    until::{Deadline, Probe, Retryable, SECOND},
 };
 use crate::{
     value::certificate::Side,
@@ -49,7 +49,7 @@ impl<W: World> Run<'_, W> {
                 }))
             },
         );
-        clear.await??;
+        clear.await?.or_halt(|obstacle| obstacle)?;
         Ok(has_waited)
     }
 
@@ -110,7 +110,9 @@ impl<W: World> Run<'_, W> {
     /// If the other members have to keep serving during a stop, also fetches each voter's peer connections from its
     /// metrics, and the logged errors for any missing connection.
     async fn read_voter_statuses(&mut self, needs_links: bool) -> Result<Option<EtcdReading>, Halt> {
-        let Ok(membership) = self.try_read_member_list(None).await? else { return Ok(None) };
+        let Retryable::Succeeded(membership) = self.try_read_member_list(None).await? else {
+            return Ok(None);
+        };
         let alarms = self.read_active_alarms().await.unwrap_or_default();
         let mut reading = self.read_voter_health(&membership, alarms).await;
         let ordinal = |name: &String| self.names.ordinal_named(name);

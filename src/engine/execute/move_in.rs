@@ -22,7 +22,7 @@
 use super::{
     Failure, Halt, Run, World,
     record_served::RecordUpdate,
-    until::{Probe, SECOND, SOON, halt_unless_retryable},
+    until::{Probe, Retryable, SECOND, SOON, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::Change,
@@ -220,7 +220,7 @@ impl<W: World> Run<'_, W> {
         let position_before = match phase {
             // The user may have stopped the source during an earlier run, so tolerate a missing response.
             Phase::Stopping => {
-                halt_unless_retryable(self.world.source_position(fence.cluster_id).await)?.ok()
+                halt_unless_retryable(self.world.source_position(fence.cluster_id).await)?.response()
             }
             _ => Some(self.read_source_position(fence).await?),
         };
@@ -292,11 +292,15 @@ impl<W: World> Run<'_, W> {
         let Some(Moving { fence, copied: Some(copied), .. }) = self.journal.moving.clone() else {
             return Ok(false);
         };
-        let Ok(alarms) = halt_unless_retryable(self.world.alarms(0).await)? else { return Ok(true) };
+        let Retryable::Succeeded(alarms) = halt_unless_retryable(self.world.alarms(0).await)? else {
+            return Ok(true);
+        };
         if !alarms.contains(&fence.alarm()) {
             return Ok(alarms.is_empty());
         }
-        let Ok(hash) = halt_unless_retryable(self.world.hash(0, 0).await)? else { return Ok(true) };
+        let Retryable::Succeeded(hash) = halt_unless_retryable(self.world.hash(0, 0).await)? else {
+            return Ok(true);
+        };
         if hash.compacted != copied.hash.compacted {
             self.note(
                 "skipped the hash comparison with the source cluster, because etcd has compacted its history. \

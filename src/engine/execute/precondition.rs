@@ -176,7 +176,7 @@ impl<W: World> Run<'_, W> {
             if let Some(doubt) = self.why_pvc_not_trusted(*ordinal).await? {
                 // A run can be killed between promoting a member and recording it. Starting that member is safe if
                 // the cluster has a quorum: the cluster is sealed, so the member cannot start without its data.
-                if doubt == Doubt::Unrecorded && self.try_read_member_list(None).await?.is_ok() {
+                if doubt == Doubt::Unrecorded && self.try_read_member_list(None).await?.has_succeeded() {
                     continue;
                 }
                 let holder = self.names.holder(*ordinal);

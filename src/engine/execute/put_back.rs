@@ -9,7 +9,7 @@
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, Probe, SECOND, halt_unless_retryable},
+    until::{Deadline, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::KeyWrite,
@@ -79,7 +79,7 @@ impl<W: World> Run<'_, W> {
         let attempt =
             async |run: &mut Self| Box::pin(run.write_unchanged_keys(keys, max_request, &mut progress)).await;
         let done = self.poll_until_done(Deadline::Refusals, SECOND, attempt).await?;
-        done.map_err(|why| {
+        done.or_halt(|why| {
             Halt::because(format!("{} could not be written: {why}", count(progress.remaining.len(), "key")))
         })?;
         self.note(progress.describe(keys));
@@ -106,8 +106,8 @@ impl<W: World> Run<'_, W> {
         let changed = match halt_unless_retryable(
             self.run_with_progress(async |world| world.changed_keys(via, keys).await).await?,
         )? {
-            Ok(changed) => changed,
-            Err(why) => return Ok(Probe::NotYet(why)),
+            Retryable::Succeeded(changed) => changed,
+            Retryable::TryAgain(why) => return Ok(Probe::NotYet(why)),
         };
         progress.changed.extend(
             progress.remaining.extract_if(.., |write| changed.contains(&write.key)).map(|write| write.key),
@@ -122,9 +122,11 @@ impl<W: World> Run<'_, W> {
             let from = progress.remaining.len() - next_batch_len(&progress.remaining, max_request);
             let answers =
                 match halt_unless_retryable(self.world.write_keys(via, &progress.remaining[from..]).await)? {
-                    Ok(answers) => answers,
-                    Err(why) if progress.remaining.len() < before => return Ok(Probe::Progress(why)),
-                    Err(why) => return Ok(Probe::NotYet(why)),
+                    Retryable::Succeeded(answers) => answers,
+                    Retryable::TryAgain(why) if progress.remaining.len() < before => {
+                        return Ok(Probe::Progress(why));
+                    }
+                    Retryable::TryAgain(why) => return Ok(Probe::NotYet(why)),
                 };
             for (write, is_written) in progress.remaining.drain(from..).zip(answers) {
                 if is_written {

@@ -7,7 +7,7 @@
 use super::{
     Failure, Halt, Run, World,
     leadership::Stopping,
-    until::{Deadline, Probe, SECOND, halt_unless_retryable},
+    until::{Deadline, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     clients::etcd::Change,
@@ -50,7 +50,7 @@ impl<W: World> Run<'_, W> {
         });
         let membership = removed
             .await?
-            .map_err(|reason| Halt::because(format!("etcd could not remove {name}: {reason}")))?;
+            .or_halt(|reason| Halt::because(format!("etcd could not remove {name}: {reason}")))?;
         let recorded = self.journal.members.get(name).map(|recorded| recorded.id);
         let gone = planned.or(recorded).filter(|id| membership.members.iter().all(|member| member.id != *id));
         let Some(id) = gone else { return Ok(()) };
@@ -76,7 +76,7 @@ impl<W: World> Run<'_, W> {
     /// the request should be retried.
     async fn try_remove_member(&mut self, id: Id) -> Result<Option<String>, Halt> {
         let Some(via) = self.answered else { return Ok(Some("no voter answers".to_owned())) };
-        Ok(halt_unless_retryable(self.world.change(via, &Change::Remove(id)).await)?.err())
+        Ok(halt_unless_retryable(self.world.change(via, &Change::Remove(id)).await)?.reason_to_retry())
     }
 
     /// Clears the NOSPACE alarms, then makes a test write. If a database is still full, that write raises the alarm
@@ -110,7 +110,9 @@ impl<W: World> Run<'_, W> {
                 run.wait_for_member_list().await?;
             }
             is_retry = true;
-            let Err(reason) = halt_unless_retryable(run.try_clear_alarms(&should_clear).await)? else {
+            let Retryable::TryAgain(reason) =
+                halt_unless_retryable(run.try_clear_alarms(&should_clear).await)?
+            else {
                 return Ok(Probe::Done(()));
             };
             run.report_waiting_for(format!("etcd to clear alarms ({which}): {reason}"));
@@ -118,7 +120,7 @@ impl<W: World> Run<'_, W> {
         });
         cleared
             .await?
-            .map_err(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
+            .or_halt(|reason| Halt::because(format!("alarms ({which}) cannot be cleared: {reason}")))
     }
 
     /// Makes one attempt to clear the matching alarms, through the voter that last responded.

@@ -12,7 +12,7 @@
 
 use std::ops::Range;
 
-use super::{Halt, Run, World};
+use super::{Halt, Run, World, until::Retryable};
 use crate::{
     plan::Precondition,
     value::{
@@ -115,9 +115,9 @@ impl<W: World> Run<'_, W> {
             return Ok(());
         }
         let membership = match self.try_read_member_list(None).await? {
-            Ok(membership) => membership,
-            Err(_) if self.are_known_members(current..wanted).await? => return Ok(()),
-            Err(_) => match self.local_member_list().await {
+            Retryable::Succeeded(membership) => membership,
+            Retryable::TryAgain(_) if self.are_known_members(current..wanted).await? => return Ok(()),
+            Retryable::TryAgain(_) => match self.local_member_list().await {
                 Some(membership) => membership,
                 None => self.wait_for_member_list().await?,
             },

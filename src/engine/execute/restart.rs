@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::{
     Halt, Run, World,
     leadership::Stopping,
-    until::{Probe, SECOND},
+    until::{Probe, Retryable, SECOND},
 };
 use crate::{
     plan::{Command, Precondition, RestartReason},
@@ -242,7 +242,7 @@ impl<W: World> Run<'_, W> {
         peer_url: &str,
     ) -> Result<(), Halt> {
         // Without a quorum, it is unknown whether the member has ever started. The kubelet retries anyway.
-        let Ok(membership) = self.try_read_member_list(None).await? else { return Ok(()) };
+        let Retryable::Succeeded(membership) = self.try_read_member_list(None).await? else { return Ok(()) };
         if !membership.at(peer_url).is_some_and(|member| member.name.is_empty()) {
             return Ok(());
         }

@@ -6,7 +6,7 @@
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, Probe, SECOND, halt_unless_retryable},
+    until::{Deadline, Probe, Retryable, SECOND, halt_unless_retryable},
 };
 use crate::{
     backup::snapshot::Confirmed,
@@ -65,9 +65,9 @@ impl<W: World> Run<'_, W> {
                     .run_with_progress(async |world| world.snapshot(via, Confirmed::ByQuorum).await)
                     .await?;
                 match halt_unless_retryable(sent)? {
-                    Ok(saved) => return Ok(Probe::Done(saved)),
-                    Err(failed) if failed == reason => {}
-                    Err(failed) => {
+                    Retryable::Succeeded(saved) => return Ok(Probe::Done(saved)),
+                    Retryable::TryAgain(failed) if failed == reason => {}
+                    Retryable::TryAgain(failed) => {
                         run.note(failed.clone());
                         reason = failed;
                     }
@@ -75,7 +75,7 @@ impl<W: World> Run<'_, W> {
             }
             Ok(Probe::NotYet(reason))
         });
-        saved.await?.map_err(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
+        saved.await?.or_halt(|reason| Halt::because(format!("no snapshot could be saved: {reason}")))
     }
 
     /// Returns the ordinals of the healthy voters to ask for a snapshot, with the leader last. Returns an empty list

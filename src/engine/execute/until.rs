@@ -51,14 +51,57 @@ pub(super) enum Probe<T, Why> {
     Again,
 }
 
-/// How a polling loop ended. `Err` means that it timed out, and holds what the last probe was waiting for.
-pub(super) type PollOutcome<T, Why> = Result<T, Why>;
+/// How a polling loop ended.
+#[must_use]
+pub(super) enum PollOutcome<T, Why> {
+    /// A probe returned this value.
+    Done(T),
+    /// The deadline passed. Holds what the last probe was waiting for.
+    TimedOut(Why),
+}
+
+impl<T, Why> PollOutcome<T, Why> {
+    /// Returns the probe's value. After a timeout, fails with the error that `halt` builds.
+    pub(super) fn or_halt(self, halt: impl FnOnce(Why) -> Halt) -> Result<T, Halt> {
+        match self {
+            PollOutcome::Done(value) => Ok(value),
+            PollOutcome::TimedOut(why) => Err(halt(why)),
+        }
+    }
+}
 
 /// The outcome of a call to the `World`. The caller decides whether a failure is retried, ignored or halts the run.
 pub(super) type CallOutcome<T> = Result<T, Failure>;
 
-/// The outcome of a request that can be tried again, possibly on another member. `Err` holds the error message.
-pub(super) type Retryable<T> = Result<T, String>;
+/// The outcome of a request that can be tried again, possibly on another member.
+#[must_use]
+pub(super) enum Retryable<T> {
+    Succeeded(T),
+    /// The request failed, or its outcome is unknown. Holds the error message.
+    TryAgain(String),
+}
+
+impl<T> Retryable<T> {
+    /// Returns the response, or `None` if the request should be tried again.
+    pub(super) fn response(self) -> Option<T> {
+        match self {
+            Retryable::Succeeded(response) => Some(response),
+            Retryable::TryAgain(_) => None,
+        }
+    }
+
+    /// Returns the error message, or `None` if the request succeeded.
+    pub(super) fn reason_to_retry(self) -> Option<String> {
+        match self {
+            Retryable::Succeeded(_) => None,
+            Retryable::TryAgain(reason) => Some(reason),
+        }
+    }
+
+    pub(super) fn has_succeeded(&self) -> bool {
+        matches!(self, Retryable::Succeeded(_))
+    }
+}
 
 impl<W: World> Run<'_, W> {
     /// Calls `probe` until it returns `Probe::Done`, and returns that value.
@@ -74,7 +117,7 @@ impl<W: World> Run<'_, W> {
         let mut retries = 0;
         loop {
             let why = match probe(self).await? {
-                Probe::Done(value) => return Ok(Ok(value)),
+                Probe::Done(value) => return Ok(PollOutcome::Done(value)),
                 Probe::Again => continue,
                 Probe::NotYet(why) => why,
                 Probe::Progress(why) => {
@@ -89,7 +132,7 @@ impl<W: World> Run<'_, W> {
                 Deadline::Retries(max_retries) => retries >= max_retries,
             };
             if has_timed_out {
-                return Ok(Err(why));
+                return Ok(PollOutcome::TimedOut(why));
             }
             retries += 1;
             if retries % PROBES_PER_LOSS_CHECK == 0 {
@@ -120,7 +163,7 @@ impl<W: World> Run<'_, W> {
             }
             Ok(probed)
         });
-        outcome.await?.map_err(|missing| wait_timeout_error(self.options.step_timeout, &missing))
+        outcome.await?.or_halt(|missing| wait_timeout_error(self.options.step_timeout, &missing))
     }
 
     /// Retries a call after a write conflict, an unknown outcome or a temporary rejection. Fails on any other error,
@@ -140,7 +183,7 @@ impl<W: World> Run<'_, W> {
                 }
                 known => Ok(Probe::Done(known?)),
             });
-        Ok(known.await??)
+        known.await?.or_halt(Halt::from)
     }
 
     /// Renews the lock and sleeps. Fails if the run was aborted, or if someone else scaled the StatefulSet during a
@@ -174,7 +217,7 @@ pub(super) fn wait_timeout_error(time: Duration, missing: &str) -> Halt {
 /// `Retryable`. Any other failure halts the run.
 pub(super) fn halt_unless_retryable<T>(answer: Result<T, Failure>) -> Result<Retryable<T>, Halt> {
     match answer {
-        Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Err(reason)),
-        known => Ok(Ok(known?)),
+        Err(Failure::Unknown(reason) | Failure::NotNow(reason)) => Ok(Retryable::TryAgain(reason)),
+        known => Ok(Retryable::Succeeded(known?)),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{
     Halt, Run, World,
-    until::{Deadline, HALF_A_SECOND, Probe},
+    until::{Deadline, HALF_A_SECOND, PollOutcome, Probe},
 };
 use crate::plan::Wait;
 
@@ -36,7 +36,7 @@ impl<W: World> Run<'_, W> {
             run.report_waiting_for(format!("{missing}{pod}"));
             Ok(Probe::NotYet((ordinal, missing)))
         });
-        let Err((ordinal, missing)) = holds.await? else { return Ok(()) };
+        let PollOutcome::TimedOut((ordinal, missing)) = holds.await? else { return Ok(()) };
         let name = self.names.member(ordinal);
         let seconds = self.options.step_timeout.as_secs();
         Err(self

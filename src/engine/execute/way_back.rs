@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::{
     Failure, Halt, Run, World,
-    until::{Deadline, Probe, SECOND},
+    until::{Deadline, PollOutcome, Probe, SECOND},
 };
 use crate::{
     plan::{Command, Intent, Restore, way_back::source},
@@ -69,12 +69,12 @@ impl<W: World> Run<'_, W> {
     pub(super) async fn wait_for_streamer(&mut self) -> Result<(), Halt> {
         let key = self.names.streamer(Kind::Deployment);
         self.report_waiting_for(format!("{} to be Ready", key.name));
-        let is_ready = self.poll_until_done(Deadline::After(STREAMER_TIMEOUT), SECOND, async |run| {
+        let readiness = self.poll_until_done(Deadline::After(STREAMER_TIMEOUT), SECOND, async |run| {
             let is_ready =
                 run.read_live_object(&key).await?.is_some_and(|deployment| is_rolled_out(&deployment.body));
             Ok(if is_ready { Probe::Done(()) } else { Probe::NotYet(()) })
         });
-        if is_ready.await?.is_err() {
+        if let PollOutcome::TimedOut(()) = readiness.await? {
             self.note(format!("{} is not Ready yet, so new writes are not being backed up", key.name));
         }
         Ok(())

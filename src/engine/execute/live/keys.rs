@@ -14,6 +14,14 @@ use crate::{
     },
 };
 
+/// How a watch of past changes ended, if the request itself did not fail.
+enum WatchOutcome {
+    /// Every revision was read. Holds the keys that changed.
+    Complete(BTreeSet<Key>),
+    /// The watch ended early, for example because the history was compacted.
+    Incomplete(Failure),
+}
+
 impl LiveWorld {
     /// Returns the writes needed to restore the requested keys. Compares those keys with the data that the member
     /// `via` had at the plan's revision.
@@ -69,13 +77,19 @@ impl LiveWorld {
             let revisions = (asked.planned_at + 1, member.cluster_id_and_revision().await?.1);
             let note = |change: etcd::Written| changed.extend([Key(change.record.key.to_vec())]);
             match member.for_each_change(&asked.prefix, revisions, note).await {
-                Ok(()) => Ok(Ok(changed)),
+                Ok(()) => Ok(WatchOutcome::Complete(changed)),
                 Err(Ended::Failed(error)) => Err(error),
-                Err(Ended::Compacted(_)) => Ok(Err(history_compacted_failure())),
-                Err(ended) => Ok(Err(Failure::Refused(ended.to_string()))),
+                Err(Ended::Compacted(_)) => Ok(WatchOutcome::Incomplete(history_compacted_failure())),
+                Err(ended) => Ok(WatchOutcome::Incomplete(Failure::Refused(ended.to_string()))),
             }
         };
-        self.while_renewing_lock(async { self.send_member_request(via, watch).await?? }).await
+        self.while_renewing_lock(async {
+            match self.send_member_request(via, watch).await?.or_fail(Failure::from)? {
+                WatchOutcome::Complete(changed) => Ok(changed),
+                WatchOutcome::Incomplete(failure) => Err(failure),
+            }
+        })
+        .await
     }
 }
 

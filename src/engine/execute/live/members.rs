@@ -17,7 +17,21 @@ use crate::{
 };
 
 /// The outcome of a request to a member, before any error is classified as a `Failure`.
-pub(super) type RequestOutcome<T> = Result<T, etcd::Error>;
+#[must_use]
+pub(super) enum RequestOutcome<T> {
+    Succeeded(T),
+    Failed(etcd::Error),
+}
+
+impl<T> RequestOutcome<T> {
+    /// Returns the response, or the `Failure` that `classify` assigns to the error.
+    pub(super) fn or_fail(self, classify: impl FnOnce(etcd::Error) -> Failure) -> Result<T, Failure> {
+        match self {
+            RequestOutcome::Succeeded(response) => Ok(response),
+            RequestOutcome::Failed(error) => Err(classify(error)),
+        }
+    }
+}
 
 impl LiveWorld {
     /// Sends a request to a member. A `Failure` means that no client could be created, so nothing was sent.
@@ -29,11 +43,13 @@ impl LiveWorld {
         ordinal: usize,
         question: impl AsyncFnOnce(etcd::Client) -> Result<T, etcd::Error>,
     ) -> Result<RequestOutcome<T>, Failure> {
-        let answer = question(self.client(ordinal).await?).await;
-        if let Err(error) = &answer {
-            self.drop_client_on_connection_error(ordinal, error).await;
+        match question(self.client(ordinal).await?).await {
+            Ok(response) => Ok(RequestOutcome::Succeeded(response)),
+            Err(error) => {
+                self.drop_client_on_connection_error(ordinal, &error).await;
+                Ok(RequestOutcome::Failed(error))
+            }
         }
-        Ok(answer)
     }
 
     /// Downloads a member's database while renewing the lock. Like `send_member_request`, this drops the cached client if the
