@@ -47,7 +47,7 @@ pub(crate) use contents::{has_fence, read_auth};
 pub use kept::{Kept, kept, named, outdated, proof_of, proven_at, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME};
 use partial::{open, parent_folder, rename_and_sync, require_free_space};
-pub(crate) use passing::save_and_send;
+pub(crate) use passing::{SavedAndSent, save_and_send};
 
 /// The size of a snapshot's trailer, which is the SHA-256 of the preceding bytes.
 pub const TRAILER: usize = etcd::TRAILER as usize;

@@ -195,7 +195,9 @@ impl<'a> Finder<'a> {
 
     fn unpack_if_needed(&mut self, named: &Snapshot, file: &Path) -> Result<Location, Error> {
         let folder = self.folder.clone().unwrap_or_else(std::env::temp_dir);
-        let plain = foreign::convert_to_snapshot(file, &folder, self.allows_bare)
+        let checksum =
+            if self.allows_bare { foreign::Checksum::Optional } else { foreign::Checksum::Required };
+        let plain = foreign::convert_to_snapshot(file, &folder, checksum)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain != file {
             self.notes.push(format!(

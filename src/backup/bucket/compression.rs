@@ -59,16 +59,20 @@ impl Compressor {
     }
 
     /// Takes the next piece of the snapshot, and returns the output that is ready.
-    pub fn compress(&mut self, piece: &[u8], is_last: bool) -> io::Result<Vec<u8>> {
+    pub fn compress(&mut self, piece: &[u8]) -> io::Result<Vec<u8>> {
         self.encoder.write_all(piece)?;
-        if is_last {
-            self.encoder.do_finish()?;
-            let length = u32::try_from(self.description.len()).map_err(io::Error::other)?;
-            let output = self.encoder.get_mut();
-            output.extend(SKIPPABLE.to_le_bytes());
-            output.extend(length.to_le_bytes());
-            output.extend(&self.description);
-        }
+        Ok(mem::take(self.encoder.get_mut()))
+    }
+
+    /// Takes the last piece of the snapshot, and returns the remaining output, which ends with the description.
+    pub(crate) fn finish(&mut self, piece: &[u8]) -> io::Result<Vec<u8>> {
+        self.encoder.write_all(piece)?;
+        self.encoder.do_finish()?;
+        let length = u32::try_from(self.description.len()).map_err(io::Error::other)?;
+        let output = self.encoder.get_mut();
+        output.extend(SKIPPABLE.to_le_bytes());
+        output.extend(length.to_le_bytes());
+        output.extend(&self.description);
         Ok(mem::take(self.encoder.get_mut()))
     }
 }
@@ -157,8 +161,8 @@ mod tests {
             Described { sha256: "5a".into(), bytes: data.len() as u64, contents: Default::default() };
         let mut compressor = Compressor::new(&described).unwrap();
         let (first, last) = data.split_at(data.len() / 3);
-        let mut stored = compressor.compress(first, false).unwrap();
-        stored.extend(compressor.compress(last, true).unwrap());
+        let mut stored = compressor.compress(first).unwrap();
+        stored.extend(compressor.finish(last).unwrap());
         (described, stored)
     }
 

@@ -128,13 +128,18 @@ pub struct UploadBuffer {
 }
 
 impl UploadBuffer {
-    /// Appends the object's next bytes. `is_last` finishes the encryption.
-    pub fn add(&mut self, bytes: &[u8], is_last: bool) -> io::Result<()> {
+    /// Appends the object's next bytes.
+    pub fn add(&mut self, bytes: &[u8]) -> io::Result<()> {
         match &mut self.encrypting {
-            Some(encrypting) => encrypting.write_all(bytes)?,
-            None => self.ready.write_all(bytes)?,
+            Some(encrypting) => encrypting.write_all(bytes),
+            None => self.ready.write_all(bytes),
         }
-        if is_last && let Some(encrypting) = self.encrypting.take() {
+    }
+
+    /// Appends the object's last bytes, and finishes the encryption.
+    pub(crate) fn finish(&mut self, bytes: &[u8]) -> io::Result<()> {
+        self.add(bytes)?;
+        if let Some(encrypting) = self.encrypting.take() {
             encrypting.finish()?;
         }
         Ok(())

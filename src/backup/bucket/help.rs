@@ -8,7 +8,10 @@ impl Error {
     pub(crate) fn help(&self, cloud: Cloud) -> Option<String> {
         match self {
             Error::Settings(_) => Some(credentials_help(cloud)),
-            Error::Refused { reason, .. } => help_for_failed_request(reason, cloud, has_credentials(cloud)),
+            Error::Refused { reason, .. } => {
+                let login = if has_credentials(cloud) { Login::Configured } else { Login::Missing };
+                help_for_failed_request(reason, cloud, login)
+            }
             Error::Key(_) => Some(format!(
                 "set {VARIABLE} to the private key for `backup.encrypt_to`. If the key was rotated, \
                  include the earlier private keys too"
@@ -18,7 +21,14 @@ impl Error {
     }
 }
 
-fn help_for_failed_request(reason: &str, cloud: Cloud, has_credentials: bool) -> Option<String> {
+/// Whether the environment has credentials for the bucket.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Login {
+    Configured,
+    Missing,
+}
+
+fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<String> {
     let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
     let help = if mentions_any(&[
         "NoSuchBucket",
@@ -35,7 +45,7 @@ fn help_for_failed_request(reason: &str, cloud: Cloud, has_credentials: bool) ->
         "trust the server's CA, as docs/buckets.md describes"
     } else if mentions_any(&["NoSuchKey", "BlobNotFound"]) {
         "`etcdctl-stack backups FILE` lists the backups in the bucket"
-    } else if !has_credentials
+    } else if login == Login::Missing
         || mentions_any(&["AccessKey", "Signature", "Token", "Authentication", "Authorization"])
     {
         // Without credentials in the environment, a connection error may come from the cloud's metadata service.
@@ -76,8 +86,11 @@ mod tests {
             ("ExpiredToken: The provided token has expired.", "AWS_ACCESS_KEY_ID"),
             ("SignatureDoesNotMatch", "AWS_ACCESS_KEY_ID"),
         ] {
-            assert!(help_for_failed_request(reason, Cloud::S3, true).unwrap().contains(help), "{reason}");
+            assert!(
+                help_for_failed_request(reason, Cloud::S3, Login::Configured).unwrap().contains(help),
+                "{reason}"
+            );
         }
-        assert_eq!(help_for_failed_request("SlowDown", Cloud::S3, true), None);
+        assert_eq!(help_for_failed_request("SlowDown", Cloud::S3, Login::Configured), None);
     }
 }

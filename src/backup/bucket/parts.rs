@@ -65,9 +65,13 @@ impl Parts {
             let is_last = unread == piece.len() as u64;
             self.unread = if is_last { None } else { Some(unread - piece.len() as u64) };
             if let Some(compressor) = &mut self.compressor {
-                piece = compressor.compress(&piece, is_last)?;
+                piece = if is_last { compressor.finish(&piece)? } else { compressor.compress(&piece)? };
             }
-            self.outgoing.add(&piece, is_last)?;
+            if is_last {
+                self.outgoing.finish(&piece)?;
+            } else {
+                self.outgoing.add(&piece)?;
+            }
         }
         Ok(Part { bytes: self.outgoing.take(PART_SIZE), bytes_read })
     }

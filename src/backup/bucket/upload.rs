@@ -75,9 +75,7 @@ impl Bucket {
     /// Encrypts a small object if its name requires that.
     pub(super) fn encrypt_if_needed(&self, to: &Address, bytes: &[u8]) -> Result<Vec<u8>, Error> {
         let mut outgoing = self.keys.upload_buffer(to)?;
-        outgoing
-            .add(bytes, true)
-            .map_err(|error| Error::Key(format!("{to} cannot be encrypted: {error}")))?;
+        outgoing.finish(bytes).map_err(|error| Error::Key(format!("{to} cannot be encrypted: {error}")))?;
         Ok(outgoing.take(usize::MAX))
     }
 

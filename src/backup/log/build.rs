@@ -57,7 +57,7 @@ pub fn snapshot(base: &Path, log: Segments<'_>, to: i64, path: &Path) -> Result<
             let key = id.to_be_bytes().to_vec();
             leases.entry(key.into()).or_insert_with(|| lease.encode_to_vec().into());
         }
-        let compaction_entries = COMPACTED.map(|name| (Bytes::from(name), records::key((to, 0), false)));
+        let compaction_entries = COMPACTED.map(|name| (Bytes::from(name), records::key((to, 0))));
         others.entry("meta".to_owned()).or_default().extend(compaction_entries);
         for (name, entries) in others {
             entries.into_iter().try_for_each(|(key, value)| writer.add(key, value)).map_err(write_error)?;
@@ -80,6 +80,13 @@ struct History<'a> {
     to: i64,
     /// The granted TTL in seconds of each lease in the log, by lease ID.
     leases: HashMap<i64, i64>,
+}
+
+/// A key's value at the compaction revision, which the compaction keeps.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct SurvivingValue {
+    place: Place,
+    is_hashed: bool,
 }
 
 /// What the first pass knows about a key.
@@ -126,18 +133,19 @@ impl History<'_> {
         // etcd's hash only includes a value from before the compaction if the key has not changed since. The exception
         // is a database in which every key has been deleted.
         let is_empty = !keys.values().any(|state| state.exists);
-        let old =
-            keys.into_values().filter_map(|state| Some((state.value?, is_empty || !state.changes_later)));
-        let mut old: Vec<(Place, bool)> = old.collect();
+        let old = keys.into_values().filter_map(|state| {
+            Some(SurvivingValue { place: state.value?, is_hashed: is_empty || !state.changes_later })
+        });
+        let mut old: Vec<SurvivingValue> = old.collect();
         old.sort_unstable_by(|left, right| right.cmp(left));
         let mut hash = crc_fast::Digest::new(CrcAlgorithm::Crc32Iscsi);
         hash.update(KEYS.as_bytes());
         self.for_each_change(|place, change| {
-            let is_hashed = old.pop_if(|(next, _)| *next == place).map(|(_, is_hashed)| is_hashed);
+            let is_hashed = old.pop_if(|next| next.place == place).map(|value| value.is_hashed);
             if is_hashed.is_none() && place.0 < compacted {
                 return Ok(());
             }
-            let key = records::key(place, change.is_delete);
+            let key = if change.is_delete { records::tombstone_key(place) } else { records::key(place) };
             if is_hashed.unwrap_or(place.0 > compacted) {
                 hash.update(&key);
                 hash.update(&change.stored());

@@ -89,7 +89,7 @@ fn reason_to_keep_non_ancestor(snapshot: &Kept) -> Reason {
 fn snapshot_and_ancestors(catalog: &Catalog, newest: &str) -> Vec<Kept> {
     let lineage = Lineage::of(&catalog.known, None);
     let Some(newest) = lineage.named(snapshot_base_name(newest)) else { return Vec::new() };
-    let within = lineage.copies_contained_in(newest, i64::MAX);
+    let within = lineage.copies_contained_in(newest);
     let newest = &lineage.copies[newest];
     // Keep any snapshot that another branch uses as a base, even if it was saved before the branches diverged.
     let is_own = |timeline: &usize| within[*timeline] || newest.continued_by.contains(timeline);

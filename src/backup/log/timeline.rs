@@ -21,6 +21,14 @@ pub struct Listed {
     pub bytes: u64,
 }
 
+/// A range of revisions that was checked against a member's hash.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct CheckedRange {
+    pub from: i64,
+    pub to: i64,
+    pub has_passed: bool,
+}
+
 /// A run of revisions without a gap.
 #[derive(Clone, Debug)]
 pub struct Timeline {
@@ -65,18 +73,23 @@ impl Timeline {
         if has_start { vec![self.name.start, self.end().0] } else { vec![self.end().0] }
     }
 
-    /// Returns the revision ranges that were checked against a member's hash, as sorted `(from, to, passed)`.
-    pub fn checked_ranges(&self) -> Vec<(i64, i64, bool)> {
+    /// Returns the revision ranges that were checked against a member's hash, in ascending order.
+    pub(crate) fn checked_ranges(&self) -> Vec<CheckedRange> {
         let noted = self.notes.iter().filter_map(|note| match *note {
-            Note::Proven(from, to) => Some((from, to, true)),
-            Note::Broken(from, to) => Some((from, to, false)),
+            Note::Proven(from, to) => Some(CheckedRange { from, to, has_passed: true }),
+            Note::Broken(from, to) => Some(CheckedRange { from, to, has_passed: false }),
             _ => None,
         });
         // Format 1 has no notes. Instead, a snapshot's `proves_log` flag means that the log was verified from the
         // previous snapshot up to this snapshot.
         let earlier = self.bases.windows(2).filter(|pair| pair[0].proves_log);
-        let mut all: Vec<_> =
-            noted.chain(earlier.map(|pair| (pair[1].revision, pair[0].revision, true))).collect();
+        let mut all: Vec<_> = noted
+            .chain(earlier.map(|pair| CheckedRange {
+                from: pair[1].revision,
+                to: pair[0].revision,
+                has_passed: true,
+            }))
+            .collect();
         all.sort_unstable();
         all
     }
@@ -86,8 +99,8 @@ impl Timeline {
     pub fn proven_up_to(&self) -> Option<Moment> {
         let first = self.earliest_restorable()?.0;
         let mut reach: Option<i64> = None;
-        for (from, to, is_same) in self.checked_ranges() {
-            if is_same && to >= first && from <= reach.unwrap_or(first) {
+        for CheckedRange { from, to, has_passed } in self.checked_ranges() {
+            if has_passed && to >= first && from <= reach.unwrap_or(first) {
                 reach = reach.max(Some(to));
             }
         }
@@ -97,10 +110,12 @@ impl Timeline {
 
     /// Returns the revision ranges that failed verification and end after the oldest base.
     pub fn failed_ranges(&self) -> Vec<(i64, i64)> {
-        let first = self.earliest_restorable().map_or(i64::MAX, |(first, _)| first);
+        let Some((first, _)) = self.earliest_restorable() else { return Vec::new() };
         self.checked_ranges()
             .into_iter()
-            .filter_map(|(from, to, is_same)| (!is_same && to > first).then_some((from, to)))
+            .filter_map(|CheckedRange { from, to, has_passed }| {
+                (!has_passed && to > first).then_some((from, to))
+            })
             .collect()
     }
 }

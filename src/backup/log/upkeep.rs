@@ -61,7 +61,7 @@ impl Log<'_> {
         member: DataHash,
         folder: &Path,
     ) -> Result<Verdict, Error> {
-        let compared = timeline.checked_ranges().iter().map(|(_, to, _)| *to).max();
+        let compared = timeline.checked_ranges().iter().map(|range| range.to).max();
         let mut earlier = timeline
             .bases
             .iter()

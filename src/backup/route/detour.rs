@@ -33,10 +33,10 @@ impl Detour {
     }
 
     /// Records that a pod could not get the snapshot from a member. An upload pod could fail too, and only after a long
-    /// wait. This machine therefore tries the upload first if it has credentials.
-    pub fn after_download_failure(mut self, why: &str, has_credentials: bool) -> Self {
+    /// wait. `first`, the carrier to try first, should therefore be this machine if it has credentials.
+    pub fn after_download_failure(mut self, why: &str, first: Carrier) -> Self {
         self.reasons.push(format!("a pod could not download the snapshot from a member: {why}"));
-        if has_credentials {
+        if first == Carrier::Machine {
             self.carriers.reverse();
         }
         self
@@ -122,15 +122,17 @@ mod tests {
     fn machine_goes_first_only_after_a_pod_failure_and_with_credentials() {
         assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
         assert_eq!(
-            to_bucket(Fallback::Folder).after_download_failure("refused", false).carriers,
+            to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Pod).carriers,
             [Pod, Machine]
         );
         assert_eq!(
-            to_bucket(Fallback::Folder).after_download_failure("refused", true).carriers,
+            to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Machine).carriers,
             [Machine, Pod]
         );
         assert_eq!(
-            detour("claim = 'backups'", Fallback::Folder).after_download_failure("refused", true).carriers,
+            detour("claim = 'backups'", Fallback::Folder)
+                .after_download_failure("refused", Carrier::Machine)
+                .carriers,
             [Pod]
         );
     }
@@ -144,13 +146,13 @@ mod tests {
             detour.fatal_error().is_some()
         };
         assert!(stops(to_bucket(Fallback::Folder)));
-        assert!(!stops(to_bucket(Fallback::Folder).after_download_failure("refused", false)));
+        assert!(!stops(to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Pod)));
     }
 
     #[test]
     fn a_run_stops_only_once_every_carrier_has_failed_and_then_gives_every_reason() {
         let [mut lenient, mut strict] = [Fallback::Folder, Fallback::Stop]
-            .map(|fallback| to_bucket(fallback).after_download_failure("refused", false));
+            .map(|fallback| to_bucket(fallback).after_download_failure("refused", Carrier::Pod));
         for carrier in [Pod, Machine] {
             assert_eq!(strict.fatal_error(), None);
             [&mut lenient, &mut strict]

@@ -55,17 +55,25 @@ pub(crate) fn is_packed(start: &[u8]) -> bool {
     [GZIP, ZSTD, ZIP].iter().any(|magic| start.starts_with(magic))
 }
 
+/// Whether a database must end with its SHA-256, as a snapshot does.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Checksum {
+    Required,
+    /// A database without a checksum is accepted, and the checksum is appended to a copy.
+    Optional,
+}
+
 /// Converts a file to a plain snapshot in `folder`, and returns the new path. Returns `path` unchanged if the file
 /// needs no conversion or is not recognised.
-pub fn convert_to_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
+pub fn convert_to_snapshot(path: &Path, folder: &Path, checksum: Checksum) -> Result<PathBuf, Unfit> {
     // An unreadable file is reported later, when it is verified.
     let Some(file) = path.is_file().then(|| File::open(path).ok()).flatten() else {
         return Ok(path.to_owned());
     };
     let mut start = [0; 2];
     match file.read_exact_at(&mut start, 0).map(|()| start) {
-        Ok(GZIP) => save(flate2::read::MultiGzDecoder::new(file), folder, allows_bare),
-        Ok(ZSTD) => save(zstd::Decoder::new(file)?, folder, allows_bare),
+        Ok(GZIP) => save(flate2::read::MultiGzDecoder::new(file), folder, checksum),
+        Ok(ZSTD) => save(zstd::Decoder::new(file)?, folder, checksum),
         Ok(ZIP) => {
             let mut archive = zip::ZipArchive::new(file).map_err(unpack_error)?;
             // RKE adds its cluster state to the archive, and macOS adds metadata files.
@@ -78,12 +86,12 @@ pub fn convert_to_snapshot(path: &Path, folder: &Path, allows_bare: bool) -> Res
                     .is_ok_and(|entry| is_extra(&String::from_utf8_lossy(entry.name_raw())))
             });
             match files.collect::<Vec<_>>()[..] {
-                [only] => save(archive.by_index(only).map_err(unpack_error)?, folder, allows_bare),
+                [only] => save(archive.by_index(only).map_err(unpack_error)?, folder, checksum),
                 ref several => Err(Unfit::Files(several.len())),
             }
         }
         _ => match check_length(&file) {
-            Err(Unfit::Bare) if allows_bare => save(file, folder, true),
+            Err(Unfit::Bare) if checksum == Checksum::Optional => save(file, folder, checksum),
             Ok(()) | Err(Unfit::Other) => Ok(path.to_owned()),
             Err(unfit) => Err(unfit),
         },
@@ -108,7 +116,7 @@ fn check_length(file: &File) -> Result<(), Unfit> {
 }
 
 /// Saves the unpacked snapshot. Its name comes from its checksum, so that `plan` and `apply` use the same path.
-fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf, Unfit> {
+fn save(mut from: impl Read, folder: &Path, checksum: Checksum) -> Result<PathBuf, Unfit> {
     let folder = path::absolute(folder)?;
     let mut file = partial::open(&folder.join("unpacked.db"))?;
     let mut piece = vec![0; BUFFER];
@@ -126,7 +134,7 @@ fn save(mut from: impl Read, folder: &Path, allows_bare: bool) -> Result<PathBuf
         }
     }
     match check_length(file.as_file()) {
-        Err(Unfit::Bare) if allows_bare => file.write_all(&hash.finalize())?,
+        Err(Unfit::Bare) if checksum == Checksum::Optional => file.write_all(&hash.finalize())?,
         checked => checked?,
     }
     let path = folder.join(format!("unpacked-{}.db", &hex(&super::tail(file.path())?)[..16]));
@@ -162,17 +170,19 @@ mod tests {
         writer.finish().unwrap();
         let whole = fs::read(&path).unwrap();
         let bare = &whole[..whole.len() - TRAILER];
-        let read = |bytes: &[u8], allows_bare| {
+        let read = |bytes: &[u8], checksum| {
             fs::write(&path, bytes).unwrap();
-            convert_to_snapshot(&path, folder.path(), allows_bare)
-                .map(|made| fs::read(made).unwrap() == whole)
+            convert_to_snapshot(&path, folder.path(), checksum).map(|made| fs::read(made).unwrap() == whole)
         };
         let zstd = zstd::encode_all(&whole[..], 1).unwrap();
         for good in [whole.clone(), gzip(&whole), zstd.clone(), zip(&["backup/x", "x.rkestate"], &whole)] {
-            assert!(read(&good, false).unwrap());
+            assert!(read(&good, Checksum::Required).unwrap());
         }
         for bare in [bare.to_vec(), gzip(bare)] {
-            assert!(matches!(read(&bare, false), Err(Unfit::Bare)) && read(&bare, true).unwrap());
+            assert!(
+                matches!(read(&bare, Checksum::Required), Err(Unfit::Bare))
+                    && read(&bare, Checksum::Optional).unwrap()
+            );
         }
         for (bad, words) in [
             (&whole[..30_000], "truncated"),
@@ -184,7 +194,7 @@ mod tests {
             (&zip(&["x", "y"], &whole), "has 2 files"),
             (&gzip(&[0; 9000]), "no etcd database"),
         ] {
-            assert!(read(bad, true).unwrap_err().to_string().contains(words), "{words}");
+            assert!(read(bad, Checksum::Optional).unwrap_err().to_string().contains(words), "{words}");
         }
     }
 }

@@ -172,7 +172,11 @@ pub fn tail(path: &Path) -> io::Result<[u8; TRAILER]> {
 mod tests {
     use super::*;
 
-    fn saved(cluster_id: &str, day: i64, is_proven: bool) -> Kept {
+    fn proven(cluster_id: &str, day: i64) -> Kept {
+        Kept { proven_at: Some(Timestamp::UNIX_EPOCH), ..unproven(cluster_id, day) }
+    }
+
+    fn unproven(cluster_id: &str, day: i64) -> Kept {
         Kept {
             unreadable: None,
             proves_log: false,
@@ -181,21 +185,20 @@ mod tests {
             revision: day,
             cluster_id: cluster_id.to_owned(),
             bytes: 1,
-            proven_at: is_proven.then_some(Timestamp::UNIX_EPOCH),
+            proven_at: None,
         }
     }
 
     #[test]
     fn snapshots_are_outdated_once_enough_newer_ones_are_proven() {
         let all = [
-            ("a", 5, true),
-            ("a", 4, false),
-            ("a", 3, true),
-            ("a", 2, false),
-            ("a", 1, true),
-            ("b", 1, true),
+            proven("a", 5),
+            unproven("a", 4),
+            proven("a", 3),
+            unproven("a", 2),
+            proven("a", 1),
+            proven("b", 1),
         ];
-        let all = all.map(|(cluster_id, day, is_proven)| saved(cluster_id, day, is_proven));
         let outdated_revisions = |cluster_id: &str, keep: usize| {
             outdated(&all, cluster_id, keep).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };
@@ -220,7 +223,7 @@ mod tests {
         let outdated_revisions = |revisions: &[(i64, i64)]| {
             let all: Vec<Kept> = revisions
                 .iter()
-                .map(|(day, revision)| Kept { revision: *revision, ..saved("a", *day, true) })
+                .map(|(day, revision)| Kept { revision: *revision, ..proven("a", *day) })
                 .collect();
             outdated(&all, "a", 1).into_iter().map(|snapshot| snapshot.revision).collect::<Vec<_>>()
         };

@@ -13,14 +13,20 @@ use crate::{
     value::member::Status,
 };
 
-/// Saves a member's snapshot while sending it to `receiver`. The boolean says whether the receiver got all of it.
-/// The file is saved even if sending fails.
+/// A saved snapshot that may also have been sent to a pod.
+pub(crate) struct SavedAndSent {
+    pub saved: Saved,
+    /// Whether the pod received the whole snapshot.
+    pub is_sent: bool,
+}
+
+/// Saves a member's snapshot while sending it to `receiver`. The file is saved even if sending fails.
 pub(crate) async fn save_and_send(
     member: &Client,
     place: Place<'_>,
     now: Timestamp,
     receiver: &etcd::Dial,
-) -> Result<(Saved, bool), Error> {
+) -> Result<SavedAndSent, Error> {
     let Status { cluster_id, revision, .. } = member.status().await?;
     let (file, path) = create_partial_file(cluster_id, revision, place, now)?;
     let (size, snapshot) = member.snapshot_with_size().await?;
@@ -34,7 +40,7 @@ pub(crate) async fn save_and_send(
     let (written, is_sent) =
         tokio::join!(write_and_persist(file, tee_into_pipe(snapshot, pipe, sending_ended), &path), send);
     let Verified { bytes, sha256 } = written?;
-    Ok((Saved { path, bytes, sha256, revision }, is_sent))
+    Ok(SavedAndSent { saved: Saved { path, bytes, sha256, revision }, is_sent })
 }
 
 /// Passes the stream through unchanged, and also writes each piece to `pipe` until the pipe's reader stops.

@@ -36,7 +36,7 @@ impl Records {
             return Err(Error::Unreadable);
         }
         let compacted = Database::open(&read).ok_or(Error::Unreadable)?.get("meta", COMPACTED[0]);
-        let compacted = compacted.and_then(|key| decode_key(&key)).map_or(0, |((revision, _), _)| revision);
+        let compacted = compacted.and_then(|key| decode_key(&key)).map_or(0, |key| key.place.0);
         Ok(Records { file, size, compacted })
     }
 
@@ -49,8 +49,8 @@ impl Records {
         let mut last = (0, 0);
         for entry in Database::open(&read).ok_or(Error::Unreadable)?.entries(Some(KEYS), self.size) {
             let (key, value) = entry.ok_or(Error::Unreadable)?;
-            let (place, is_delete) =
-                decode_key(&key).filter(|(place, _)| *place > last).ok_or(Error::Unreadable)?;
+            let DecodedKey { place, is_delete } =
+                decode_key(&key).filter(|key| key.place > last).ok_or(Error::Unreadable)?;
             each(place, &Written::decode(is_delete, value).ok_or(Error::Unreadable)?)?;
             last = place;
         }
@@ -73,14 +73,23 @@ impl Records {
     }
 }
 
-/// Encodes the bbolt key of a change. A trailing `t` marks a tombstone.
-pub fn key((revision, sub_revision): Place, is_delete: bool) -> Bytes {
-    let tombstone: &[u8] = if is_delete { b"t" } else { b"" };
-    [&revision.to_be_bytes()[..], b"_", &sub_revision.to_be_bytes(), tombstone].concat().into()
+/// Encodes a revision and sub-revision. The result is also the bbolt key of a put.
+pub fn key((revision, sub_revision): Place) -> Bytes {
+    [&revision.to_be_bytes()[..], b"_", &sub_revision.to_be_bytes()].concat().into()
 }
 
-/// Decodes the bbolt key of a change. The boolean is true for a tombstone.
-fn decode_key(key: &[u8]) -> Option<(Place, bool)> {
+/// Encodes the bbolt key of a deletion, which has a trailing `t`.
+pub(crate) fn tombstone_key(place: Place) -> Bytes {
+    [&key(place)[..], b"t"].concat().into()
+}
+
+struct DecodedKey {
+    place: Place,
+    is_delete: bool,
+}
+
+/// Decodes the bbolt key of a change.
+fn decode_key(key: &[u8]) -> Option<DecodedKey> {
     let number = |at: usize| Some(i64::from_be_bytes(key.get(at..at + 8)?.try_into().ok()?));
-    Some(((number(0)?, number(9)?), key.len() > 17))
+    Some(DecodedKey { place: (number(0)?, number(9)?), is_delete: key.len() > 17 })
 }

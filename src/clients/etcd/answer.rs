@@ -95,14 +95,15 @@ mod tests {
 
     #[test]
     fn members_are_sorted_by_peer_url() {
-        let member = |id, url: &str, is_learner| proto::Member {
+        let member = |id, url: &str, role| proto::Member {
             id,
             peer_urls: vec![url.to_owned()],
-            is_learner,
+            is_learner: role == Role::Learner,
             ..Default::default()
         };
         let header = proto::ResponseHeader { cluster_id: 7, ..Default::default() };
-        let members = vec![member(1, "https://b:2380", true), member(2, "https://a:2380", false)];
+        let members =
+            vec![member(1, "https://b:2380", Role::Learner), member(2, "https://a:2380", Role::Voter)];
         let got = membership(proto::MemberListResponse { header: Some(header), members }).unwrap();
         let wanted = |id, url: &str, role| Member {
             id: Id(id),

@@ -87,7 +87,11 @@ impl Client {
     /// Lists the members. A linearizable request only succeeds if there is a quorum. Otherwise the member returns
     /// its local list, which may be stale.
     pub async fn members(&self, linearizable: bool) -> Result<Membership, Error> {
-        if linearizable { self.status_and_members().await.1 } else { self.list_members(false).await }
+        if linearizable {
+            self.status_and_members().await.1
+        } else {
+            self.list_members(proto::MemberListRequest { linearizable: false }).await
+        }
     }
 
     /// Fetches the status and a linearizable member list concurrently.
@@ -95,14 +99,14 @@ impl Client {
     /// Before 3.5, etcd returns the list even without a quorum. If such a member reports no leader, the list is
     /// replaced with [`Error::NoLeader`].
     pub async fn status_and_members(&self) -> (Result<Status, Error>, Result<Membership, Error>) {
-        match tokio::join!(self.status(), self.list_members(true)) {
+        match tokio::join!(self.status(), self.list_members(proto::MemberListRequest { linearizable: true }))
+        {
             (Ok(status), Ok(_)) if is_leaderless_before_3_5(&status) => (Ok(status), Err(Error::NoLeader)),
             both => both,
         }
     }
 
-    async fn list_members(&self, linearizable: bool) -> Result<Membership, Error> {
-        let message = proto::MemberListRequest { linearizable };
+    async fn list_members(&self, message: proto::MemberListRequest) -> Result<Membership, Error> {
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
         answer::membership(self.send_unary(READ_DEADLINE, message, call).await?)
     }

@@ -55,6 +55,14 @@ pub struct Held {
 #[derive(Clone, Default)]
 pub struct Watch(Arc<Mutex<Option<SeenVersion>>>);
 
+/// How a Lease's resource version has changed while we watched it.
+#[derive(Default)]
+struct Activity {
+    unchanged_for: Duration,
+    /// Whether the version ever changed.
+    renewed: bool,
+}
+
 struct SeenVersion {
     version: Value,
     since: Instant,
@@ -63,8 +71,8 @@ struct SeenVersion {
 }
 
 impl Watch {
-    /// Notes the Lease's resource version. Returns how long it has been unchanged, and whether it ever changed.
-    fn observe(&self, version: &Value) -> (Duration, bool) {
+    /// Notes the Lease's resource version, and returns what has been seen of its changes.
+    fn observe(&self, version: &Value) -> Activity {
         let mut seen = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_new = seen.as_ref().is_none_or(|seen| seen.version != *version);
         if is_new {
@@ -74,7 +82,9 @@ impl Watch {
                 renewed: seen.is_some(),
             });
         }
-        seen.as_ref().map(|seen| (seen.since.elapsed(), seen.renewed)).unwrap_or_default()
+        seen.as_ref()
+            .map(|seen| Activity { unchanged_for: seen.since.elapsed(), renewed: seen.renewed })
+            .unwrap_or_default()
     }
 }
 
@@ -169,7 +179,7 @@ impl Writer {
         seconds: u32,
     ) -> Result<(), Error> {
         let LeaseHolder { identity: holder, until } = held;
-        let (unchanged_for, renewed) = self.watch.observe(&body["metadata"]["resourceVersion"]);
+        let Activity { unchanged_for, renewed } = self.watch.observe(&body["metadata"]["resourceVersion"]);
         let lease_seconds = body["spec"]["leaseDurationSeconds"].as_u64().unwrap_or_default();
         let seconds = u32::try_from(lease_seconds).unwrap_or_default().max(seconds);
         let duration = Duration::from_secs(u64::from(seconds));

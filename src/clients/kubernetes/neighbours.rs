@@ -269,22 +269,21 @@ mod tests {
     fn a_derived_object_is_left_out_unless_its_owner_is_elsewhere() {
         let names = Names::for_tests();
         let mine = [names.stateful_set()];
-        let item = |kind, name: &str, owner: Option<(&str, bool)>| {
-            let owners: Vec<Value> = owner
-                .iter()
-                .map(|(owner, controls)| json!({ "uid": format!("uid-{owner}"), "controller": controls }))
-                .collect();
+        let owned_by = |owner: &str| json!({ "uid": format!("uid-{owner}"), "controller": false });
+        let controlled_by = |owner: &str| json!({ "uid": format!("uid-{owner}"), "controller": true });
+        let item = |kind, name: &str, owner: Option<Value>| {
+            let owners = Vec::from_iter(owner);
             let metadata = json!({ "name": name, "uid": format!("uid-{name}"), "ownerReferences": owners });
             (kind, json!({ "metadata": metadata }))
         };
         let all = [
             item("StatefulSet.apps", "orders", None),
             item("Deployment.apps", "web", None),
-            item("ReplicaSet.apps", "web-1", Some(("web", true))),
-            item("Pod", "web-1-a", Some(("web-1", true))),
+            item("ReplicaSet.apps", "web-1", Some(controlled_by("web"))),
+            item("Pod", "web-1-a", Some(controlled_by("web-1"))),
             // Made by an operator whose objects are not in a namespace.
-            item("Pod", "postgres-0", Some(("elsewhere", true))),
-            item("PersistentVolumeClaim", "backups", Some(("orders", false))),
+            item("Pod", "postgres-0", Some(controlled_by("elsewhere"))),
+            item("PersistentVolumeClaim", "backups", Some(owned_by("orders"))),
         ];
         let found = neighbours_among(&all, &StackObjects::of(&names, mine.iter()));
         let reported: Vec<String> = found

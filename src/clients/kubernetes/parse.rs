@@ -433,7 +433,10 @@ mod tests {
 
     #[test]
     fn lost_data_is_remembered_until_the_next_process_has_started() {
-        let shows_loss = |state: &Value, started: bool, words: &str| {
+        struct Container {
+            started: bool,
+        }
+        let shows_loss = |state: &Value, Container { started }, words: &str| {
             let last = json!({ "terminated": { "reason": "Error", "exitCode": 1, "message": words } });
             let status = json!({ "name": "etcd", "state": state, "lastState": last, "started": started });
             pod(&json!({ "status": { "containerStatuses": [status] } }))
@@ -442,13 +445,17 @@ mod tests {
         };
         let runs = json!({ "running": {} });
         let empty = "couldn't find local name";
-        assert_eq!(shows_loss(&runs, false, empty), Some(true));
+        assert_eq!(shows_loss(&runs, Container { started: false }, empty), Some(true));
         assert_eq!(
-            shows_loss(&json!({ "waiting": { "reason": "ContainerCreating" } }), false, empty),
+            shows_loss(
+                &json!({ "waiting": { "reason": "ContainerCreating" } }),
+                Container { started: false },
+                empty
+            ),
             Some(true)
         );
-        assert_eq!(shows_loss(&runs, true, empty), None);
-        assert_eq!(shows_loss(&runs, false, "cannot fetch cluster info"), None);
+        assert_eq!(shows_loss(&runs, Container { started: true }, empty), None);
+        assert_eq!(shows_loss(&runs, Container { started: false }, "cannot fetch cluster info"), None);
     }
 
     #[test]

@@ -58,6 +58,13 @@ struct Member<'a> {
     started_at: &'a str,
 }
 
+/// The contents of etcd's configuration file.
+struct ConfigFile {
+    options: BTreeMap<String, String>,
+    /// Whether the file may come from a Secret.
+    is_secret: bool,
+}
+
 /// A shell that can see etcd's process.
 struct Shell<'a> {
     container: &'a str,
@@ -132,9 +139,9 @@ impl Reader {
         let mut options = process.options();
         // With a configuration file, etcd ignores all other arguments and variables.
         if let Some(path) = options.get("config-file").cloned() {
-            let is_secret;
-            (options, is_secret) = self.read_config_file(member, &path, shell).await?;
-            if is_secret {
+            let file = self.read_config_file(member, &path, shell).await?;
+            options = file.options;
+            if file.is_secret {
                 secrets.extend(options.values().cloned());
             }
         }
@@ -186,7 +193,7 @@ impl Reader {
         member: &Member<'_>,
         path: &str,
         shell: Result<Shell<'_>, String>,
-    ) -> Result<(BTreeMap<String, String>, bool), Unseen> {
+    ) -> Result<ConfigFile, Unseen> {
         let inspection_failure =
             |reason: String| member.inspection_failure("a configuration file".to_owned(), reason);
         let places = sources::file_sources(member, path);
@@ -204,7 +211,7 @@ impl Reader {
         };
         let options = config_file::options(&text)
             .ok_or_else(|| inspection_failure("that file is not valid YAML".to_owned()));
-        Ok((options?, is_secret))
+        Ok(ConfigFile { options: options?, is_secret })
     }
 
     async fn read_sources<'a>(

@@ -318,8 +318,7 @@ impl<'a> Judge<'a> {
         });
         let closest = candidates.clone().map(|(_, copy)| copy.end.revision).max();
         let kept = candidates.filter(|(_, copy)| Some(copy.end.revision) == closest);
-        let kept: Vec<Vec<bool>> =
-            kept.map(|(index, _)| self.lineage.copies_contained_in(index, i64::MAX)).collect();
+        let kept: Vec<Vec<bool>> = kept.map(|(index, _)| self.lineage.copies_contained_in(index)).collect();
         // List every abandoned backup, even if a later backup contains it. The later backup might be pruned, or might
         // exist only on one machine.
         let left = copies.iter().enumerate().filter(|(index, _)| !kept.iter().any(|within| within[*index]));
@@ -339,8 +338,7 @@ pub fn describe_writes_in(backups: &[&KnownSnapshot]) -> Option<String> {
 /// later writes.
 fn mark_abandoned_copies(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.revision));
-    let left: Vec<Vec<bool>> =
-        named.into_iter().map(|index| lineage.copies_contained_in(index, i64::MAX)).collect();
+    let left: Vec<Vec<bool>> = named.into_iter().map(|index| lineage.copies_contained_in(index)).collect();
     let is_abandoned = lineage.copies.iter().enumerate().map(|(index, copy)| {
         // After a rollback, the abandoned timeline contains the new timeline until a client writes. The new timeline
         // must not count as abandoned, because it holds the data that the user chose.

@@ -58,6 +58,19 @@ struct Cluster {
     streamers: Vec<TimelineName>,
 }
 
+/// Whether a streamer saves a base snapshot when it begins a timeline.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Base {
+    Saved,
+    Missing,
+}
+
+impl Base {
+    fn random(below: &mut dyn FnMut(usize) -> usize) -> Self {
+        if below(4) > 0 { Base::Saved } else { Base::Missing }
+    }
+}
+
 #[derive(Default)]
 struct History {
     now: Timestamp,
@@ -98,12 +111,12 @@ impl History {
                 self.folder.insert(0, saved);
             }
             11 => drop(self.running[one].streamers.pop()),
-            12 | 13 => self.start_streamer(one, below(2) == 0, below(4) > 0),
+            12 | 13 => self.start_streamer(one, below(2) == 0, Base::random(below)),
             14 => {
                 // A revision that is too large for the streamer leaves a gap in the log.
                 let Some(before) = std::mem::take(&mut self.running[one].streamers).pop() else { return };
                 self.write(one, 1);
-                self.begin_timeline(one, Origin::Gap(before.to_string()), below(4) > 0);
+                self.begin_timeline(one, Origin::Gap(before.to_string()), Base::random(below));
             }
             15 => self.roll_back(one, below),
             16 if !self.running[one].streamers.is_empty() && !self.running[one].data.is_empty() => {
@@ -149,11 +162,11 @@ impl History {
         Kept { path: path.into(), saved_at: self.now, revision: revision(data), ..snapshot(id.0, 0) }
     }
 
-    fn begin_timeline(&mut self, one: usize, origin: Origin, saves: bool) {
+    fn begin_timeline(&mut self, one: usize, origin: Origin, base: Base) {
         let start = revision(&self.running[one].data);
         let (timeline, mut notes) =
             (TimelineName::new(self.running[one].id, start, self.now), vec![Note::Began(origin)]);
-        if saves {
+        if base == Base::Saved {
             let saved = Kept { proven_at: None, ..self.save(one) };
             notes.push(Note::Saved(name(&saved).to_owned()));
             self.bucket.insert(0, saved);
@@ -172,11 +185,11 @@ impl History {
     }
 
     /// Starts a streamer. If the cluster already has a streamer, the new streamer starts a separate timeline.
-    fn start_streamer(&mut self, one: usize, is_compacted: bool, saves: bool) {
+    fn start_streamer(&mut self, one: usize, is_compacted: bool, base: Base) {
         let (Cluster { id, data, streamers }, catalog) = (self.running[one].clone(), self.catalog());
         if let Some(first) = self.timelines.iter().find(|it| streamers.contains(&it.name)) {
             let Note::Began(origin) = first.notes[0].clone() else { panic!("its origin comes first") };
-            return self.begin_timeline(one, origin, true);
+            return self.begin_timeline(one, origin, Base::Saved);
         }
         let judge = Judge::of(&catalog.known);
         let (open, mut parents) = (judge.lineage.open_timelines(id), Vec::new());
@@ -195,7 +208,7 @@ impl History {
             _ => Origin::Branch,
         };
         self.is_obscure |= self.copied.contains(&id);
-        self.begin_timeline(one, origin, saves);
+        self.begin_timeline(one, origin, base);
     }
 
     /// Starts a clone of a cluster from an earlier, possibly empty state. The original either stops or keeps running.
@@ -211,7 +224,7 @@ impl History {
         self.is_obscure |= !self.copied.insert(id) || !is_logged;
         self.running.drain(one..one + below(2));
         self.running.insert(0, Cluster { id, data, streamers: Vec::new() });
-        self.begin_timeline(0, Origin::Branch, true);
+        self.begin_timeline(0, Origin::Branch, Base::Saved);
     }
 
     fn restore(&mut self, below: &mut dyn FnMut(usize) -> usize) {
@@ -222,7 +235,7 @@ impl History {
         self.bootstrap_cluster(data);
         self.write(0, JUMP * i64::try_from(self.story.len()).expect("few"));
         if below(3) > 0 {
-            self.begin_timeline(0, Origin::First, true);
+            self.begin_timeline(0, Origin::First, Base::Saved);
         }
         self.choose(0, Some(path));
     }
@@ -377,7 +390,7 @@ fn automatically_chosen_backup_has_every_write_that_was_not_abandoned() {
         let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(8));
         let mut history = History { now: at(0), ..History::default() };
         history.bootstrap_cluster(Data::new());
-        history.begin_timeline(0, Origin::First, true);
+        history.begin_timeline(0, Origin::First, Base::Saved);
         for _ in 0..30 {
             history.step(&mut |limit| random.next_u32() as usize % limit);
             let is_chosen = history.check().unwrap_or_else(|why| {

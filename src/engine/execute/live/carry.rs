@@ -38,10 +38,11 @@ impl LiveWorld {
             .await?
         {
             Ok(stored) => return Ok(Some(stored)),
-            Err(backup::Error::NeedsHelp(why)) => detour.after_download_failure(
-                &why,
-                Store::in_bucket(stack).is_some_and(|store| store.has_credentials()),
-            ),
+            Err(backup::Error::NeedsHelp(why)) => {
+                let has_credentials = Store::in_bucket(stack).is_some_and(|store| store.has_credentials());
+                let first = if has_credentials { Carrier::Machine } else { Carrier::Pod };
+                detour.after_download_failure(&why, first)
+            }
             Err(backup::Error::NotStored(why)) => {
                 detour.record_pod_upload_failure(&why);
                 detour

@@ -16,7 +16,7 @@ use super::{LiveWorld, snapshots::refused};
 use crate::{
     backup::{
         self, Backup,
-        snapshot::{self, Confirmed, Place, Saved, records::Records},
+        snapshot::{self, Confirmed, Place, SavedAndSent, records::Records},
     },
     clients::{etcd, progress::report, tunnel},
     desired::{RECEIVER, drill_pod, snapshot_pod_key, with_disk},
@@ -45,7 +45,6 @@ impl LiveWorld {
     }
 
     /// Saves a snapshot from one of the source's members. If `pod` is given, also streams the snapshot to that pod.
-    /// The returned flag is true if the pod has received the whole snapshot.
     ///
     /// These snapshots go in a separate directory, because they belong to another cluster and contain its
     /// fence.
@@ -53,7 +52,7 @@ impl LiveWorld {
         &self,
         member: &etcd::Client,
         pod: Option<&ObjectKey>,
-    ) -> Result<(Saved, bool), Failure> {
+    ) -> Result<SavedAndSent, Failure> {
         let folder = &self.snapshot_folder()?.join(KnownSnapshot::MOVED);
         let place = Place { folder, ..self.local_snapshot_place()? };
         let now = self.now();
@@ -62,7 +61,10 @@ impl LiveWorld {
                 let receiver = tunnel::dial(&self.reader, pod.clone(), RECEIVER);
                 snapshot::save_and_send(member, place, now, &receiver).await?
             }
-            None => (snapshot::save(member, Confirmed::ByQuorum, place, now).await?, false),
+            None => SavedAndSent {
+                saved: snapshot::save(member, Confirmed::ByQuorum, place, now).await?,
+                is_sent: false,
+            },
         })
     }
 
@@ -75,7 +77,8 @@ impl LiveWorld {
         let source = self.move_source()?;
         source.position(cluster_id).await?;
         let (member, _) = source.member(cluster_id).await?;
-        let (saved, _) = self.while_renewing_lock(self.save_source_member_snapshot(member, None)).await?;
+        let SavedAndSent { saved, .. } =
+            self.while_renewing_lock(self.save_source_member_snapshot(member, None)).await?;
         let file = tempfile::TempPath::try_from_path(&saved.path).map_err(refused)?;
         let hash = self.while_renewing_lock(common_hash_at(source, saved.revision)).await?;
         // The drill reuses the name of the pod that saves snapshots, so that the next run deletes it if this
@@ -111,7 +114,7 @@ impl LiveWorld {
         let (member, _) = source.member(cluster_id).await?;
         // Request the snapshot and the hashes sequentially. While a member hashes a large database, it may
         // not even respond to status requests.
-        let (saved, is_sent) = self.save_source_member_snapshot(member, pod).await?;
+        let SavedAndSent { saved, is_sent } = self.save_source_member_snapshot(member, pod).await?;
         // Retry once, because giving up would cost another snapshot.
         let mut hashes = source.hash_concurrently().or_else(|_| source.hash_concurrently()).await?;
         hashes.dedup();

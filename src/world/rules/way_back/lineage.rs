@@ -65,6 +65,9 @@ pub struct Copy<'a> {
     links: Vec<(usize, i64)>,
 }
 
+/// A revision limit that excludes nothing, so two copies share their history until either copy ends.
+const WHOLE_HISTORY: i64 = i64::MAX;
+
 /// The graph of all snapshots and timelines, each identified by its index in `copies`. The timelines come first, so
 /// they have the same indices as in `Ancestry::timelines`.
 pub struct Lineage<'a> {
@@ -155,9 +158,14 @@ impl<'a> Lineage<'a> {
         self.copies.iter().rposition(|copy| copy.name == name)
     }
 
+    /// Returns, for each copy, whether `copies[index]` contains it.
+    pub fn copies_contained_in(&self, index: usize) -> Vec<bool> {
+        self.copies_contained_up_to(index, WHOLE_HISTORY)
+    }
+
     /// Returns, for each copy, whether `copies[index]` contains it. Only the part of `copies[index]` up to `revision`
-    /// counts. Pass `i64::MAX` to compare against all of `copies[index]`.
-    pub fn copies_contained_in(&self, index: usize, revision: i64) -> Vec<bool> {
+    /// counts.
+    fn copies_contained_up_to(&self, index: usize, revision: i64) -> Vec<bool> {
         self.shared_revisions(index, revision)
             .into_iter()
             .zip(&self.copies)
@@ -197,7 +205,7 @@ impl<'a> Lineage<'a> {
             Reverse((copy.end.revision, copy.known.is_some(), copy.timeline.is_some(), copy.end.time, *index))
         });
         while let Some(&(head, copy)) = remaining.first() {
-            let within = self.copies_contained_in(head, copy.end.revision);
+            let within = self.copies_contained_up_to(head, copy.end.revision);
             remaining.retain(|(index, _)| !within[*index]);
             heads.push(head);
         }
@@ -246,7 +254,7 @@ impl<'a> Lineage<'a> {
         shared_revisions
     }
 
-    /// Records that two copies share their history up to revision `up_to`. `i64::MAX` means until either copy ends.
+    /// Records that two copies share their history up to revision `up_to`, which may be [`WHOLE_HISTORY`].
     fn link(&mut self, first: usize, second: usize, up_to: i64) {
         self.copies[first].links.push((second, up_to));
         self.copies[second].links.push((first, up_to));
@@ -314,7 +322,7 @@ impl<'a> Lineage<'a> {
             });
             self.copies[index].continued_by = continued_by;
             for source in sources {
-                self.link(index, *source, i64::MAX);
+                self.link(index, *source, WHOLE_HISTORY);
             }
         }
     }
@@ -345,7 +353,7 @@ impl<'a> Lineage<'a> {
                 // A timeline that starts after a gap is already linked to `parent`, the timeline before the gap. Also
                 // link it to a snapshot saved during the gap. Such a snapshot contains `parent`.
                 (_, Some(parent)) => {
-                    grows && before.timeline.is_none() && self.copies_contained_in(previous, i64::MAX)[parent]
+                    grows && before.timeline.is_none() && self.copies_contained_in(previous)[parent]
                 }
                 // Once a cluster has branches, timestamps cannot show which timeline continues which.
                 (Some(_), _) if before.timeline.is_some() && self.has_branches(copy.cluster_id) => false,
@@ -360,7 +368,7 @@ impl<'a> Lineage<'a> {
                 *last = index;
             }
             if follows {
-                self.link(index, previous, i64::MAX);
+                self.link(index, previous, WHOLE_HISTORY);
             }
         }
     }
