@@ -37,7 +37,7 @@ pub use advertised::Advertised;
 pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};
-pub(crate) use import::from_cluster::from_cluster_with_long_names;
+pub(crate) use import::from_cluster::{HostNames, from_cluster_with_host_names};
 pub use import::from_cluster::{Theirs, from_cluster, selector};
 pub(crate) use import::from_values::not_values;
 pub use import::from_values::{

@@ -18,7 +18,7 @@ use crate::{
         observed::Lookup,
         rules::{
             memory::REPORTED_WITHIN,
-            restorer::{Next, Progress, Task, finished_transfers, progress},
+            restorer::{Next, Progress, Task, ToSend, finished_transfers, progress},
         },
     },
 };
@@ -118,7 +118,8 @@ impl Source<'_> {
                     }
                     let current = progress(&found);
                     let is_new_stage = stage.replace(discriminant(&current)) != Some(discriminant(&current));
-                    let waits_for = match task.next(name, current, unsent.is_some()) {
+                    let to_send = if unsent.is_some() { ToSend::Snapshot } else { ToSend::Nothing };
+                    let waits_for = match task.next(name, current, to_send) {
                         Next::Evicted(how) => return Err(Error::Evicted(key.clone(), how)),
                         Next::DoWithout(why) => return Err(Error::NeedsHelp(why)),
                         Next::Failed(why) => return Err(Error::Bad(why)),

@@ -178,8 +178,8 @@ struct Run<'a, W> {
     has_begun: bool,
     /// The indices of the current step's completed actions.
     acted: Vec<usize>,
-    /// The last "waiting for" message of the current step, or an empty string if there has been none.
-    said: String,
+    /// The last "waiting for" message of the current step, or `None` if there has been none.
+    said: Option<String>,
     /// The ordinal of the voter to query first, normally the last one that returned the member list. `None` before the
     /// first response, or if no voter responded to the last attempt.
     answered: Option<usize>,
@@ -276,7 +276,7 @@ impl<'a, W: World> Run<'a, W> {
             preconditions: Vec::new(),
             has_begun: false,
             acted: Vec::new(),
-            said: String::new(),
+            said: None,
             answered: None,
             left_alone: BTreeSet::new(),
             replaced: BTreeMap::new(),
@@ -301,7 +301,7 @@ impl<'a, W: World> Run<'a, W> {
             self.number = steps_before + index + 1;
             self.preconditions.clone_from(&step.before);
             self.acted.clear();
-            self.said.clear();
+            self.said = None;
             (self.events)(Event::StepStart {
                 number: self.number,
                 of: steps_before + plan.steps.len(),
@@ -320,7 +320,9 @@ impl<'a, W: World> Run<'a, W> {
                 milliseconds: u64::try_from(milliseconds).unwrap_or(0),
             });
         }
-        self.record_run_end(plan.complete, !plan.restarts().is_empty()).await
+        let end =
+            record_run::RunEnd { is_complete: plan.complete, has_restarted: !plan.restarts().is_empty() };
+        self.record_run_end(end).await
     }
 
     /// Executes one step: checks its preconditions, performs its actions, waits for their results, and records it.
@@ -381,8 +383,8 @@ impl<'a, W: World> Run<'a, W> {
 
     /// Reports what the step waits for, unless the text is unchanged since the last report.
     fn report_waiting_for(&mut self, text: String) {
-        if text != self.said {
-            self.said.clone_from(&text);
+        if self.said.as_ref() != Some(&text) {
+            self.said = Some(text.clone());
             (self.events)(Event::StepProgress { number: self.number, waiting_for: text });
         }
     }
@@ -400,19 +402,21 @@ impl<'a, W: World> Run<'a, W> {
     /// Builds the outcome of a run that was aborted in the middle of a step. It lists the step's completed and
     /// remaining actions, and what the step was waiting for.
     fn aborted_outcome(&self, number: usize, step: Option<&Step>) -> Outcome {
-        let describe_actions = |are_done: bool| {
-            let actions = step.into_iter().flat_map(|step| &step.actions).enumerate();
-            actions
-                .filter(|(index, _)| self.acted.contains(index) == are_done)
-                .map(|(_, action)| describe(action))
-                .collect()
-        };
+        let mut acted = Vec::new();
+        let mut not_acted = Vec::new();
+        for (index, action) in step.into_iter().flat_map(|step| &step.actions).enumerate() {
+            if self.acted.contains(&index) {
+                acted.push(describe(action));
+            } else {
+                not_acted.push(describe(action));
+            }
+        }
         Outcome::BrokenOff {
             number,
             title: step.map(|step| step.title.clone()).unwrap_or_default(),
-            acted: describe_actions(true),
-            not_acted: describe_actions(false),
-            waiting_for: if self.said.is_empty() { None } else { Some(self.said.clone()) },
+            acted,
+            not_acted,
+            waiting_for: self.said.clone(),
         }
     }
 }

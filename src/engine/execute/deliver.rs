@@ -15,7 +15,7 @@ use crate::{
     value::object::{Object, ObjectKey},
     world::rules::{
         memory::REPORTED_WITHIN,
-        restorer::{Next, Progress, Task, finished_transfers, is_of_use, progress},
+        restorer::{Next, Progress, Task, ToSend, finished_transfers, is_of_use, progress},
     },
 };
 
@@ -90,7 +90,7 @@ impl<W: World> Run<'_, W> {
                 drop(halt_unless_retryable(run.world.create(pod).await)?);
                 return Ok(Probe::NotYet(format!("{} to start", pod.key.name)));
             };
-            match Task::Restore.next(&pod.key.name, progress(&live_pod), true) {
+            match Task::Restore.next(&pod.key.name, progress(&live_pod), ToSend::Snapshot) {
                 Next::AwaitStart(why) => Ok(Probe::NotYet(format!("{} to start{why}", pod.key.name))),
                 Next::Evicted(why) | Next::Failed(why) => {
                     Err(Halt::because(format!("{}: {why}", pod.key.name)))
@@ -120,7 +120,8 @@ impl<W: World> Run<'_, W> {
             (self.events)(Event::StepTransfer { number, transfer });
         }
         let waiting_for_task = delivery.task.awaited(&name);
-        Ok(match delivery.task.next(&name, progress(&live_pod), !delivery.nothing_to_send) {
+        let to_send = if delivery.nothing_to_send { ToSend::Nothing } else { ToSend::Snapshot };
+        Ok(match delivery.task.next(&name, progress(&live_pod), to_send) {
             Next::Finish => Probe::Done(uid),
             Next::MarkStopped => match halt_unless_retryable(self.world.mark_stopped(&key).await)? {
                 Retryable::Succeeded(()) => Probe::NotYet(waiting_for_task),

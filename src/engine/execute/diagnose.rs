@@ -280,15 +280,13 @@ mod tests {
 
     #[test]
     fn unready_node_is_reported_and_explains_a_stuck_pod_deletion() {
-        let node = |ready| Node { name: "node-2".to_owned(), ready, schedulable: ready, ..Node::default() };
+        let ready = Node { name: "node-2".to_owned(), ready: true, schedulable: true, ..Node::default() };
+        let unready = Node { ready: false, schedulable: false, ..ready.clone() };
         let terminating_pod = Pod { terminating: true, ..pod() };
         let end = "on node-2, which is not Ready: the pod will be deleted once the node is back or removed";
-        assert_eq!(describe_unready_node(&terminating_pod, &node(false)).as_deref(), Some(end));
-        assert_eq!(
-            describe_unready_node(&pod(), &node(false)).as_deref(),
-            Some("on node-2, which is not Ready")
-        );
-        assert_eq!(describe_unready_node(&terminating_pod, &node(true)), None);
+        assert_eq!(describe_unready_node(&terminating_pod, &unready).as_deref(), Some(end));
+        assert_eq!(describe_unready_node(&pod(), &unready).as_deref(), Some("on node-2, which is not Ready"));
+        assert_eq!(describe_unready_node(&terminating_pod, &ready), None);
     }
 
     #[test]
@@ -310,15 +308,14 @@ mod tests {
     #[test]
     fn pvc_is_reported_only_if_lost_or_terminating() {
         let bound = Fake::of(1).state().claims[&0].clone();
-        let claim =
-            |phase: &str, terminating| Claim { phase: phase.to_owned(), terminating, ..bound.clone() };
-        assert_eq!(describe_pvc_problem(&claim("Bound", false)), None);
+        let claim = |phase: &str| Claim { phase: phase.to_owned(), terminating: false, ..bound.clone() };
+        assert_eq!(describe_pvc_problem(&claim("Bound")), None);
         assert_eq!(
-            describe_pvc_problem(&claim("Lost", false)).as_deref(),
+            describe_pvc_problem(&claim("Lost")).as_deref(),
             Some("PVC data-orders-0 is Lost: its volume is gone")
         );
         assert_eq!(
-            describe_pvc_problem(&claim("Bound", true)).as_deref(),
+            describe_pvc_problem(&Claim { terminating: true, ..claim("Bound") }).as_deref(),
             Some("PVC data-orders-0 is being deleted")
         );
     }

@@ -272,8 +272,8 @@ mod tests {
         fake.run(async |run| run.require_precondition(precondition).await)
     }
 
-    fn may_restart(ordinal: usize, full: bool) -> Precondition {
-        Precondition::MayRestart { ordinal, full, unreachable: false }
+    fn may_restart(ordinal: usize) -> Precondition {
+        Precondition::MayRestart { ordinal, full: false, unreachable: false }
     }
 
     type Change = fn(&mut FakeState);
@@ -302,7 +302,7 @@ mod tests {
             fake.state().membership = None;
             make_unresponsive(&mut fake.state(), 1);
             change(&mut fake.state());
-            assert_eq!(run_precondition_check(&fake, &may_restart(1, false)).is_ok(), is_allowed, "{number}");
+            assert_eq!(run_precondition_check(&fake, &may_restart(1)).is_ok(), is_allowed, "{number}");
         }
     }
 
@@ -316,7 +316,7 @@ mod tests {
         fake.raise_alarm(2, "CORRUPT");
         assert!(removable(&fake, 2) && !removable(&fake, 1));
         assert!(run_precondition_check(&fake, &Precondition::VotersHealthy).is_err());
-        assert!(run_precondition_check(&fake, &may_restart(1, false)).is_err());
+        assert!(run_precondition_check(&fake, &may_restart(1)).is_err());
         make_unresponsive(&mut fake.state(), 1);
         assert!(!removable(&fake, 2), "one of two would be left");
     }
@@ -325,8 +325,9 @@ mod tests {
     fn nospace_alarm_only_allows_removals_and_restarts_that_add_space() {
         let fake = Fake::of(3);
         fake.raise_alarm(2, "NOSPACE");
-        assert!(run_precondition_check(&fake, &may_restart(1, true)).is_ok());
-        let Err(Halt::Stopped { reason, .. }) = run_precondition_check(&fake, &may_restart(1, false)) else {
+        let full = Precondition::MayRestart { ordinal: 1, full: true, unreachable: false };
+        assert!(run_precondition_check(&fake, &full).is_ok());
+        let Err(Halt::Stopped { reason, .. }) = run_precondition_check(&fake, &may_restart(1)) else {
             panic!("it may restart")
         };
         assert_eq!(reason, "NOSPACE alarm on member a2: the database is full, and etcd refuses every write");
@@ -352,7 +353,7 @@ mod tests {
     fn lagging_voter_blocks_changes_to_other_voters() {
         let preconditions = |fake: &Fake| {
             let removable = Precondition::Removable { peer_url: fake.names.peer_url(2) };
-            [removable, may_restart(2, false), Precondition::VotersHealthy]
+            [removable, may_restart(2), Precondition::VotersHealthy]
         };
         for index in 0..3 {
             let fake = cluster_with_lagging_voter(1);
@@ -387,7 +388,7 @@ mod tests {
             let halt =
                 run.require_precondition(&Precondition::Removable { peer_url: url }).await.unwrap_err();
             assert!(matches!(halt, Halt::Stopped { details, .. } if details.len() == 3));
-            run.said.clone()
+            run.said.clone().unwrap()
         });
         assert_eq!(said, "3 of 5 voters to be healthy: orders-3 does not answer: connection refused");
     }

@@ -82,9 +82,9 @@ impl<W: World> Run<'_, W> {
         };
         let secret_at = |index: usize| Some((&keys[index], secrets.get(index)?.found()?));
         let uses_tls = returning.is_some_and(|(_, pod, _)| !pod.plain.contains(&Side::Client));
-        let misfit = secret_at(0)
-            .zip(secret_at(2))
-            .and_then(|(server, operator)| certificates::find_trust_mismatch(server, operator, true));
+        let misfit = secret_at(0).zip(secret_at(2)).and_then(|(server, operator)| {
+            certificates::find_trust_mismatch(server, operator, certificates::Verification::Mutual)
+        });
         let mounted =
             keys[..2].iter().zip(&secrets).filter(|(_, secret)| !matches!(secret, Lookup::Failed(_)));
         let mut evidence = Evidence {

@@ -51,6 +51,15 @@ const LIFT: bool = false;
 /// again if it keeps changing.
 const MAX_ATTEMPTS: usize = 3;
 
+/// How the wait for the source to stop ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SourceOutcome {
+    /// None of the source's endpoints responds.
+    Stopped,
+    /// The source's position no longer matches the snapshot.
+    Changed,
+}
+
 impl<W: World> Run<'_, W> {
     /// Carries out one part of a move. `source` is the source's cluster ID, `claim` is the first member's PVC, and
     /// `pod` is the helper pod that restores the snapshot onto that PVC.
@@ -236,18 +245,18 @@ impl<W: World> Run<'_, W> {
         if seen_positions.iter().any(|position| *position != copied.position) {
             return Ok(false);
         }
-        let is_unchanged = self.poll_and_report_every(SOON, async |run| {
+        let outcome = self.poll_and_report_every(SOON, async |run| {
             let running = run.world.source_running().await?;
             if running.is_empty() {
-                return Ok(Probe::Done(true));
+                return Ok(Probe::Done(SourceOutcome::Stopped));
             }
             let position = run.world.source_position(fence.cluster_id).await;
             if position.is_ok_and(|position| position != copied.position) {
-                return Ok(Probe::Done(false));
+                return Ok(Probe::Done(SourceOutcome::Changed));
             }
             Ok(Probe::NotYet(format!("the source to stop at {}", running.join(", "))))
         });
-        if !is_unchanged.await? {
+        if outcome.await? == SourceOutcome::Changed {
             return Ok(false);
         }
         self.record_move(fence, Phase::Stopped, Some(copied)).await?;

@@ -31,7 +31,7 @@ impl<W: World> Run<'_, W> {
                 Update::Moved(transfer) => Event::StepTransfer { number, transfer },
                 Update::Note(text) => Event::StepNote { number, text },
                 Update::Waits(waiting_for) => {
-                    said.clone_from(&waiting_for);
+                    *said = Some(waiting_for.clone());
                     Event::StepProgress { number, waiting_for }
                 }
             });

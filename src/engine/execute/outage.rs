@@ -14,7 +14,7 @@ use crate::{
     report::{Event, WayBack},
     world::{
         observed::{Lookup, Pod, Trouble},
-        rules::outage::{Outage, infer_outage},
+        rules::outage::{ExistingData, Outage, infer_outage},
     },
 };
 
@@ -40,7 +40,8 @@ impl<W: World> Run<'_, W> {
         for text in returning.into_iter().chain(image_advice) {
             self.note(text);
         }
-        match infer_outage(&plan.steps, done, acted, instead_of.is_some()) {
+        let data = if instead_of.is_some() { ExistingData::Replaced } else { ExistingData::Kept };
+        match infer_outage(&plan.steps, done, acted, data) {
             Some(Outage::Certain) => {}
             Some(Outage::Possible) if !is_temporary && self.has_no_quorum().await => {}
             Some(Outage::Possible) | None => return,
@@ -146,7 +147,15 @@ mod tests {
     fn pod_is_reported_as_restarting_only_if_it_has_no_errors() {
         let fake = Fake::of(1);
         let step = Step::new("restart", vec![Action::RestartTogether { ordinals: vec![0] }]);
-        let report_for = |terminating: bool, reason: Option<&str>| {
+        struct PodState {
+            terminating: bool,
+        }
+        #[derive(Clone, Copy, Debug, PartialEq)]
+        struct Reported {
+            notes: usize,
+            has_advice: bool,
+        }
+        let report_for = |PodState { terminating }, reason: Option<&str>| {
             if let Some(pod) = fake.state().pods.get_mut(&0) {
                 pod.ready = false;
                 pod.terminating = terminating;
@@ -154,13 +163,29 @@ mod tests {
             }
             fake.run(async |run| {
                 run.acted.push(0);
-                (run.recovering_member_notes(&step).await.len(), run.image_pull_advice().await.is_some())
+                Reported {
+                    notes: run.recovering_member_notes(&step).await.len(),
+                    has_advice: run.image_pull_advice().await.is_some(),
+                }
             })
         };
-        assert_eq!([report_for(true, None), report_for(false, None)], [(1, false); 2]);
-        assert_eq!(report_for(false, Some("CrashLoopBackOff")), (0, false));
+        assert_eq!(
+            [
+                report_for(PodState { terminating: true }, None),
+                report_for(PodState { terminating: false }, None)
+            ],
+            [Reported { notes: 1, has_advice: false }; 2]
+        );
+        assert_eq!(
+            report_for(PodState { terminating: false }, Some("CrashLoopBackOff")),
+            Reported { notes: 0, has_advice: false }
+        );
         for reason in ["ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"] {
-            assert_eq!(report_for(false, Some(reason)), (0, true), "{reason}");
+            assert_eq!(
+                report_for(PodState { terminating: false }, Some(reason)),
+                Reported { notes: 0, has_advice: true },
+                "{reason}"
+            );
         }
     }
 }

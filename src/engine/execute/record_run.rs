@@ -24,6 +24,15 @@ use crate::{
 /// How many past runs the journal keeps. The limit applies separately to user runs and to guard repairs.
 const HISTORY_LIMIT: usize = 30;
 
+/// What a run has achieved once its last step is done.
+pub(super) struct RunEnd {
+    /// Whether the plan was complete, so that no work is left for another run.
+    pub is_complete: bool,
+    /// Whether the run restarted members. The run has then seen those members become healthy, so the journal no
+    /// longer needs the pre-upgrade version.
+    pub has_restarted: bool,
+}
+
 impl<W: World> Run<'_, W> {
     /// Reads the journal, brings it up to date with what has happened since the last run, and records this run as
     /// the current one. Also deletes the helper pods that an interrupted run has left.
@@ -86,14 +95,11 @@ impl<W: World> Run<'_, W> {
 
     /// Records the end of the run. If the plan was not `complete`, the run stays unfinished, because the next run
     /// must know what was requested.
-    ///
-    /// Pass `has_restarted` if the run restarted members. The run has then seen those members become healthy, so the
-    /// journal no longer needs the pre-upgrade version.
-    pub(super) async fn record_run_end(&mut self, complete: bool, has_restarted: bool) -> Result<(), Halt> {
-        if !complete {
+    pub(super) async fn record_run_end(&mut self, end: RunEnd) -> Result<(), Halt> {
+        if !end.is_complete {
             return Ok(());
         }
-        if has_restarted {
+        if end.has_restarted {
             self.journal.from_version = None;
         }
         // If the stack is destroyed before it has served the data from `--move-in`, members must never start on that
@@ -369,7 +375,7 @@ mod tests {
             let fake = Fake::of(3);
             let finish = async |run: &mut Run<'_, Fake>| {
                 run.journal.from_version = Some("earlier".into());
-                run.record_run_end(true, has_restarted).await
+                run.record_run_end(RunEnd { is_complete: true, has_restarted }).await
             };
             fake.run(finish).unwrap();
             assert_eq!(fake.state().journal.from_version.is_none(), has_restarted);
@@ -404,7 +410,10 @@ mod tests {
         for complete in [true, false] {
             let fake = Fake::of(1);
             fake.state().journal.run = Some(run("a", 1));
-            fake.run(async |run| run.record_run_end(complete, false).await).unwrap();
+            fake.run(async |run| {
+                run.record_run_end(RunEnd { is_complete: complete, has_restarted: false }).await
+            })
+            .unwrap();
             assert_eq!(fake.state().journal.unfinished().is_some(), !complete);
         }
     }

@@ -89,7 +89,8 @@ mod tests {
         let paused = Notice::stood_down("paused".to_owned());
         let is_published = |minute: &i64| {
             let now = Timestamp::UNIX_EPOCH + SignedDuration::from_mins(*minute);
-            let due = published.notices_to_publish([paused.clone()].into(), true, now);
+            let is_calm = true;
+            let due = published.notices_to_publish([paused.clone()].into(), is_calm, now);
             published.notices.extend(due.iter().map(|notice| (notice.clone(), now)));
             !due.is_empty()
         };

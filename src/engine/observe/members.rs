@@ -235,7 +235,14 @@ async fn wait_for_lagging_voters(reading: &mut EtcdReading, clients: &Clients) {
 struct MemberResponse {
     ordinal: usize,
     status: Result<Status, String>,
-    list: Result<(Membership, bool), String>,
+    list: Result<MemberList, String>,
+}
+
+#[derive(Clone)]
+struct MemberList {
+    membership: Membership,
+    /// Whether a quorum confirmed the list. Otherwise it may be stale.
+    linearizable: bool,
 }
 
 /// Finds the pods that report a different identity than the journal records, and replaces their responses with
@@ -248,9 +255,13 @@ fn reject_mismatched_members(
     // If an entirely different cluster has replaced the recorded one, the fault could lie with the journal rather
     // than the pods. Keep the responses, and let the plan report the conflict.
     let is_successor = |answer: &MemberResponse| {
-        let (Ok(status), Ok((list, _))) = (&answer.status, &answer.list) else { return true };
+        let (Ok(status), Ok(MemberList { membership, .. })) = (&answer.status, &answer.list) else {
+            return true;
+        };
         journal.is_some_and(|journal| journal.cluster_id != Some(status.cluster_id))
-            && list.at(&names.peer_url(answer.ordinal)).is_some_and(|listed| listed.id == status.member_id)
+            && membership
+                .at(&names.peer_url(answer.ordinal))
+                .is_some_and(|listed| listed.id == status.member_id)
     };
     let has_majority = 2 * answers.iter().filter(|answer| answer.status.is_ok()).count() > answers.len();
     let journal = if has_majority && answers.iter().all(is_successor) { None } else { journal };
@@ -276,8 +287,8 @@ fn is_electing(answers: &[MemberResponse]) -> bool {
         statuses.filter(|status| status.role == Role::Voter).map(|status| status.leader).collect();
     let lists = || answers.iter().flat_map(|answer| &answer.list);
     let agree = leaders.iter().all(|leader| leader.0 != 0 && *leader == leaders[0]);
-    lists().any(|(list, _)| leaders.len() >= quorum(list.voters()))
-        && !(agree && lists().any(|(_, confirmed)| *confirmed))
+    lists().any(|list| leaders.len() >= quorum(list.membership.voters()))
+        && !(agree && lists().any(|list| list.linearizable))
 }
 
 async fn query_member(ordinal: usize, client: &Result<etcd::Client, etcd::Error>) -> MemberResponse {
@@ -289,10 +300,12 @@ async fn query_member(ordinal: usize, client: &Result<etcd::Client, etcd::Error>
     };
     let (status, list) = client.status_and_members().await;
     let list = match (&status, list) {
-        (_, Ok(membership)) => Ok((membership, true)),
+        (_, Ok(membership)) => Ok(MemberList { membership, linearizable: true }),
         // Both requests failed, so there is no point in trying a non-linearizable read.
         (Err(_), Err(error)) => Err(error),
-        (Ok(_), Err(_)) => client.members(false).await.map(|membership| (membership, false)),
+        (Ok(_), Err(_)) => {
+            client.members(false).await.map(|membership| MemberList { membership, linearizable: false })
+        }
     };
     let describe = |error: etcd::Error| error.to_string();
     MemberResponse { ordinal, status: status.map_err(describe), list: list.map_err(describe) }
@@ -321,9 +334,9 @@ fn combine_responses(
     alarms: Result<Vec<Alarm>, String>,
 ) -> Members {
     let confirmed =
-        answers.iter().find_map(|answer| answer.list.as_ref().ok().filter(|(_, linearizable)| *linearizable));
+        answers.iter().find_map(|answer| answer.list.as_ref().ok().filter(|list| list.linearizable));
     let any = confirmed.or_else(|| answers.iter().find_map(|answer| answer.list.as_ref().ok()));
-    let Some((membership, linearizable)) = any.cloned() else {
+    let Some(MemberList { membership, linearizable }) = any.cloned() else {
         let reason =
             |answer: MemberResponse| Some((desired.names.member(answer.ordinal), answer.list.err()?));
         return Members::Failed(each_once(answers.into_iter().filter_map(reason).collect()));
@@ -348,8 +361,16 @@ mod tests {
 
     use super::*;
 
+    use ListRead::{Confirmed, Local};
+
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    enum ListRead {
+        Confirmed,
+        Local,
+    }
+
     /// Builds the response of a voter in a three-member cluster.
-    fn voter_response(leader: u64, confirmed: bool) -> MemberResponse {
+    fn voter_response(leader: u64, read: ListRead) -> MemberResponse {
         let status = json!({
             "cluster_id": Id(9), "member_id": Id(1), "leader": Id(leader), "role": Role::Voter,
             "version": "", "storage_version": "", "db_size": 0, "db_size_in_use": 0, "db_size_quota": 0,
@@ -357,21 +378,25 @@ mod tests {
         });
         let voter = |id| json!({ "id": Id(id), "name": "a", "peer_urls": [], "client_urls": [], "role": Role::Voter });
         let list = json!({ "cluster_id": Id(9), "members": [voter(1), voter(2), voter(3)] });
-        let list = Ok((serde_json::from_value(list).unwrap(), confirmed));
+        let membership = serde_json::from_value(list).unwrap();
+        let list = Ok(MemberList { membership, linearizable: read == Confirmed });
         MemberResponse { ordinal: 0, status: Ok(serde_json::from_value(status).unwrap()), list }
     }
 
     #[test]
     fn unresponsive_member_of_adopted_cluster_may_be_older_than_the_others() {
-        let may_be_old = |versions: [Option<&str>; 3], is_adopted| {
-            let MemberResponse { status, list, .. } = voter_response(1, true);
+        struct Cluster {
+            is_adopted: bool,
+        }
+        let may_be_old = |versions: [Option<&str>; 3], Cluster { is_adopted }| {
+            let MemberResponse { status, list, .. } = voter_response(1, Confirmed);
             let status = |(version, id): (Option<&str>, u64)| {
                 let version = version.ok_or_else(String::new)?.to_owned();
                 Ok(Status { version, member_id: Id(id), ..status.clone()? })
             };
             let statuses = versions.into_iter().zip(1..).map(status);
             let reading = EtcdReading {
-                membership: list.unwrap().0,
+                membership: list.unwrap().membership,
                 linearizable: true,
                 statuses: ["a", "b", "c"].map(str::to_owned).into_iter().zip(statuses).collect(),
                 alarms: Vec::new(),
@@ -382,11 +407,11 @@ mod tests {
             has_member_before_3_5(&reading, is_adopted)
         };
         let [old, middle, new] = ["3.4.35", "3.5.35", "3.6.16"].map(Some);
-        assert!(may_be_old([middle, middle, old], false));
-        assert!(may_be_old([middle, middle, None], true));
-        assert!(!may_be_old([middle, middle, None], false));
-        assert!(!may_be_old([middle, middle, middle], true));
-        assert!(!may_be_old([new, middle, None], true));
+        assert!(may_be_old([middle, middle, old], Cluster { is_adopted: false }));
+        assert!(may_be_old([middle, middle, None], Cluster { is_adopted: true }));
+        assert!(!may_be_old([middle, middle, None], Cluster { is_adopted: false }));
+        assert!(!may_be_old([middle, middle, middle], Cluster { is_adopted: true }));
+        assert!(!may_be_old([new, middle, None], Cluster { is_adopted: true }));
     }
 
     #[test]
@@ -395,7 +420,7 @@ mod tests {
             crate::stack::parse_and_check("s.toml", "[stack]\nname = 's'\nnamespace = 'n'").unwrap().stack;
         let desired = crate::desired::desired(&stack);
         let mut answers =
-            vec![voter_response(1, true), MemberResponse { ordinal: 1, ..voter_response(0, false) }];
+            vec![voter_response(1, Confirmed), MemberResponse { ordinal: 1, ..voter_response(0, Local) }];
         answers[0].status.as_mut().unwrap().cluster_id = Id(7);
         let journal = Journal { cluster_id: Some(Id(9)), ..Journal::default() };
         let mixups = reject_mismatched_members(&mut answers, &desired.names, Some(&journal));
@@ -408,10 +433,10 @@ mod tests {
 
     #[test]
     fn an_election_is_waited_for_but_a_lost_quorum_is_not() {
-        assert!(!is_electing(&[voter_response(1, true), voter_response(1, true)]));
-        assert!(is_electing(&[voter_response(1, true), voter_response(2, true)]));
-        assert!(is_electing(&[voter_response(0, true), voter_response(0, true)]));
-        assert!(is_electing(&[voter_response(1, false), voter_response(1, false)]));
-        assert!(!is_electing(&[voter_response(0, false)]) && !is_electing(&[]));
+        assert!(!is_electing(&[voter_response(1, Confirmed), voter_response(1, Confirmed)]));
+        assert!(is_electing(&[voter_response(1, Confirmed), voter_response(2, Confirmed)]));
+        assert!(is_electing(&[voter_response(0, Confirmed), voter_response(0, Confirmed)]));
+        assert!(is_electing(&[voter_response(1, Local), voter_response(1, Local)]));
+        assert!(!is_electing(&[voter_response(0, Local)]) && !is_electing(&[]));
     }
 }

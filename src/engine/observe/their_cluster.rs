@@ -10,7 +10,7 @@ use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
     plan::{Intent, MISSING_RIGHTS, Plan},
-    stack::{Theirs, from_cluster_with_long_names, parse_and_check, selector},
+    stack::{HostNames, Theirs, from_cluster_with_host_names, parse_and_check, selector},
     value::{
         object::{Kind, Named, Object, selects},
         options::{Refusal, Starts, unseen},
@@ -53,20 +53,24 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         asks_for_certificates: false,
         stateful_set,
     };
-    let observe_draft = async |has_long_names: bool| {
-        let file = from_cluster_with_long_names(&theirs, has_long_names)?;
+    let observe_draft = async |host_names: HostNames| {
+        let file = from_cluster_with_host_names(&theirs, host_names)?;
         let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
         let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
         Ok::<_, String>((Names::of(&stack), observed))
     };
-    let (names, observed) = observe_draft(false).await?;
-    let has_long_names = needs_qualified_host_names(&names, &observed);
-    let observed = if has_long_names { observe_draft(true).await?.1 } else { observed };
+    let (names, observed) = observe_draft(HostNames::Short).await?;
+    let host_names =
+        if needs_qualified_host_names(&names, &observed) { HostNames::Qualified } else { HostNames::Short };
+    let observed = match host_names {
+        HostNames::Qualified => observe_draft(host_names).await?.1,
+        HostNames::Short => observed,
+    };
     let theirs = Theirs { asks_for_certificates: observed.client_authorities().is_some(), ..theirs };
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
             Some(oldest) => {
-                return from_cluster_with_long_names(&Theirs { version: *oldest, ..theirs }, has_long_names);
+                return from_cluster_with_host_names(&Theirs { version: *oldest, ..theirs }, host_names);
             }
             None => "no member answers".to_owned(),
         },
@@ -74,7 +78,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         Members::Failed(reason) => reason,
     };
     if tag.is_some() {
-        from_cluster_with_long_names(&theirs, has_long_names)
+        from_cluster_with_host_names(&theirs, host_names)
     } else {
         Err(format!("cannot determine which etcd version its members run: {why}"))
     }

@@ -7,7 +7,7 @@ use crate::{
     world::{
         observed::Observed,
         roster::Roster,
-        rules::certificates::{self, Misfit},
+        rules::certificates::{self, Misfit, Verification},
     },
 };
 
@@ -23,8 +23,9 @@ pub fn find_trust_mismatch(desired: &Desired, observed: &Observed) -> Option<Mis
     }
     // A Secret without a certificate is reported separately.
     let held = |key| Some((key, observed.live.secrets.get(key).filter(|held| held.certificate.is_some())?));
-    let misfit =
-        certificates::find_trust_mismatch(held(&server)?, held(&operator)?, desired.checks_certificates())?;
+    let verification =
+        if desired.checks_certificates() { Verification::Mutual } else { Verification::ServerOnly };
+    let misfit = certificates::find_trust_mismatch(held(&server)?, held(&operator)?, verification)?;
     (misfit.is_certain || Roster::of(names, observed).serves_unseen()).then_some(misfit)
 }
 

@@ -59,19 +59,26 @@ const UNSTABLE_LABELS: [&str; 6] =
 
 /// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted.
 pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
-    from_cluster_with_long_names(theirs, false)
+    from_cluster_with_host_names(theirs, HostNames::Short)
 }
 
-/// Like [`from_cluster`], but sets `tls.existing.names_with_domain` if `has_long_names` is true. That is
-/// needed when the server certificate only covers pod host names that end in the cluster domain.
-pub(crate) fn from_cluster_with_long_names(theirs: &Theirs, has_long_names: bool) -> Result<String, String> {
+/// The form of the pods' host names.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum HostNames {
+    Short,
+    /// The names end in the cluster domain. This is needed when the server certificate covers no shorter form.
+    Qualified,
+}
+
+/// Like [`from_cluster`], but sets `tls.existing.names_with_domain` for [`HostNames::Qualified`].
+pub(crate) fn from_cluster_with_host_names(theirs: &Theirs, host_names: HostNames) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
     let etcd = theirs
         .stateful_set
         .etcd()
         .ok_or_else(|| format!("`{}` does not run etcd", theirs.stateful_set.key))?;
     let version = version_after_adoption(theirs.version)?;
-    let mut draft = base_draft(theirs, etcd, version, has_long_names);
+    let mut draft = base_draft(theirs, etcd, version, host_names);
     let (secret, options): (Options, Options) =
         unmanaged_options(etcd).into_iter().partition(|(_, (value, _))| value == NOT_SHOWN);
     // A value with a `$` refers to a variable, which cannot be expanded here.
@@ -133,7 +140,7 @@ fn version_after_adoption(running: Version) -> Result<Version, String> {
 }
 
 /// Builds most of the stack file. The caller adds the `[etcd]` tables, and any volumes that etcd's options need.
-fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: bool) -> Draft {
+fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, host_names: HostNames) -> Draft {
     let key = &theirs.stateful_set.key;
     let body = &theirs.stateful_set.body;
     let namespace = key.namespace.as_deref().unwrap_or_default();
@@ -164,7 +171,7 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, has_long_names: b
     let facts = tls::ClusterFacts {
         has_volumes: theirs.stateful_set.claim_template().is_some(),
         asks_for_certificates: theirs.asks_for_certificates,
-        has_long_names,
+        has_long_names: host_names == HostNames::Qualified,
     };
     for (name, rows) in tls::tls_tables(etcd, pod, facts) {
         draft.add(name, rows);

@@ -69,13 +69,26 @@ pub struct Misfit {
     pub is_certain: bool,
 }
 
+/// Which certificates are verified when a client connects to a member.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Verification {
+    ServerOnly,
+    /// Members also verify client certificates.
+    Mutual,
+}
+
 /// Looks for a trust mismatch between this tool and the members. The server certificate is always checked. The
-/// operator certificate is only checked if `is_mutual`, which means that members verify client certificates.
-pub fn find_trust_mismatch(server: Held<'_>, operator: Held<'_>, is_mutual: bool) -> Option<Misfit> {
+/// operator certificate is only checked with [`Verification::Mutual`].
+pub fn find_trust_mismatch(
+    server: Held<'_>,
+    operator: Held<'_>,
+    verification: Verification,
+) -> Option<Misfit> {
     let trusts = |secret: &SecretFacts, key: &String| secret.trusts.iter().any(|ca| ca.key_sha256 == *key);
     let is_refused = |[(_, presented), (_, trusting)]: &[Held<'_>; 2]| {
         leaf(presented).and_then(|leaf| leaf.signed_by.as_ref()).is_some_and(|key| !trusts(trusting, key))
     };
+    let is_mutual = verification == Verification::Mutual;
     let directions = is_mutual.then_some([operator, server]).into_iter().chain([[server, operator]]);
     let [(presented, _), (trusting, _)] = directions.into_iter().find(is_refused)?;
     let share_ca = server.1.trusts.iter().any(|ca| trusts(operator.1, &ca.key_sha256));

@@ -15,12 +15,20 @@ pub enum Outage {
     Possible,
 }
 
+/// Whether a plan restores data over an existing cluster.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ExistingData {
+    Replaced,
+    Kept,
+}
+
 /// Infers an outage from the point at which a run stopped. Returns `None` if there is no outage, or if the outage is
 /// the plan's goal.
 ///
 /// The first `done` steps have finished. `acted` counts the finished actions of the next step, and is `None` if no
-/// action of that step has started. `replaces` is true if the plan restores data over an existing cluster.
-pub fn infer_outage(steps: &[Step], done: usize, acted: Option<usize>, replaces: bool) -> Option<Outage> {
+/// action of that step has started.
+pub fn infer_outage(steps: &[Step], done: usize, acted: Option<usize>, data: ExistingData) -> Option<Outage> {
+    let replaces = data == ExistingData::Replaced;
     let stops = |step: &Step| step.actions.iter().any(|action| matches!(action, Action::StopMembers { .. }));
     let starts = |step: &Step| {
         step.after
@@ -65,11 +73,11 @@ mod tests {
         let possible = Some(Outage::Possible);
         let certain = Some(Outage::Certain);
         assert_eq!(
-            interruptions.map(|(done, acted)| infer_outage(&steps, done, acted, true)),
+            interruptions.map(|(done, acted)| infer_outage(&steps, done, acted, ExistingData::Replaced)),
             [None, None, possible, certain, certain, None]
         );
-        assert_eq!(infer_outage(&steps[2..], 0, None, true), certain, "resumed");
-        assert_eq!(infer_outage(&steps[2..], 0, None, false), possible, "abandoned");
-        assert_eq!(infer_outage(&steps[..2], 1, Some(1), false), None, "hibernating");
+        assert_eq!(infer_outage(&steps[2..], 0, None, ExistingData::Replaced), certain, "resumed");
+        assert_eq!(infer_outage(&steps[2..], 0, None, ExistingData::Kept), possible, "abandoned");
+        assert_eq!(infer_outage(&steps[..2], 1, Some(1), ExistingData::Kept), None, "hibernating");
     }
 }

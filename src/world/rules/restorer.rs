@@ -27,7 +27,7 @@ use crate::value::{
 mod full_volume;
 mod next;
 
-pub(crate) use next::{Next, Task};
+pub(crate) use next::{Next, Task, ToSend};
 
 pub use crate::value::transfer::DAMAGED;
 

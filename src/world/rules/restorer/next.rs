@@ -48,17 +48,23 @@ pub enum Next {
     Failed(String),
 }
 
+/// What this machine still has to send to a pod.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ToSend {
+    Snapshot,
+    Nothing,
+}
+
 impl Task {
-    /// Decides what to do about the pod with this name. `is_unsent` is `true` while this machine still has a
-    /// snapshot to send to the pod.
-    pub fn next(self, name: &str, progress: Progress, is_unsent: bool) -> Next {
+    /// Decides what to do about the pod with this name.
+    pub fn next(self, name: &str, progress: Progress, to_send: ToSend) -> Next {
         match (progress, self) {
             (Progress::Evicted(how), _) => Next::Evicted(how),
             (Progress::NeedsHelp(reason), _) => Next::DoWithout(reason),
             (Progress::Waits(reason), _) => Next::AwaitStart(reason),
             (Progress::Moves, Task::Ask) => Next::Wait,
             (Progress::Moves, _) => Next::Watch,
-            (Progress::Receives, _) if is_unsent => Next::Send,
+            (Progress::Receives, _) if to_send == ToSend::Snapshot => Next::Send,
             // A failure to read the volume does not prove that it has no data.
             (Progress::Failed(reason), Task::ReadVolume) if !proves_no_database(&reason) => {
                 Next::DoWithout(reason)
@@ -96,22 +102,32 @@ mod tests {
     #[test]
     fn next_action_depends_on_both_progress_and_task() {
         let [damaged, unknown] = ["checksum error", "input/output error"].map(str::to_owned);
-        for (task, progress, is_unsent, next) in [
-            (Task::Store, Progress::Receives, true, Next::Send),
-            (Task::Store, Progress::Receives, false, Next::Wait),
-            (Task::Store, Progress::Done, false, Next::Finish),
-            (Task::Save { is_proven: true }, Progress::Restores, false, Next::Wait),
-            (Task::Prove, Progress::Restores, false, Next::Finish),
-            (Task::Prove, Progress::Moves, false, Next::Watch),
-            (Task::Prove, Progress::Done, false, Next::Failed("etcd exited in the drill pod".to_owned())),
-            (Task::Prove, Progress::Failed(unknown.clone()), false, Next::Failed(unknown.clone())),
-            (Task::ReadVolume, Progress::Failed(unknown.clone()), false, Next::DoWithout(unknown)),
-            (Task::ReadVolume, Progress::Failed(damaged.clone()), false, Next::Failed(damaged)),
-            (Task::ReadVolume, Progress::Done, false, Next::DoWithout("etcd exited in pod".to_owned())),
-            (Task::Hold, Progress::Holds, true, Next::Finish),
-            (Task::Restore, Progress::Holds, true, Next::MarkStopped),
+        for (task, progress, to_send, next) in [
+            (Task::Store, Progress::Receives, ToSend::Snapshot, Next::Send),
+            (Task::Store, Progress::Receives, ToSend::Nothing, Next::Wait),
+            (Task::Store, Progress::Done, ToSend::Nothing, Next::Finish),
+            (Task::Save { is_proven: true }, Progress::Restores, ToSend::Nothing, Next::Wait),
+            (Task::Prove, Progress::Restores, ToSend::Nothing, Next::Finish),
+            (Task::Prove, Progress::Moves, ToSend::Nothing, Next::Watch),
+            (
+                Task::Prove,
+                Progress::Done,
+                ToSend::Nothing,
+                Next::Failed("etcd exited in the drill pod".to_owned()),
+            ),
+            (Task::Prove, Progress::Failed(unknown.clone()), ToSend::Nothing, Next::Failed(unknown.clone())),
+            (Task::ReadVolume, Progress::Failed(unknown.clone()), ToSend::Nothing, Next::DoWithout(unknown)),
+            (Task::ReadVolume, Progress::Failed(damaged.clone()), ToSend::Nothing, Next::Failed(damaged)),
+            (
+                Task::ReadVolume,
+                Progress::Done,
+                ToSend::Nothing,
+                Next::DoWithout("etcd exited in pod".to_owned()),
+            ),
+            (Task::Hold, Progress::Holds, ToSend::Snapshot, Next::Finish),
+            (Task::Restore, Progress::Holds, ToSend::Snapshot, Next::MarkStopped),
         ] {
-            assert_eq!(task.next("pod", progress.clone(), is_unsent), next, "{task:?}, {progress:?}");
+            assert_eq!(task.next("pod", progress.clone(), to_send), next, "{task:?}, {progress:?}");
         }
     }
 }
