@@ -23,16 +23,24 @@ use crate::{
 /// The number of nodes ruled out for each reason.
 pub type Reasons = BTreeMap<&'static str, usize>;
 
+/// Whether a member's replacement may use the volume of the old member.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OldVolume {
+    /// The volume counts as free, provided that it is wiped when it is released.
+    Reusable,
+    /// Only volumes that are already free count.
+    Occupied,
+}
+
 /// Returns the first node that could run the pod at `ordinal` once its old member and PVC are gone.
 ///
-/// `replicas` is the StatefulSet's size at that point. `reuses_own_volume` counts the member's old volume as free,
-/// provided that the volume is wiped when it is released.
+/// `replicas` is the StatefulSet's size at that point.
 pub fn find_node_for_member<'a>(
     desired: &Desired,
     live: &'a Live,
     ordinal: usize,
     replicas: usize,
-    reuses_own_volume: bool,
+    old_volume: OldVolume,
 ) -> Result<&'a Node, Reasons> {
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
     let is_gone = |other: usize| other == ordinal || other >= replicas;
@@ -43,7 +51,10 @@ pub fn find_node_for_member<'a>(
     let claim = desired.names.claim(ordinal);
     let old_pvc = format!("{}/{}", desired.names.namespace, claim.name);
     let is_free = |volume: &Volume| {
-        volume.free || (reuses_own_volume && volume.emptied && volume.claim.as_ref() == Some(&old_pvc))
+        volume.free
+            || (old_volume == OldVolume::Reusable
+                && volume.emptied
+                && volume.claim.as_ref() == Some(&old_pvc))
     };
     let mut reasons = Reasons::new();
     for node in nodes {

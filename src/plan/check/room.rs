@@ -3,7 +3,11 @@
 //! An autoscaler only adds a node for a pod that is already waiting, so with `placement.autoscaler` a missing node is
 //! only a warning. The plan is still blocked if a new node could not reach the member's volume.
 
-use super::{Checked, nodes_unchecked, passed, placement, unchecked};
+use super::{
+    Checked, nodes_unchecked, passed,
+    placement::{self, OldVolume},
+    unchecked,
+};
 use crate::{
     plan::{Blocked, Check, Code, Command, Outcome, model::given::Given},
     world::{
@@ -26,7 +30,8 @@ pub fn check_node_for_replacement(
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
         return (nodes_unchecked(given), None);
     };
-    let reasons = match placement::find_node_for_member(desired, live, ordinal, replicas, false) {
+    let reasons = match placement::find_node_for_member(desired, live, ordinal, replicas, OldVolume::Occupied)
+    {
         Ok(node) if node.traits.is_none() => {
             return unchecked(Check::NODES, "the recording has no node labels or taints");
         }
@@ -36,7 +41,7 @@ pub fn check_node_for_replacement(
         }
         Err(reasons) => reasons,
     };
-    if placement::find_node_for_member(desired, live, ordinal, replicas, true).is_ok() {
+    if placement::find_node_for_member(desired, live, ordinal, replicas, OldVolume::Reusable).is_ok() {
         let detail = format!(
             "the only free volume for {member} is the volume it uses now, so the data on that volume has \
              to be deleted first"
@@ -46,7 +51,9 @@ pub fn check_node_for_replacement(
     let help = "a node must be available for the new member before the old member is removed, because the \
         removal cannot be undone. First bring a node back, add a node, relax `[placement]`, or lower \
         `members` by 2 (to no fewer than 3)";
-    report_no_node(given, &member, &reasons, help, placement::new_node_has_a_volume(desired, live), warnings)
+    let new_node =
+        if placement::new_node_has_a_volume(desired, live) { NewNode::Helps } else { NewNode::LacksVolume };
+    report_no_node(given, &member, &reasons, help, new_node, warnings)
 }
 
 /// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
@@ -57,7 +64,7 @@ pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<String>)
     }
     let help = "a restarted member could not be scheduled and would stay down. First check `[placement]`, \
         or bring a node back";
-    (!reasons.is_empty()).then(|| report_no_node(given, "a member", &reasons, help, true, warnings))
+    (!reasons.is_empty()).then(|| report_no_node(given, "a member", &reasons, help, NewNode::Helps, warnings))
 }
 
 /// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
@@ -70,8 +77,8 @@ pub fn check_stranded_volume(given: Given<'_>, ordinal: usize) -> Option<Checked
         Lookup::Absent => return None,
         Lookup::Failed(reason) => return Some(unchecked(Check::VOLUMES, reason)),
     };
-    let can_follow = volume.is_mountable_on_new_nodes();
-    if can_follow && desired.stack.placement.autoscaler {
+    let new_node = if volume.is_mountable_on_new_nodes() { NewNode::Helps } else { NewNode::LacksVolume };
+    if new_node == NewNode::Helps && desired.stack.placement.autoscaler {
         return Some(unchecked(Check::NODES, autoscaler_detail(member)));
     }
     let node_name = &node.name;
@@ -81,36 +88,44 @@ pub fn check_stranded_volume(given: Given<'_>, ordinal: usize) -> Option<Checked
          member's data and lets it rejoin on another node",
         Command::replace(member)
     );
-    Some(blocking_result(member, reason, &help, can_follow))
+    Some(blocking_result(member, reason, &help, new_node))
 }
 
-/// Blocks the plan, unless an autoscaler is expected and `new_node_helps` is true.
+/// Whether adding a node would let the member run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NewNode {
+    Helps,
+    LacksVolume,
+}
+
+/// Blocks the plan, unless an autoscaler is expected and a new node would help.
 fn report_no_node(
     given: Given<'_>,
     subject: &str,
     reasons: &placement::Reasons,
     help: &str,
-    new_node_helps: bool,
+    new_node: NewNode,
     warnings: &mut Vec<String>,
 ) -> Checked {
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let why = why.join("; ");
-    if new_node_helps && given.desired.stack.placement.autoscaler {
+    if new_node == NewNode::Helps && given.desired.stack.placement.autoscaler {
         warnings.push(format!(
             "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
              autoscaler to add a node"
         ));
         return unchecked(Check::NODES, autoscaler_detail(subject));
     }
-    blocking_result(subject, format!("no node could run {subject} again: {why}"), help, new_node_helps)
+    blocking_result(subject, format!("no node could run {subject} again: {why}"), help, new_node)
 }
 
 fn autoscaler_detail(subject: &str) -> String {
     format!("the autoscaler has to add a node for {subject}")
 }
 
-fn blocking_result(subject: &str, reason: String, help: &str, new_node_helps: bool) -> Checked {
-    let help = if new_node_helps { format!("{help}. {AUTOSCALER_HELP}") } else { help.to_owned() };
+fn blocking_result(subject: &str, reason: String, help: &str, new_node: NewNode) -> Checked {
+    let help =
+        if new_node == NewNode::Helps { format!("{help}. {AUTOSCALER_HELP}") } else { help.to_owned() };
     let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {subject}"));
     (check, Some(Blocked::because(Code::NoNode, reason, help)))
 }

@@ -46,9 +46,15 @@ pub fn is_key_restore_requested(desired: &Desired, intent: &Intent) -> bool {
         && is_key_restore(&desired.names, intent.prefix.as_ref())
 }
 
-/// Returns the key restore that the command line or an unfinished run requests. The boolean is true if the unfinished
-/// run has already written the keys. If the user repeats that run's command, the run's `planned_at` is kept.
-fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> (Option<PutBack>, bool) {
+struct KeyRestore {
+    request: Option<PutBack>,
+    /// Whether an unfinished run has already written the keys.
+    is_done: bool,
+}
+
+/// Returns the key restore that the command line or an unfinished run requests. If the user repeats that run's
+/// command, the run's `planned_at` is kept.
+fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent) -> KeyRestore {
     let run = intent.unfinished_run(&observed.live).map(|run| &run.intended);
     let unfinished = run.and_then(|run| run.put_back.clone());
     let is_done = run.is_some_and(|run| run.keys_are_back);
@@ -58,7 +64,7 @@ fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent
         None
     };
     let Some(request) = from_flags else {
-        return (unfinished, is_done);
+        return KeyRestore { request: unfinished, is_done };
     };
     // Repeating the command must not restore keys that clients have deleted since the first attempt.
     let is_same = |unfinished: &PutBack| {
@@ -67,8 +73,10 @@ fn requested_key_restore(desired: &Desired, observed: &Observed, intent: &Intent
             && intent.planned_at.is_none_or(|typed| typed == unfinished.planned_at)
     };
     match unfinished.filter(is_same) {
-        Some(unfinished) => (Some(PutBack { origin: request.origin, ..unfinished }), is_done),
-        None => (Some(request), false),
+        Some(unfinished) => {
+            KeyRestore { request: Some(PutBack { origin: request.origin, ..unfinished }), is_done }
+        }
+        None => KeyRestore { request: Some(request), is_done: false },
     }
 }
 
@@ -103,8 +111,8 @@ pub fn to_compare(desired: &Desired, observed: &Observed, intent: &Intent) -> Op
         _ if intent.show_keys && !is_key_restore_requested(desired, intent) => {
             (request_from_flags(desired, observed, intent)?, true)
         }
-        (_, is_done) if is_done => return None,
-        (request, _) => (request?, false),
+        KeyRestore { is_done: true, .. } => return None,
+        KeyRestore { request, .. } => (request?, false),
     };
     let has_quorum = matches!(&observed.members, Members::Read(reading) if reading.linearizable);
     (has_quorum || request.cluster_id.is_none()).then_some((request, is_preview))
@@ -117,7 +125,9 @@ pub fn resolve(
     intent: &Intent,
     intended: &mut Intended,
 ) -> Option<Blocked> {
-    (intended.put_back, intended.keys_are_back) = requested_key_restore(desired, observed, intent);
+    let KeyRestore { request, is_done } = requested_key_restore(desired, observed, intent);
+    intended.put_back = request;
+    intended.keys_are_back = is_done;
     let (reason, help) = match &intent.restore {
         _ if is_key_restore_requested(desired, intent) => return None,
         Some(Restore::Revision(_)) => {
@@ -386,7 +396,7 @@ fn effective_limits(Given { desired, observed, roster, .. }: Given<'_>) -> SizeL
     let request = set.and_then(|set| option(set.etcd()?, "max-request-bytes")?.parse().ok());
     SizeLimits {
         quota: quotas.fold(etcd.quota, u64::min),
-        max_request: request.unwrap_or(u64::MAX).min(etcd.max_request),
+        max_request: request.map_or(etcd.max_request, |running| etcd.max_request.min(running)),
     }
 }
 

@@ -13,7 +13,10 @@ use crate::{
             move_in::{Stage, Unfinished},
             served,
         },
-        model::{facts, object_owner::why_not_ours},
+        model::{
+            facts,
+            object_owner::{InStackFile, why_not_ours},
+        },
         order::{
             self,
             end_of_stack::{Deletions, Target},
@@ -204,8 +207,12 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
         if is_ca_secret(desired, key) && !is_named {
             continue;
         }
-        match why_not_ours(object, &recorded_inventory(desired, live), desired.has(key), &desired.stack.name)
-        {
+        match why_not_ours(
+            object,
+            &recorded_inventory(desired, live),
+            InStackFile::of(desired, key),
+            &desired.stack.name,
+        ) {
             None => match recreated::unrecoverable_part(desired, live, object) {
                 Some(why) => deletions.unique.push((Target::of(object), why)),
                 None => deletions.objects.push(Target::of(object)),

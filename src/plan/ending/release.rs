@@ -10,7 +10,7 @@ use crate::{
     plan::{
         Change, Command, Intent, Plan, Verb,
         data::{folders, served},
-        model::object_owner::why_not_ours,
+        model::object_owner::{InStackFile, why_not_ours},
         order::{self, end_of_stack::Target},
         ownership::{inventory::recorded_inventory, prune::delete},
     },
@@ -28,7 +28,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         match why_not_ours(
             object,
             &recorded_inventory(desired, live),
-            desired.has(&object.key),
+            InStackFile::of(desired, &object.key),
             &desired.stack.name,
         ) {
             None => targets.push(Target::of(object)),

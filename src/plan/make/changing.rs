@@ -6,7 +6,7 @@ use crate::plan::{
     Plan, Step,
     actions::Inputs,
     approval::resolve,
-    check::placement,
+    check::placement::{self, OldVolume},
     data::{keys, snapshot::Snapshot},
     members::{
         budget, hibernate,
@@ -31,7 +31,8 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
         recorded.or_else(|| adopt_cluster::cluster(desired, observed, &request.intended.adopt))
     });
     let bootstrapped = !matches!(recorded, Ok(None));
-    let mut access = access::changes(desired, observed, intent, bootstrapped);
+    let cluster = if bootstrapped { access::Cluster::Existing } else { access::Cluster::New };
+    let mut access = access::changes(desired, observed, intent, cluster);
     if access.restarts {
         request.intended.restart = resolve::pod_uids_by_name(live);
     }
@@ -76,7 +77,8 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
 /// member.
 fn replacement_needs_full_shrink(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
     let has_room = |ordinal: usize, replicas| {
-        placement::find_node_for_member(desired, &observed.live, ordinal, replicas, true).is_ok()
+        placement::find_node_for_member(desired, &observed.live, ordinal, replicas, OldVolume::Reusable)
+            .is_ok()
     };
     let with_one_more = state.replicas.min(state.wanted + 1);
     state.replace.keys().any(|ordinal| !has_room(*ordinal, with_one_more) && has_room(*ordinal, state.wanted))

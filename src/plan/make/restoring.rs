@@ -106,11 +106,8 @@ fn plan_membership(
         restore::warning(
             given,
             saves_snapshot,
-            !restore::ordinals_with_undersized_pvcs(
-                given,
-                inputs.recreated.contains_key(&given.desired.names.stateful_set()),
-            )
-            .is_empty(),
+            inputs.recreated.contains_key(&given.desired.names.stateful_set())
+                && !restore::ordinals_with_undersized_pvcs(given).is_empty(),
         ),
     ];
     draft.finish(given.roster.voters(), warnings, Vec::new())
@@ -160,7 +157,8 @@ fn build_restore_state(
     {
         return Err(vec![reason]);
     }
-    let mut to_delete = restore::ordinals_with_undersized_pvcs(given, recreate);
+    let mut to_delete =
+        if recreate { restore::ordinals_with_undersized_pvcs(given) } else { BTreeSet::new() };
     to_delete.extend(roster.at(0).filter(|known| known.volume_is_gone()).map(|known| known.ordinal));
     let restoring = Restoring {
         restored: restored.clone(),

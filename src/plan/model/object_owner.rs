@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use crate::{
-    desired::{FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
+    desired::{Desired, FIELD_MANAGER, MANAGED_BY, STACK_LABEL},
     value::{
         field::takeover,
         git_ops::Mark,
-        object::{Kind, Object},
+        object::{Kind, Object, ObjectKey},
         shell::sanitize_untrusted,
     },
     world::observed::Inventory,
@@ -28,12 +28,25 @@ pub fn others(found: &Object, stack: &str) -> Option<String> {
     }
 }
 
+/// Whether the stack file describes an object.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum InStackFile {
+    Described,
+    Absent,
+}
+
+impl InStackFile {
+    pub(crate) fn of(desired: &Desired, key: &ObjectKey) -> Self {
+        if desired.has(key) { InStackFile::Described } else { InStackFile::Absent }
+    }
+}
+
 /// Explains why we cannot be sure that this stack created the object. Returns `None` if the object is certainly ours.
-/// If no UID is recorded, matching labels are only enough if the stack file describes the object (`named`).
-pub fn why_not_ours(object: &Object, known: &Inventory, named: bool, stack: &str) -> Option<String> {
+/// If no UID is recorded, matching labels are only enough if the stack file describes the object.
+pub fn why_not_ours(object: &Object, known: &Inventory, in_file: InStackFile, stack: &str) -> Option<String> {
     match known.uid(&object.key) {
         Some(uid) if object.uid() != Some(uid) => Some("someone recreated it".to_owned()),
-        None if !named => Some(
+        None if in_file == InStackFile::Absent => Some(
             "it was created by an interrupted apply, and its UID was never recorded in the journal"
                 .to_owned(),
         ),

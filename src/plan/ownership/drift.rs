@@ -238,7 +238,7 @@ impl Drift {
     }
 
     fn check_access(&mut self, applied: &Desired, observed: &Observed) {
-        let found = access::changes(applied, observed, &Intent::default(), true);
+        let found = access::changes(applied, observed, &Intent::default(), access::Cluster::Existing);
         self.access.extend(found.shown.into_iter().filter(|change| change.verb.is_some()));
         self.unread.extend(found.unread.iter().map(ToString::to_string));
     }

@@ -8,7 +8,7 @@ use crate::{
     desired::Desired,
     plan::{
         Change, Confidence, Verb,
-        model::object_owner::{set_by_others, why_not_ours},
+        model::object_owner::{InStackFile, set_by_others, why_not_ours},
     },
     value::object::{Object, ObjectKey},
     world::observed::Live,
@@ -30,7 +30,7 @@ pub fn find_leftover_objects<'a>(desired: &Desired, live: &'a Live) -> Vec<LeftO
     let found = found.filter_map(|(_, found)| found.found());
     found
         .map(|object| {
-            let why = why_not_ours(object, &known, false, &desired.stack.name)
+            let why = why_not_ours(object, &known, InStackFile::Absent, &desired.stack.name)
                 .or_else(|| describe_other_managers(object));
             let uid = object.uid().unwrap_or_default().to_owned();
             LeftOver { object, goes: why.map_or(Ok(uid), Err) }

@@ -100,7 +100,7 @@ fn preserve_data_in_pods(given: Given<'_>) -> Option<Advice> {
 fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Option<Remedy> {
     let voters = roster.members().filter(|known| known.record.is_some()).count();
     let full: Vec<&Known<'_>> = roster.members().filter(|known| known.is_full_and_unexpandable()).collect();
-    let small = restore::ordinals_with_undersized_pvcs(given, true);
+    let small = restore::ordinals_with_undersized_pvcs(given);
     if voters.saturating_sub(full.len()) >= quorum(voters)
         || full.iter().all(|known| small.contains(&known.ordinal))
     {

@@ -30,10 +30,11 @@ fn stopped_member_counts_as_returning_if_a_later_step_waits_for_it() {
 #[test]
 fn dry_run_uses_the_lowest_ordinal_whose_pod_is_recreated() {
     let observed = Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
-    let stop = |ordinal: usize, returns: bool| {
+    let restart = |ordinal: usize| {
         let name = quickstart().names.member(ordinal);
-        Stop { ordinal, name, deletes_pod: true, deletes_claim: false, returns, others_serve: true }
+        Stop { ordinal, name, deletes_pod: true, deletes_claim: false, returns: true, others_serve: true }
     };
-    assert_eq!(ordinal_to_dry_run(&observed, &[stop(2, true), stop(1, true), stop(0, false)]), Some(1));
-    assert_eq!(ordinal_to_dry_run(&observed, &[stop(3, true)]), None);
+    let shutdown = |ordinal: usize| Stop { returns: false, ..restart(ordinal) };
+    assert_eq!(ordinal_to_dry_run(&observed, &[restart(2), restart(1), shutdown(0)]), Some(1));
+    assert_eq!(ordinal_to_dry_run(&observed, &[restart(3)]), None);
 }

@@ -94,20 +94,27 @@ pub fn deferred_to_next_plan(desired: &Desired, live: &Live) -> Changes {
     Changes { later: is_managed(desired, live), ..Changes::default() }
 }
 
-/// Plans the changes to users, roles and auth. `bootstrapped` is true if the etcd cluster already exists.
-pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, bootstrapped: bool) -> Changes {
-    if !bootstrapped && observed.live.is_restored() {
+/// Whether the etcd cluster has been bootstrapped.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Cluster {
+    Existing,
+    New,
+}
+
+/// Plans the changes to users, roles and auth.
+pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster: Cluster) -> Changes {
+    if cluster == Cluster::New && observed.live.is_restored() {
         return deferred_to_next_plan(desired, &observed.live);
     }
     // A new cluster has no users or roles, so ignore those that the journal recorded for an earlier cluster.
-    let journal = if bootstrapped { observed.live.journal.found() } else { None };
+    let journal = if cluster == Cluster::Existing { observed.live.journal.found() } else { None };
     let made = journal.map(|journal| journal.auth.clone()).unwrap_or_default();
     let mut changes = Changes::default();
     if desired.stack.auth.is_none() && made.is_nothing() {
         return changes;
     }
     let enables = desired.stack.auth.as_ref().is_some_and(|auth| auth.enabled);
-    match live_auth(desired, observed, bootstrapped) {
+    match live_auth(desired, observed, cluster) {
         Ok(Some(current)) if enables && !current.enabled && !all_members_request_certificates(observed) => {
             changes.later = true;
         }
@@ -236,7 +243,7 @@ fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<Strin
 ///
 /// Returns `None` if etcd cannot be queried yet: no member is running, there is no quorum, or the operator
 /// certificate has yet to be reissued for `root`.
-fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Result<Option<Auth>, Unread> {
+fn live_auth(desired: &Desired, observed: &Observed, cluster: Cluster) -> Result<Option<Auth>, Unread> {
     let operator = certificate_in(&observed.live, &desired.names.operator_secret());
     let is_root = operator.is_none_or(|facts| facts.subject == ROOT);
     match &observed.members {
@@ -248,7 +255,7 @@ fn live_auth(desired: &Desired, observed: &Observed, bootstrapped: bool) -> Resu
         Members::Read(EtcdReading { auth: Lookup::Absent, linearizable: true, .. }) => {
             Ok(Some(Auth::default()))
         }
-        _ => Ok((!bootstrapped).then(Auth::default)),
+        _ => Ok((cluster == Cluster::New).then(Auth::default)),
     }
 }
 

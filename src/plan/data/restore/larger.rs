@@ -19,14 +19,14 @@ use crate::{
     },
 };
 
-/// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded. The result is
-/// empty unless `recreated` is true, because the old StatefulSet would create PVCs of the old size again.
-pub fn ordinals_with_undersized_pvcs(given: Given<'_>, recreated: bool) -> BTreeSet<usize> {
+/// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded. Deleting
+/// them only helps if the StatefulSet is recreated, because the old one would create PVCs of the old size again.
+pub fn ordinals_with_undersized_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
         claim.requested < Some(given.desired.stack.storage.size)
             && !may_allow_expansion(&given.observed.live, claim)
     };
-    given.ordinals_where(|member| recreated && member.claim.is_some_and(is_small))
+    given.ordinals_where(|member| member.claim.is_some_and(is_small))
 }
 
 /// Returns true if the restore is allowed to recreate the StatefulSet. The restore must be a recovery from full
@@ -34,7 +34,7 @@ pub fn ordinals_with_undersized_pvcs(given: Given<'_>, recreated: bool) -> BTree
 /// recovery would delete that PVC without reading it.
 pub fn may_recreate_stateful_set(given: Given<'_>) -> bool {
     let size = given.desired.stack.storage.size;
-    let small = ordinals_with_undersized_pvcs(given, true);
+    let small = ordinals_with_undersized_pvcs(given);
     let fits = |member: &Known<'_>| {
         small.contains(&member.ordinal) && !member.is_stranded()
             || member.claim.is_none_or(|claim| claim.requested == Some(size))
@@ -52,7 +52,7 @@ pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> 
     if !given.restore.is_some_and(Restored::is_recovery) {
         return None;
     }
-    let small = ordinals_with_undersized_pvcs(given, recreated);
+    let small = if recreated { ordinals_with_undersized_pvcs(given) } else { BTreeSet::new() };
     let member = given
         .roster
         .members()

@@ -6,7 +6,8 @@ use super::{Deletions, Desired, Live, Members, Observed};
 use crate::{
     desired::{ORDINALS, without_clients},
     plan::{
-        check::placement::find_node_for_member, members::member_state::current_revision,
+        check::placement::{OldVolume, find_node_for_member},
+        members::member_state::current_revision,
         order::end_of_stack::Disconnect,
     },
     value::{field, object::Object},
@@ -78,7 +79,7 @@ pub fn survives_restart(desired: &Desired, observed: &Observed, ordinal: usize) 
     let nodes_are_known = observed.live.nodes.found().is_some();
     responds
         && (!nodes_are_known
-            || find_node_for_member(desired, &observed.live, ordinal, ORDINALS, true).is_ok())
+            || find_node_for_member(desired, &observed.live, ordinal, ORDINALS, OldVolume::Reusable).is_ok())
 }
 
 fn stateful_set<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Object> {
