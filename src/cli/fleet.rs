@@ -86,7 +86,7 @@ pub fn open_in_selected_contexts(
     global: &Global,
     output: &Output,
 ) -> Result<Vec<Entry>, Exit> {
-    let mut entries = load_entries(files, Reported::without_warnings(true), output);
+    let mut entries = load_entries(files, Reported::without_warnings(), output);
     contexts::require_unambiguous(&entries, global, output).map_err(|refusal| refusal.print(output))?;
     contexts::retain_selected(&mut entries, global, output).map_err(|refusal| refusal.print(output))?;
     Ok(entries)

@@ -276,12 +276,11 @@ fn no_field_that_was_ever_sent_is_left_out_later() {
 
 #[test]
 fn hibernation_removes_the_quorum_alert() {
-    let pages = |hibernate: bool| {
-        let wanted =
-            desired(&stack(&format!("[cluster]\nhibernate = {hibernate}\n[monitoring]\nrules = true\n")));
+    let pages = |setting: &str| {
+        let wanted = desired(&stack(&format!("[cluster]\n{setting}\n[monitoring]\nrules = true\n")));
         wanted.objects().iter().any(|object| object.body.to_string().contains("EtcdNoQuorum"))
     };
-    assert!(pages(false) && !pages(true));
+    assert!(pages("hibernate = false") && !pages("hibernate = true"));
 }
 
 #[test]

@@ -77,7 +77,7 @@ pub(crate) use probe::probe;
 pub use prometheus::prometheus;
 pub(crate) use remedy::advice;
 pub use remedy::remedy;
-pub(crate) use status::status_with_metrics;
+pub(crate) use status::{Metrics, status_with_metrics};
 pub use status::{status, statuses};
 pub(crate) use stream::run_event_json;
 pub use stream::{

@@ -70,6 +70,13 @@ pub struct Allow {
     pub once: String,
 }
 
+/// Whether the stack is already running when a release is applied.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Presence {
+    Running,
+    Absent,
+}
+
 impl Release {
     /// Parses the header of a stack file. Returns `None` if the file has no header from the chart.
     pub fn of(text: &str) -> Option<Self> {
@@ -97,7 +104,8 @@ impl Release {
     ///
     /// This records whether the stack existed before the release, and fills in the keys that Helm's `global` values can
     /// supply. Only a new stack uses the global values. An existing stack keeps its current settings.
-    pub fn after(mut self, last: Option<&str>, is_running: bool) -> Self {
+    pub fn after(mut self, last: Option<&str>, presence: Presence) -> Self {
+        let is_running = presence == Presence::Running;
         let before = last.and_then(Release::of);
         self.has_found |= is_running
             && before.as_ref().is_none_or(|release| release.has_found || release.name != self.name);
@@ -236,27 +244,33 @@ mod tests {
         let class =
             |release: &Release| (lookup_toml_key(&release.text(), "storage.class"), release.warnings().len());
         for body in ["[stack]\n", "[storage]\n  size = '1Gi'\n[stack]\n", "[storage]"] {
-            let new = release_with_global_class(json!("fast"), body).after(None, false);
+            let new = release_with_global_class(json!("fast"), body).after(None, Presence::Absent);
             assert_eq!(class(&new), (json!("fast"), 0));
             assert_eq!(
-                class(&release_with_global_class(json!("slow"), body).after(Some(&new.text()), true)),
+                class(
+                    &release_with_global_class(json!("slow"), body)
+                        .after(Some(&new.text()), Presence::Running)
+                ),
                 (json!("fast"), 1)
             );
             assert_eq!(
-                class(&release_with_global_class(Value::Null, body).after(Some(&new.text()), true)),
+                class(
+                    &release_with_global_class(Value::Null, body).after(Some(&new.text()), Presence::Running)
+                ),
                 (json!("fast"), 0)
             );
             assert_eq!(
-                class(&release_with_global_class(json!("fast"), body).after(Some(body), true)),
+                class(&release_with_global_class(json!("fast"), body).after(Some(body), Presence::Running)),
                 (Value::Null, 1)
             );
             assert_eq!(
-                class(&release_with_global_class(json!("fast"), body).after(None, true)),
+                class(&release_with_global_class(json!("fast"), body).after(None, Presence::Running)),
                 (Value::Null, 1)
             );
             assert_eq!(
                 class(
-                    &release_with_global_class(Value::Null, body).after(Some("storage.class = 'set'"), true)
+                    &release_with_global_class(Value::Null, body)
+                        .after(Some("storage.class = 'set'"), Presence::Running)
                 ),
                 (Value::Null, 0)
             );
@@ -265,11 +279,13 @@ mod tests {
 
     #[test]
     fn rollback_restores_an_overridden_global_value() {
-        let first = release_with_global_class(json!("fast"), "").after(None, false);
+        let first = release_with_global_class(json!("fast"), "").after(None, Presence::Absent);
         let second = Release::of(&format!("{CREATED}shop.\n# {{}}\nstorage.class = 'bad'")).unwrap();
-        let second = second.after(Some(&first.text()), true);
+        let second = second.after(Some(&first.text()), Presence::Running);
         assert_eq!(
-            release_with_global_class(json!("fast"), "").after(Some(&second.text()), true).text(),
+            release_with_global_class(json!("fast"), "")
+                .after(Some(&second.text()), Presence::Running)
+                .text(),
             first.text()
         );
     }
@@ -277,10 +293,10 @@ mod tests {
     #[test]
     fn adopted_stack_stays_marked_as_adopted_after_an_upgrade() {
         let after =
-            |last: &str, is_running| release_with_global_class(Value::Null, "").after(Some(last), is_running);
-        assert!(!after("# Applied by the Helm release shop.\n", true).has_found);
-        assert!(after("# Applied by the Helm release other.\n", true).has_found);
-        assert!(after(&after("[stack]", true).text(), true).has_found);
-        assert!(!after("[stack]", false).has_found);
+            |last: &str, presence| release_with_global_class(Value::Null, "").after(Some(last), presence);
+        assert!(!after("# Applied by the Helm release shop.\n", Presence::Running).has_found);
+        assert!(after("# Applied by the Helm release other.\n", Presence::Running).has_found);
+        assert!(after(&after("[stack]", Presence::Running).text(), Presence::Running).has_found);
+        assert!(!after("[stack]", Presence::Absent).has_found);
     }
 }

@@ -15,9 +15,16 @@ pub(super) fn is_secret(path: &str) -> bool {
     SECRET_KEYS.iter().any(|outer| path_contains(outer, path))
 }
 
+/// Whether a text is valid TOML.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Syntax {
+    Valid,
+    Invalid,
+}
+
 /// Returns the text with secret values replaced by asterisks. After a syntax error the parser may have missed some
 /// keys, so we also search the text line by line.
-pub(super) fn mask_secrets(text: &str, places: &Places, is_valid_toml: bool) -> String {
+pub(super) fn mask_secrets(text: &str, places: &Places, syntax: Syntax) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for (path, place) in &places.keys {
         // Skip tables: their span is the header, and only the values inside them are secret.
@@ -30,7 +37,7 @@ pub(super) fn mask_secrets(text: &str, places: &Places, is_valid_toml: bool) -> 
             mask_range(&mut bytes, place.value.clone());
         }
     }
-    if !is_valid_toml {
+    if syntax == Syntax::Invalid {
         scan_for_secrets(text).into_iter().for_each(|range| mask_range(&mut bytes, range));
     }
     without_private_keys(String::from_utf8(bytes).unwrap_or_else(|_| text.to_owned()))
@@ -112,7 +119,7 @@ mod tests {
 
     /// Masks the text as if the parser had found no keys.
     fn mask_unparsed(text: &str) -> String {
-        mask_secrets(text, &Places::default(), false)
+        mask_secrets(text, &Places::default(), Syntax::Invalid)
     }
 
     #[test]

@@ -15,7 +15,7 @@ use super::{
     file::StackFile,
     finding::{Finder, Finding},
     invisible,
-    mask::{is_secret, mask_secrets},
+    mask::{Syntax, is_secret, mask_secrets},
     places::{Lines, Place, Places, join_key_path},
     schema::{SCHEMA, resolve_ref},
     source::NamedText,
@@ -49,7 +49,8 @@ pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
     let PositionRecorder { lines, keys, .. } = recorder;
     let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
     let is_valid_toml = syntax_errors.is_empty();
-    let masked = mask_secrets(text, &places, is_valid_toml);
+    let syntax = if is_valid_toml { Syntax::Valid } else { Syntax::Invalid };
+    let masked = mask_secrets(text, &places, syntax);
     let mut finder = Finder::new(places.clone(), NamedText::new(name, masked.clone(), lines.clone()));
     let errors: Vec<SyntaxError> = syntax_errors
         .iter()

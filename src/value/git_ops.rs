@@ -139,18 +139,21 @@ mod tests {
 
     #[test]
     fn argo_pruning_flag_only_counts_after_a_comparison_with_git() {
-        let status = |sync: &str, prune: bool| {
+        struct Resource {
+            prune: bool,
+        }
+        let status = |sync: &str, Resource { prune }| {
             let set =
                 json!({ "kind": "StatefulSet", "namespace": "ns", "name": "etcd", "requiresPruning": prune });
             json!({ "sync": { "status": sync }, "resources": [set] })
         };
         for (name, status, is_held) in [
-            (Some("shop"), status("Synced", false), true),
-            (Some("team_shop"), status("Synced", false), true),
-            (None, status("OutOfSync", false), true),
-            (Some("other"), status("Synced", false), false),
-            (Some("shop"), status("OutOfSync", true), false),
-            (Some("shop"), status("Unknown", true), true),
+            (Some("shop"), status("Synced", Resource { prune: false }), true),
+            (Some("team_shop"), status("Synced", Resource { prune: false }), true),
+            (None, status("OutOfSync", Resource { prune: false }), true),
+            (Some("other"), status("Synced", Resource { prune: false }), false),
+            (Some("shop"), status("OutOfSync", Resource { prune: true }), false),
+            (Some("shop"), status("Unknown", Resource { prune: true }), true),
             (Some("shop"), json!({}), true),
             (None, json!({}), false),
         ] {

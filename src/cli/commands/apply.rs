@@ -186,10 +186,10 @@ fn show_and_check<'a>(
     output: &Output,
 ) -> Result<Option<Ready<'a>>, Exit> {
     let folder = approving.arguments.how.snapshot_dir.as_deref();
-    let is_strict = approving.arguments.how.strict_snapshot;
-    snapshots::warn_about_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder, is_strict);
+    let flags = snapshots::Flags { snapshot_dir: folder, is_strict: approving.arguments.how.strict_snapshot };
+    snapshots::warn_about_destination(&mut proposal.planned.plan, &loaded.checked.stack, flags);
     snapshots::check_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder);
-    snapshots::check_resumed(&mut proposal.planned, folder, is_strict);
+    snapshots::check_resumed(&mut proposal.planned, folder, flags.is_strict);
     Commands::of(loaded, global).complete_in_plan(&mut proposal.planned, output.now());
     show(&proposal, round, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
@@ -272,7 +272,7 @@ fn report_not_ready(
         }
         (NotReady::NotApproved(why), Some(planned)) => approving.report_not_approved(why, planned, output),
         (NotReady::Unread | NotReady::Blocked, Some(Planned { plan, .. })) => {
-            plan::exit_code_for_plan(plan, &approving.possible_allowances(), false)
+            plan::exit_code_for_plan(plan, &approving.possible_allowances(), Exit::Success)
         }
         (_, None) => output.error(&why.to_string(), None),
     }

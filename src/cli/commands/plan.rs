@@ -131,16 +131,14 @@ pub fn has_work(plan: &Plan, unfinished: Option<&Unfinished>) -> bool {
     !plan.is_empty() || unfinished.is_some()
 }
 
-/// Returns the exit code for a plan. If `reports_changes` is set, `Exit::Changes` replaces `Exit::Success`. This
-/// implements `--detailed-exitcode`.
-pub fn exit_code_for_plan(plan: &Plan, allowances: &Allowances, reports_changes: bool) -> Exit {
+/// Returns the exit code for a plan. `if_applicable` is the code for a plan that can be applied: `Exit::Success`,
+/// or `Exit::Changes` to report work under `--detailed-exitcode`.
+pub fn exit_code_for_plan(plan: &Plan, allowances: &Allowances, if_applicable: Exit) -> Exit {
     if !plan.unread.is_empty() {
         Exit::Error
     } else if !plan.blocked.is_empty() || !allowances.missing(plan).is_empty() {
         Exit::Blocked
-    } else if reports_changes {
-        Exit::Changes
     } else {
-        Exit::Success
+        if_applicable
     }
 }

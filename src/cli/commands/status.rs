@@ -136,7 +136,7 @@ async fn status_of_one(
                     Ok(planned) => render::status_with_metrics(
                         &status_of(&loaded, &planned, global, output.now()),
                         &target,
-                        global.verbose > 0,
+                        requested_metrics(global),
                         output.answer,
                     ),
                     Err(error) => output.error_text(&error.to_string(), error.help()) + "\n",
@@ -173,6 +173,10 @@ pub async fn plan_for_status(loaded: &StackFile, cluster: &Handle) -> Result<Pla
     let mut planned = cluster.plan(loaded, &Intent::default()).await?;
     for_status(&cluster.reader(), &mut planned).await?;
     Ok(planned)
+}
+
+fn requested_metrics(global: &Global) -> render::Metrics {
+    if global.verbose > 0 { render::Metrics::Shown } else { render::Metrics::Hidden }
 }
 
 /// Builds the status, and fills in its suggested commands so that they can be run as printed.
@@ -293,7 +297,7 @@ fn print_status(
         let separator = if arguments.watch { "\n" } else { "" };
         format!(
             "{}{separator}",
-            render::status_with_metrics(&status, target, global.verbose > 0, output.answer)
+            render::status_with_metrics(&status, target, requested_metrics(global), output.answer)
         )
     };
     output.print_partial_result(&text).map(|()| exit_code(&status, arguments))

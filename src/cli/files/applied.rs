@@ -29,8 +29,9 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
             let typed = Vec::from_iter(args.any(|arg| arg == path).then(|| path.to_owned()));
             require_stack(&typed, namespace, global, output).await?
         }
-        None => stacks::open(path, &mut stacks::Reported::without_warnings(true), output)
-            .map_err(|_| Exit::Error)?,
+        None => {
+            stacks::open(path, &mut stacks::Reported::without_warnings(), output).map_err(|_| Exit::Error)?
+        }
     };
     output.set_commands(Commands::of(&loaded, global));
     Ok(loaded)

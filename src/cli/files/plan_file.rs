@@ -110,8 +110,8 @@ pub fn read_stack_or_plan(
 ) -> Result<(StackFile, Option<Made>), Exit> {
     let text = stacks::read(path, Wanted::Stack, output).map_err(|_| Exit::Error)?;
     let checked = |file: &str, text: &str| {
-        stacks::parse_and_report(file, text, &mut Reported::without_warnings(warnings_shown), output)
-            .map_err(|_| Exit::Error)
+        let mut reported = if warnings_shown { Reported::without_warnings() } else { Reported::default() };
+        stacks::parse_and_report(file, text, &mut reported, output).map_err(|_| Exit::Error)
     };
     if !Saved::looks_like_one(&text) {
         return Ok((checked(&path.display().to_string(), &text)?, None));

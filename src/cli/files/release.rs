@@ -18,7 +18,7 @@ use crate::{
     engine::{handle::Handle, stack_file::StackFile},
     plan::Intent,
     report::helm,
-    stack::helm::{Allow, RENDERED, Release},
+    stack::helm::{Allow, Presence, RENDERED, Release},
     value::limit,
     world::observed::Lookup,
 };
@@ -63,7 +63,8 @@ pub async fn read_from_stdin(
     let release = if let Some(path) = against {
         let loaded = StackFile::of(&file, &release.text()).ok();
         let last = loaded.and_then(|loaded| recording::recorded_helm_globals(&loaded, path));
-        release.after(last.as_deref(), last.is_some())
+        let presence = if last.is_some() { Presence::Running } else { Presence::Absent };
+        release.after(last.as_deref(), presence)
     } else {
         let cluster = global.cluster().await.map_err(|error| output.report_cluster_error(&error))?;
         complete_from_cluster(release, &cluster).await.map_err(|reason| output.error(&reason, None))?.0
@@ -84,7 +85,8 @@ pub async fn complete_from_cluster(
     let Some((namespace, name)) = release.stack_namespace_and_name() else { return Ok((release, None)) };
     let StackState { last_file, is_running } =
         read_stack_state(&cluster.reader(), &Names::with_default_settings(&name, &namespace)).await?;
-    let mut release = release.after(last_file.as_deref(), is_running);
+    let presence = if is_running { Presence::Running } else { Presence::Absent };
+    let mut release = release.after(last_file.as_deref(), presence);
     let loaded = StackFile::of(RENDERED, &release.text());
     if let Some(settings) = &mut release.settings
         && !settings.allow.once.is_empty()

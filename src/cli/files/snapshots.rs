@@ -28,8 +28,17 @@ use crate::{
     world::observed::Journal,
 };
 
+/// The flags that decide where a run saves its snapshot.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Flags<'a> {
+    pub snapshot_dir: Option<&'a Path>,
+    /// Whether `--strict-snapshot` was passed.
+    pub is_strict: bool,
+}
+
 /// Adds a warning that says where the plan's snapshot will be saved and whether that folder is temporary.
-pub fn warn_about_destination(plan: &mut Plan, stack: &Stack, snapshot_dir: Option<&Path>, is_strict: bool) {
+pub fn warn_about_destination(plan: &mut Plan, stack: &Stack, flags: Flags<'_>) {
+    let Flags { snapshot_dir, is_strict } = flags;
     if !plan.steps.iter().any(Step::saves_snapshot) {
         return;
     }
@@ -219,13 +228,24 @@ mod tests {
 
     #[test]
     fn temporary_and_ci_runner_folders_get_a_warning() {
-        let why_not_kept = |folder: &str, is_on_ci_runner| {
-            describe_ephemeral_folder(Path::new(folder), Path::new("/tmp"), is_on_ci_runner)
+        enum Machine {
+            CiRunner,
+            Other,
+        }
+        let why_not_kept = |folder: &str, machine| {
+            describe_ephemeral_folder(
+                Path::new(folder),
+                Path::new("/tmp"),
+                matches!(machine, Machine::CiRunner),
+            )
         };
         let runner = Some("which is deleted together with this CI runner");
-        assert_eq!([why_not_kept("/root/state", true), why_not_kept("/backups", false)], [runner, None]);
         assert_eq!(
-            [why_not_kept("/tmp/x", true), why_not_kept("/tmp/x", false)],
+            [why_not_kept("/root/state", Machine::CiRunner), why_not_kept("/backups", Machine::Other)],
+            [runner, None]
+        );
+        assert_eq!(
+            [why_not_kept("/tmp/x", Machine::CiRunner), why_not_kept("/tmp/x", Machine::Other)],
             [Some("a temporary folder"); 2]
         );
     }

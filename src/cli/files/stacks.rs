@@ -193,10 +193,10 @@ pub struct Reported {
 }
 
 impl Reported {
-    /// Creates an empty tracker that suppresses warnings if `is_quiet` is set. Only `check`, `plan` and `apply`
+    /// Creates an empty tracker that suppresses warnings. Only `check`, `plan` and `apply`
     /// print warnings, and child processes do not repeat them.
-    pub fn without_warnings(is_quiet: bool) -> Self {
-        Reported { is_quiet, ..Reported::default() }
+    pub fn without_warnings() -> Self {
+        Reported { is_quiet: true, ..Reported::default() }
     }
 
     /// Returns the findings that have not been reported yet, and marks them as reported.

@@ -177,30 +177,36 @@ fn output_width(is_terminal: bool, environment: impl Fn(&str) -> Option<String>)
 mod tests {
     use super::*;
 
-    fn decide(color: Color, is_terminal: bool, environment: &[(&str, &str)]) -> bool {
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    enum Sink {
+        Terminal,
+        Pipe,
+    }
+
+    fn decide(color: Color, sink: Sink, environment: &[(&str, &str)]) -> bool {
         let find = |name: &str| {
             environment.iter().find(|variable| variable.0 == name).map(|variable| variable.1.to_owned())
         };
-        should_use_color(color, is_terminal, find)
+        should_use_color(color, sink == Sink::Terminal, find)
     }
 
     #[test]
     fn colour_is_decided_by_the_first_setting_that_applies() {
-        let auto = |is_terminal, environment: &[(&str, &str)]| decide(Color::Auto, is_terminal, environment);
+        let auto = |sink, environment: &[(&str, &str)]| decide(Color::Auto, sink, environment);
         let table = [
-            (decide(Color::Always, false, &[("NO_COLOR", "1")]), true),
-            (decide(Color::Never, true, &[("FORCE_COLOR", "1")]), false),
-            (auto(true, &[]), true),
-            (auto(false, &[]), false),
-            (auto(true, &[("NO_COLOR", "1"), ("CLICOLOR_FORCE", "1")]), false),
-            (auto(true, &[("NO_COLOR", "")]), true),
-            (auto(false, &[("CLICOLOR_FORCE", "1"), ("TERM", "dumb")]), true),
-            (auto(false, &[("CLICOLOR_FORCE", "0")]), false),
-            (auto(false, &[("FORCE_COLOR", "1")]), true),
-            (auto(true, &[("TERM", "dumb")]), false),
-            (auto(true, &[("CLICOLOR", "0")]), false),
-            (auto(false, &[("GITHUB_ACTIONS", "true")]), true),
-            (auto(false, &[("GITHUB_ACTIONS", "true"), ("TERM", "dumb")]), false),
+            (decide(Color::Always, Sink::Pipe, &[("NO_COLOR", "1")]), true),
+            (decide(Color::Never, Sink::Terminal, &[("FORCE_COLOR", "1")]), false),
+            (auto(Sink::Terminal, &[]), true),
+            (auto(Sink::Pipe, &[]), false),
+            (auto(Sink::Terminal, &[("NO_COLOR", "1"), ("CLICOLOR_FORCE", "1")]), false),
+            (auto(Sink::Terminal, &[("NO_COLOR", "")]), true),
+            (auto(Sink::Pipe, &[("CLICOLOR_FORCE", "1"), ("TERM", "dumb")]), true),
+            (auto(Sink::Pipe, &[("CLICOLOR_FORCE", "0")]), false),
+            (auto(Sink::Pipe, &[("FORCE_COLOR", "1")]), true),
+            (auto(Sink::Terminal, &[("TERM", "dumb")]), false),
+            (auto(Sink::Terminal, &[("CLICOLOR", "0")]), false),
+            (auto(Sink::Pipe, &[("GITHUB_ACTIONS", "true")]), true),
+            (auto(Sink::Pipe, &[("GITHUB_ACTIONS", "true"), ("TERM", "dumb")]), false),
         ];
         let wrong: Vec<usize> =
             table.iter().enumerate().filter(|(_, (is, want))| is != want).map(|(row, _)| row).collect();

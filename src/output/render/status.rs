@@ -20,18 +20,25 @@ use crate::{
 
 /// Renders a cluster's status. `target` names the stack in suggested commands.
 pub fn status(status: &ClusterStatus, target: &str, style: Style) -> String {
-    status_with_metrics(status, target, false, style)
+    status_with_metrics(status, target, Metrics::Hidden, style)
 }
 
-/// Like `status`, but includes the members' performance metrics if `show_metrics` is true.
-pub fn status_with_metrics(status: &ClusterStatus, target: &str, show_metrics: bool, style: Style) -> String {
+/// Whether a status includes the members' performance metrics.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Metrics {
+    Shown,
+    Hidden,
+}
+
+/// Like `status`, but can include the members' performance metrics.
+pub fn status_with_metrics(status: &ClusterStatus, target: &str, metrics: Metrics, style: Style) -> String {
     let mut text = format!("{}\n\n", style.join(2, &header(status, style)));
     text.push_str(&member_table(&status.members, style));
     text.push_str(&problems_and_warnings(status, style));
     if !status.members.is_empty() {
         text.push('\n');
     }
-    if show_metrics {
+    if metrics == Metrics::Shown {
         text.push_str(&performance_section(status, style));
     }
     for Fact { name, mark, words } in cluster_facts(status, style) {

@@ -16,7 +16,21 @@ use super::style::{Style, plain, visible_width};
 const SEPARATORS: [char; 4] = [',', ';', ' ', '&'];
 
 /// A piece of a string, and whether it is highlighted as a difference.
-type Part = (String, bool);
+#[derive(Clone)]
+struct Part {
+    text: String,
+    differs: bool,
+}
+
+impl Part {
+    fn unchanged(text: &str) -> Self {
+        Part { text: text.to_owned(), differs: false }
+    }
+
+    fn changed(text: &str) -> Self {
+        Part { text: text.to_owned(), differs: true }
+    }
+}
 
 /// Splits both strings into parts and marks those that differ. If either string is longer than `room`, unchanged
 /// parts are only kept next to a difference.
@@ -27,21 +41,19 @@ fn diff_parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) 
     let fits = before.chars().count().max(after.chars().count()) <= room;
     let mut minus = Vec::new();
     let mut plus = Vec::new();
-    let to_parts =
-        |parts: &[&str], differ| parts.iter().map(|part| ((*part).to_owned(), differ)).collect::<Vec<_>>();
     for (tag, old_range, new_range) in diff_operations(&old, &new) {
         if tag == DiffTag::Equal {
             let is_at_end = old_range.end == old.len() && new_range.end == new.len();
             let shared = if fits {
-                to_parts(&old[old_range], false)
+                old[old_range].iter().copied().map(Part::unchanged).collect()
             } else {
                 shorten_unchanged(&old, old_range, is_at_end)
             };
             minus.extend(shared.clone());
             plus.extend(shared);
         } else {
-            minus.extend(to_parts(&old[old_range], true));
-            plus.extend(to_parts(&new[new_range], true));
+            minus.extend(old[old_range].iter().copied().map(Part::changed));
+            plus.extend(new[new_range].iter().copied().map(Part::changed));
         }
     }
     (minus, plus)
@@ -52,13 +64,13 @@ fn diff_parts(before: &str, after: &str, room: usize) -> (Vec<Part>, Vec<Part>) 
 fn shorten_unchanged(all: &[&str], shared: Range<usize>, is_at_end: bool) -> Vec<Part> {
     let is_at_start = shared.start == 0;
     let context_parts = usize::from(!is_at_start) + usize::from(!is_at_end);
-    let keep = |index: usize| (all[index].to_owned(), false);
+    let keep = |index: usize| Part::unchanged(all[index]);
     if shared.len() <= context_parts {
         return shared.map(keep).collect();
     }
     let leading = (!is_at_start).then(|| keep(shared.start));
     let trailing = (!is_at_end).then(|| keep(shared.end - 1));
-    leading.into_iter().chain([("…".to_owned(), false)]).chain(trailing).collect()
+    leading.into_iter().chain([Part::unchanged("…")]).chain(trailing).collect()
 }
 
 /// Renders `before` above `after`, each with its label, and highlights their differences.
@@ -77,7 +89,7 @@ fn render_parts(
 ) -> String {
     let mut text = label.to_owned();
     let mut column = visible_width(label);
-    for (part, differs) in parts {
+    for Part { text: part, differs } in parts {
         let part = plain(part);
         let length = part.trim_end().chars().count();
         if column + length > style.width && column > indent {
@@ -105,7 +117,7 @@ pub fn lines(before: &str, after: &str, indent: usize, style: Style) -> String {
             continue;
         }
         let is_at_end = old_range.end == old.len() && new_range.end == new.len();
-        shorten_unchanged(&old, old_range, is_at_end).iter().for_each(|(line, _)| add(" ", line));
+        shorten_unchanged(&old, old_range, is_at_end).iter().for_each(|line| add(" ", &line.text));
     }
     text.join("\n")
 }

@@ -118,11 +118,20 @@ mod tests {
 
     use super::*;
 
-    fn classify_affinity(terms: Value) -> (Option<String>, bool) {
+    #[derive(Debug, PartialEq)]
+    struct Affinity {
+        node: Option<String>,
+        allows_new_nodes: bool,
+    }
+
+    fn classify_affinity(terms: Value) -> Affinity {
         let nodes = if terms.is_null() { terms } else { json!({ "nodeSelectorTerms": terms }) };
         let body = json!({ "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "", "nodes": nodes });
         let volume: Volume = serde_json::from_value(body).expect("a volume");
-        (volume.pinned_node().map(str::to_owned), volume.is_mountable_on_new_nodes())
+        Affinity {
+            node: volume.pinned_node().map(str::to_owned),
+            allows_new_nodes: volume.is_mountable_on_new_nodes(),
+        }
     }
 
     fn term(keys: &[&str], values: &[&str]) -> Value {
@@ -140,7 +149,11 @@ mod tests {
             json!([term(&["directpv.min.io/zone", "directpv.min.io/node"], &["a"])]),
             json!([{ "matchFields": [{ "key": "metadata.name", "operator": "In", "values": ["a"] }] }]),
         ] {
-            assert_eq!(classify_affinity(terms.clone()), (Some("a".to_owned()), false), "{terms}");
+            assert_eq!(
+                classify_affinity(terms.clone()),
+                Affinity { node: Some("a".to_owned()), allows_new_nodes: false },
+                "{terms}"
+            );
         }
         for terms in [
             json!([term(&[host], &["a", "b"])]),
@@ -148,20 +161,28 @@ mod tests {
             json!([term(&["example.com/node-pool"], &["a"])]),
             json!([{ "matchExpressions": [{ "key": host, "operator": "NotIn", "values": ["a"] }] }]),
         ] {
-            assert_eq!(classify_affinity(terms.clone()), (None, false), "{terms}");
+            assert_eq!(
+                classify_affinity(terms.clone()),
+                Affinity { node: None, allows_new_nodes: false },
+                "{terms}"
+            );
         }
     }
 
     #[test]
     fn unrestricted_or_zonal_volume_can_be_mounted_on_new_nodes() {
-        assert_eq!(classify_affinity(Value::Null), (None, true));
+        assert_eq!(classify_affinity(Value::Null), Affinity { node: None, allows_new_nodes: true });
         for key in [
             "topology.gke.io/zone",
             "topology.csi.vmware.com/k8s-zone",
             "csi.hetzner.cloud/location",
             "region",
         ] {
-            assert_eq!(classify_affinity(json!([term(&[key], &["a"])])), (None, true), "{key}");
+            assert_eq!(
+                classify_affinity(json!([term(&[key], &["a"])])),
+                Affinity { node: None, allows_new_nodes: true },
+                "{key}"
+            );
         }
     }
 }

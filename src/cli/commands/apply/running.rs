@@ -252,7 +252,7 @@ impl Applying<'_> {
                 let what = format!("the plan can no longer be applied: {}", reasons(plan).join("; "));
                 events.print_stop_event("apply::plan_changed", &what, None);
                 if steps_before == 0 {
-                    plan::exit_code_for_plan(plan, allowances, false)
+                    plan::exit_code_for_plan(plan, allowances, Exit::Success)
                 } else {
                     Exit::Stopped
                 }

@@ -58,11 +58,11 @@ pub fn append_outputs(path: &Path, plans: &[Saved], url: Option<&str>) -> io::Re
 /// Returns the worst exit code that `plan --detailed-exitcode` would give for these plans without allowances.
 fn worst_exit(plans: &[Saved]) -> Exit {
     let exit_of = |saved: &Saved| match saved.made() {
-        Some(made) => plan::exit_code_for_plan(
-            &made.plan,
-            &Allowances::default(),
-            plan::has_work(&made.plan, made.unfinished.as_ref()),
-        ),
+        Some(made) => {
+            let has_work = plan::has_work(&made.plan, made.unfinished.as_ref());
+            let if_applicable = if has_work { Exit::Changes } else { Exit::Success };
+            plan::exit_code_for_plan(&made.plan, &Allowances::default(), if_applicable)
+        }
         None => Exit::Error,
     };
     plans.iter().map(exit_of).fold(Exit::Success, Exit::worse)

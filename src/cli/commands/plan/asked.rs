@@ -200,7 +200,11 @@ impl<'a> PlanOptions<'a> {
                 .warnings
                 .extend(allow.zip(values).map(|(allow, values)| helm::how_to_allow(&allow, &values)));
         }
-        snapshots::warn_about_destination(&mut planned.plan, &loaded.checked.stack, None, false);
+        snapshots::warn_about_destination(
+            &mut planned.plan,
+            &loaded.checked.stack,
+            snapshots::Flags::default(),
+        );
         let commands = Commands::of(loaded, self.global);
         commands.complete_in_plan(&mut planned, now);
         let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
@@ -296,7 +300,9 @@ impl<'a> PlanOptions<'a> {
     pub fn exit_code(&self, made: &Result<PlanOfFile<'_>, PlanError>) -> Exit {
         match made {
             Ok(made) => {
-                exit_code_for_plan(&made.plan, &self.allowances, self.detailed_exitcode && made.has_work())
+                let if_applicable =
+                    if self.detailed_exitcode && made.has_work() { Exit::Changes } else { Exit::Success };
+                exit_code_for_plan(&made.plan, &self.allowances, if_applicable)
             }
             Err(_) => Exit::Error,
         }

@@ -211,8 +211,8 @@ fn diff_without_content(key: &ObjectKey, actions: &'static [&'static str]) -> Di
         before: Value::Null,
         after: Value::Null,
         after_unknown: json!({}),
-        before_sensitive: sensitivity_marker(key, true),
-        after_sensitive: sensitivity_marker(key, true),
+        before_sensitive: sensitivity_marker(key),
+        after_sensitive: sensitivity_marker(key),
         replace_paths: Vec::new(),
         fields: Vec::new(),
     }
@@ -248,8 +248,8 @@ fn diff(plan: &Plan, change: &Change) -> Diff {
         before: before.as_ref().map_or(Value::Null, |body| sanitized_body(key.kind, body)),
         after: if after.is_null() { Value::Null } else { sanitized_body(key.kind, after) },
         after_unknown: plan::unknown(plan, key),
-        before_sensitive: sensitivity_marker(key, before.is_some()),
-        after_sensitive: sensitivity_marker(key, !after.is_null()),
+        before_sensitive: if before.is_some() { sensitivity_marker(key) } else { json!(false) },
+        after_sensitive: if after.is_null() { json!(false) } else { sensitivity_marker(key) },
         replace_paths: immutable.map(|changed| path_keys(change, &changed.path)).collect(),
         fields: fields.iter().map(field).collect(),
     }
@@ -312,8 +312,8 @@ fn secret_placeholder() -> Value {
 }
 
 /// Returns the value for `before_sensitive` or `after_sensitive`, which marks a Secret's data as sensitive.
-fn sensitivity_marker(key: &ObjectKey, exists: bool) -> Value {
-    if key.kind == Kind::Secret && exists { json!({ "data": true }) } else { json!(false) }
+fn sensitivity_marker(key: &ObjectKey) -> Value {
+    if key.kind == Kind::Secret { json!({ "data": true }) } else { json!(false) }
 }
 
 /// Lists the object's fields that the plan takes from other field managers.

@@ -144,7 +144,8 @@ fn other_chart_count_key(known: &KnownValues, path: &ValuePath, table: &Value) -
 
 fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<ValuePath, SearchFailure> {
     let top = ValuePath::default();
-    let sections = collect_sections(known, tree, &top, false);
+    let sections =
+        collect_sections(known, &Section { path: top.clone(), table: tree, is_chart_value: false });
     let candidates: Vec<&Section> = sections
         .iter()
         .filter(|section| section.is_named_after_etcd() || section.looks_like_etcd_values(known))
@@ -238,13 +239,9 @@ fn try_top_level(
     })
 }
 
-/// Collects all tables below `table`, with its direct children first.
-fn collect_sections<'v>(
-    known: &KnownValues,
-    table: &'v Value,
-    path: &ValuePath,
-    is_chart_value: bool,
-) -> Vec<Section<'v>> {
+/// Collects all tables below `parent`, with its direct children first.
+fn collect_sections<'v>(known: &KnownValues, parent: &Section<'v>) -> Vec<Section<'v>> {
+    let table = parent.table;
     let mut outer = Vec::new();
     let mut inner = Vec::new();
     for (name, value) in table.as_object().into_iter().flatten() {
@@ -253,10 +250,10 @@ fn collect_sections<'v>(
             _ => value.is_object(),
         };
         if is_table && name != "global" && !is_yaml_anchor_key(name) {
-            let path = path.join(name);
-            let is_chart_value = is_chart_value || known.accepts_key(table, name);
-            inner.extend(collect_sections(known, value, &path, is_chart_value));
-            outer.push(Section { path, table: value, is_chart_value });
+            let is_chart_value = parent.is_chart_value || known.accepts_key(table, name);
+            let section = Section { path: parent.path.join(name), table: value, is_chart_value };
+            inner.extend(collect_sections(known, &section));
+            outer.push(section);
         }
     }
     outer.append(&mut inner);

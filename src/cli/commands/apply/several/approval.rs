@@ -91,7 +91,7 @@ impl<'a> Approver<'a> {
                 continue;
             };
             let Plan { namespace_exists, namespace, target, .. } = &planned.plan;
-            match plan::exit_code_for_plan(&planned.plan, &allowances, false) {
+            match plan::exit_code_for_plan(&planned.plan, &allowances, Exit::Success) {
                 Exit::Success if !planned.has_work() => stack.set_stage(Stage::Unchanged),
                 Exit::Success
                     if *namespace_exists
