@@ -135,13 +135,13 @@ fn resolve_fields_to_take(
 ) -> Vec<Blocked> {
     let standing = &desired.stack.ownership.take;
     let asked: BTreeSet<Owned> = take.iter().chain(&intent.take).chain(standing).cloned().collect();
-    let may_take = |one: &Owned| {
-        foreign::check_removal(foreign, require_takeable_field(desired, observed, one)?, &asked, one)
+    let may_take = |field: &Owned| {
+        foreign::check_removal(foreign, require_takeable_field(desired, observed, field)?, &asked, field)
     };
     let mut blocked = Vec::new();
-    for one in &intent.take - &*take {
-        match may_take(&one) {
-            Ok(()) => drop(take.insert(one)),
+    for field in &intent.take - &*take {
+        match may_take(&field) {
+            Ok(()) => drop(take.insert(field)),
             Err(reason) => blocked.push(reason),
         }
     }

@@ -27,8 +27,8 @@ pub fn at(hours: i64) -> Timestamp {
 }
 
 pub fn segment(first: i64, last: i64, closed: i64) -> Listed {
-    let (name, address) =
-        (SegmentName::new(first, last, at(closed)), "s3://b/x".parse().expect("an address"));
+    let name = SegmentName::new(first, last, at(closed));
+    let address = "s3://b/x".parse().expect("an address");
     Listed { name, address, cluster_id: Id(1), bytes: 1 }
 }
 
@@ -49,8 +49,8 @@ pub fn snapshot(cluster: u64, hours: i64) -> Kept {
 /// Returns a format 1 timeline that spans the hours `from..=to`, with 100 revisions per hour.
 fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     let name = TimelineName::new(Id(cluster), 100 * from, at(from));
-    let (hours, newest) =
-        ((from..=to).map(|hours| hour_folder_name(at(hours))).collect(), segment(100 * to, 100 * to, to));
+    let hours = (from..=to).map(|hours| hour_folder_name(at(hours))).collect();
+    let newest = segment(100 * to, 100 * to, to);
     Timeline { name, hours, first: 100 * from + 1, newest, notes: Vec::new(), bases: Vec::new() }
 }
 
@@ -59,12 +59,12 @@ fn catalog(snapshots: &[Kept], timelines: &[Timeline]) -> Catalog {
 }
 
 fn chosen_cluster_id(all: &Catalog, point: Point) -> Result<u64, String> {
-    let one = all.choose_timeline(&Vec::from_iter(&all.timelines), point, at(100));
-    one.map(|one| one.name.cluster_id.0).map_err(|error| format!("{error:?}"))
+    let chosen = all.choose_timeline(&Vec::from_iter(&all.timelines), point, at(100));
+    chosen.map(|timeline| timeline.name.cluster_id.0).map_err(|error| format!("{error:?}"))
 }
 
 fn choices(all: &Catalog) -> Vec<(String, i64)> {
-    Judge::of(&all.known).choices.into_iter().map(|one| (one.path, one.revision)).collect()
+    Judge::of(&all.known).choices.into_iter().map(|choice| (choice.path, choice.revision)).collect()
 }
 
 #[test]
@@ -85,7 +85,8 @@ fn restore_point_selects_its_timeline_or_fails_with_the_nearest_points() {
 
 #[test]
 fn overlapping_timelines_are_ambiguous_unless_their_segments_match() {
-    let (snapshots, mut both) = ([snapshot(1, 3), snapshot(1, 1)], [timeline(1, 3, 6), timeline(1, 1, 5)]);
+    let snapshots = [snapshot(1, 3), snapshot(1, 1)];
+    let mut both = [timeline(1, 3, 6), timeline(1, 1, 5)];
     let all = catalog(&snapshots, &both);
     assert_eq!(choices(&all), [("1-3@end".into(), 600), ("1-1@end".into(), 500)]);
     assert!(all.end().is_err() && chosen_cluster_id(&all, Point::Revision(400)).is_err());
@@ -136,8 +137,9 @@ fn change_log_is_proven_only_up_to_the_first_failed_or_missing_proof() {
 
 #[test]
 fn latest_selects_the_proven_snapshot_whose_history_includes_all_others() {
-    let latest =
-        |all: &[Kept]| catalog(all, &[]).resolve_latest().map(|one| one.map(|one| one.path)).map_err(drop);
+    let latest = |all: &[Kept]| {
+        catalog(all, &[]).resolve_latest().map(|latest| latest.map(|backup| backup.path)).map_err(drop)
+    };
     let unproven = Kept { proven_at: None, ..snapshot(1, 3) };
     assert_eq!(latest(&[unproven.clone(), snapshot(1, 2), snapshot(1, 1)]), Ok(Some("1-2".into())));
     assert_eq!(latest(&[Kept { revision: 1, ..snapshot(2, 3) }, snapshot(1, 2)]), Ok(Some("1-2".into())));
@@ -167,7 +169,7 @@ fn overlapping_segments_form_one_chain_and_a_missing_revision_is_an_error() {
         let chain =
             select_segment_chain(all.map(|(first, last)| segment(first, last, last)).to_vec(), from, to);
         chain
-            .map(|chain| chain.iter().map(|one| one.name.last).collect::<Vec<_>>())
+            .map(|chain| chain.iter().map(|segment| segment.name.last).collect::<Vec<_>>())
             .map_err(|it| it.to_string())
     };
     assert_eq!(ranges(2, 12), Ok(vec![4, 9, 12]));
@@ -233,7 +235,7 @@ fn old_drill_makes_a_restore_ambiguous_only_if_it_has_its_own_writes() {
         let snapshots = drill.into_iter().chain([snapshot(1, 2)]).collect();
         let all = Catalog::new(snapshots, vec![timeline(1, 1, 9)], choice);
         let judge = Judge::with_journal_facts(&all.known, stack.map(Id), None);
-        judge.chosen().map(|one| one.revision)
+        judge.chosen().map(|backup| backup.revision)
     };
     assert_eq!([offered(None, None), offered(Some(0), None), offered(Some(3), Some(1))], [Some(900); 3]);
     assert_eq!([offered(Some(3), None), offered(Some(3), Some(2))], [None; 2]);

@@ -96,10 +96,8 @@ impl History {
     fn step(&mut self, below: &mut dyn FnMut(usize) -> usize) {
         self.now += SignedDuration::from_secs([2, 40, 4000, 9000][below(4)]);
         self.store_segments();
-        let (event, one) = (
-            if self.running.is_empty() { 18 + below(2) } else { below(20) },
-            below(self.running.len().max(1)),
-        );
+        let event = if self.running.is_empty() { 18 + below(2) } else { below(20) };
+        let one = below(self.running.len().max(1));
         self.story.push(format!("{}: event {event} on cluster {one}", self.now));
         match event {
             0..=6 => (0..=below(4)).for_each(|_| self.write(one, 1)),
@@ -143,7 +141,9 @@ impl History {
     /// Each streamer stores a segment.
     fn store_segments(&mut self) {
         for timeline in &mut self.timelines {
-            let Some(cluster) = self.running.iter().find(|one| one.streamers.contains(&timeline.name)) else {
+            let Some(cluster) =
+                self.running.iter().find(|cluster| cluster.streamers.contains(&timeline.name))
+            else {
                 continue;
             };
             let first = timeline.end().0 + 1;
@@ -164,14 +164,15 @@ impl History {
 
     fn begin_timeline(&mut self, one: usize, origin: Origin, base: Base) {
         let start = revision(&self.running[one].data);
-        let (timeline, mut notes) =
-            (TimelineName::new(self.running[one].id, start, self.now), vec![Note::Began(origin)]);
+        let timeline = TimelineName::new(self.running[one].id, start, self.now);
+        let mut notes = vec![Note::Began(origin)];
         if base == Base::Saved {
             let saved = Kept { proven_at: None, ..self.save(one) };
             notes.push(Note::Saved(name(&saved).to_owned()));
             self.bucket.insert(0, saved);
         }
-        let (first, newest) = (start + 1, segment(start + 1, start, 0));
+        let first = start + 1;
+        let newest = segment(start + 1, start, 0);
         self.timelines.push(Timeline {
             name: timeline,
             hours: Vec::new(),
@@ -186,15 +187,18 @@ impl History {
 
     /// Starts a streamer. If the cluster already has a streamer, the new streamer starts a separate timeline.
     fn start_streamer(&mut self, one: usize, is_compacted: bool, base: Base) {
-        let (Cluster { id, data, streamers }, catalog) = (self.running[one].clone(), self.catalog());
+        let Cluster { id, data, streamers } = self.running[one].clone();
+        let catalog = self.catalog();
         if let Some(first) = self.timelines.iter().find(|it| streamers.contains(&it.name)) {
             let Note::Began(origin) = first.notes[0].clone() else { panic!("its origin comes first") };
             return self.begin_timeline(one, origin, Base::Saved);
         }
         let judge = Judge::of(&catalog.known);
-        let (open, mut parents) = (judge.lineage.open_timelines(id), Vec::new());
+        let open = judge.lineage.open_timelines(id);
+        let mut parents = Vec::new();
         for index in &open {
-            let (timeline, last) = (catalog.timelines[*index].name, catalog.timelines[*index].end().0);
+            let timeline = catalog.timelines[*index].name;
+            let last = catalog.timelines[*index].end().0;
             let is_taken = self.running.iter().any(|it| it.streamers.contains(&timeline));
             if is_compacted && last < revision(&data) {
                 parents.extend((!judge.abandoned[*index]).then(|| timeline.to_string()));
@@ -228,7 +232,8 @@ impl History {
     }
 
     fn restore(&mut self, below: &mut dyn FnMut(usize) -> usize) {
-        let (catalog, all) = (self.catalog(), self.all_known_backups(&self.catalog()));
+        let catalog = self.catalog();
+        let all = self.all_known_backups(&self.catalog());
         let Some(source) = all.found.get(below(all.found.len() + 1)) else { return };
         let (path, data) = self.resolve_restore_argument(&catalog, &source.path);
         self.running.truncate(usize::from(below(4) == 0));
@@ -242,7 +247,8 @@ impl History {
 
     /// Simulates a user who chooses one cluster's data and abandons all other writes in the backups.
     fn choose(&mut self, one: usize, source: Option<String>) {
-        let (Cluster { id, data, .. }, all) = (&self.running[one], self.all_known_backups(&self.catalog()));
+        let Cluster { id, data, .. } = &self.running[one];
+        let all = self.all_known_backups(&self.catalog());
         let choice =
             Choice { at: self.now, cluster_id: *id, revision: revision(data), source, left: [].into() };
         self.choice = Some(Judge::of(&all).fill_in_abandoned_backups(choice));
@@ -256,7 +262,8 @@ impl History {
     }
 
     fn scheduled_backup(&mut self, one: usize) {
-        let (saved, since) = (self.save(one), self.now - SignedDuration::from_hours(2));
+        let saved = self.save(one);
+        let since = self.now - SignedDuration::from_hours(2);
         self.bucket.insert(0, saved.clone());
         let catalog = self.catalog();
         let before = writes(&self.restorable_data(&catalog));
@@ -287,7 +294,8 @@ impl History {
     fn catalog(&self) -> Catalog {
         let mut timelines = self.timelines.clone();
         for one in &mut timelines {
-            let (own, telling) = (one.name, one.revisions_to_compare());
+            let own = one.name;
+            let telling = one.revisions_to_compare();
             for other in
                 self.timelines.iter().filter(|it| it.name != own && it.name.cluster_id == own.cluster_id)
             {
@@ -355,24 +363,29 @@ impl History {
     /// Checks `Judge` against the oracle, and returns whether it chose a backup automatically.
     fn check(&self) -> Result<bool, String> {
         let catalog = self.catalog();
-        let (all, copies) = (self.all_known_backups(&catalog), self.restorable_data(&catalog));
-        let (judge, wanted) = (Judge::of(&all), &writes(&copies) - &self.abandoned);
+        let all = self.all_known_backups(&catalog);
+        let copies = self.restorable_data(&catalog);
+        let judge = Judge::of(&all);
+        let wanted = &writes(&copies) - &self.abandoned;
         let holds = |is_true: bool, what: &str| {
             is_true.then_some(()).ok_or_else(|| format!("{what}: {:?}", judge.choices))
         };
         let has_all = |has: BTreeSet<i64>| wanted.difference(&has).all(|write| *write < 0);
-        let offered: Vec<Data> =
-            judge.choices.iter().map(|one| self.resolve_restore_argument(&catalog, &one.path).1).collect();
+        let offered: Vec<Data> = judge
+            .choices
+            .iter()
+            .map(|choice| self.resolve_restore_argument(&catalog, &choice.path).1)
+            .collect();
         holds(has_all(writes(&offered)), "a write is in none of the choices")?;
-        for (one, data) in judge.choices.iter().zip(&offered) {
-            holds(revision(data) == one.revision, "a choice restores another revision than it says")?;
+        for (choice, data) in judge.choices.iter().zip(&offered) {
+            holds(revision(data) == choice.revision, "a choice restores another revision than it says")?;
             holds(
-                has_all(writes([data])) || judge.describe(one).contains("leaves out"),
+                has_all(writes([data])) || judge.describe(choice).contains("leaves out"),
                 "a choice hides a loss",
             )?;
         }
         let everything = &wanted | &self.chosen;
-        let is_clear = copies.iter().any(|one| writes([one]) == everything) && !self.is_obscure;
+        let is_clear = copies.iter().any(|data| writes([data]) == everything) && !self.is_obscure;
         holds(judge.chosen().is_some() || !is_clear, "a question is needless")?;
         holds(judge.chosen().is_none() || has_all(writes(&offered[..1])), "the chosen copy lacks a write")?;
         for mut read in [catalog.known.clone(), Catalog::new(self.folder.clone(), Vec::new(), None).known] {
@@ -385,7 +398,9 @@ impl History {
 
 #[test]
 fn automatically_chosen_backup_has_every_write_that_was_not_abandoned() {
-    let (mut chosen, mut obscure, mut all) = (0, 0, 0);
+    let mut chosen = 0;
+    let mut obscure = 0;
+    let mut all = 0;
     for seed in 0..std::env::var("CASES").map_or(100_u32, |cases| cases.parse().expect("a number")) {
         let mut random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed.to_le_bytes().repeat(8));
         let mut history = History { now: at(0), ..History::default() };
@@ -401,8 +416,9 @@ fn automatically_chosen_backup_has_every_write_that_was_not_abandoned() {
                     history.record
                 )
             });
-            (chosen, obscure, all) =
-                (chosen + u32::from(is_chosen), obscure + u32::from(history.is_obscure), all + 1);
+            chosen += u32::from(is_chosen);
+            obscure += u32::from(history.is_obscure);
+            all += 1;
         }
     }
     assert!(

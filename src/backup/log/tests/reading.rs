@@ -83,7 +83,8 @@ impl Stored {
 
 /// Flips a bit, cuts the end off, or overwrites a few bytes.
 fn damaged(bytes: &[u8], random: &mut TestRng) -> Vec<u8> {
-    let (mut bytes, at) = (bytes.to_vec(), random.next_u32() as usize % bytes.len());
+    let mut bytes = bytes.to_vec();
+    let at = random.next_u32() as usize % bytes.len();
     match random.next_u32() % 4 {
         0 => bytes.truncate(at),
         1 => bytes[at..].iter_mut().take(8).for_each(|byte| *byte = 0xff),
@@ -98,7 +99,8 @@ fn seeded_rng() -> TestRng {
 
 #[test]
 fn replaying_a_format_1_change_log_reproduces_the_etcd_hash() {
-    let (stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
+    let stored = Stored::new();
+    let folder = tempfile::tempdir().expect("a folder");
     assert_eq!((stored.hash(-1).expect("a hash"), stored.hash(LAST).expect("a hash")), HASHES);
     let built = folder.path().join("built.db");
     build::snapshot(&stored.base, &mut stored.segment_reader(), LAST, &built).expect("it is built");
@@ -125,7 +127,8 @@ fn replaying_the_change_log_of_each_release_reproduces_the_etcd_hash() {
 
 #[test]
 fn corrupted_or_misnamed_log_segment_is_rejected() {
-    let (Stored { cluster, segments, .. }, mut random) = (Stored::new(), seeded_rng());
+    let Stored { cluster, segments, .. } = Stored::new();
+    let mut random = seeded_rng();
     for (name, packed) in &segments {
         let whole = Segment::decode(packed, cluster, name).expect("a segment");
         let mut records = Vec::new();
@@ -138,8 +141,8 @@ fn corrupted_or_misnamed_log_segment_is_rejected() {
             );
             // With a valid gzip checksum, decoding can miss a changed value. Only a comparison with etcd's hash finds
             // it.
-            let (mut again, changed) =
-                (GzEncoder::new(Vec::new(), Compression::none()), damaged(&records, &mut random));
+            let mut again = GzEncoder::new(Vec::new(), Compression::none());
+            let changed = damaged(&records, &mut random);
             again.write_all(&changed).expect("memory");
             let read = Segment::decode(&again.finish().expect("memory"), cluster, name);
             assert!(read.is_err() || changed.len() == records.len());
@@ -166,14 +169,16 @@ fn missing_or_damaged_segment_error_names_the_last_restorable_revision() {
 
 #[test]
 fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
-    let (mut stored, folder, mut random) =
-        (Stored::new(), tempfile::tempdir().expect("a folder"), seeded_rng());
+    let mut stored = Stored::new();
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut random = seeded_rng();
     let whole = fs::read(&stored.base).expect("a snapshot");
     // Pages are mostly empty, so start the damage at a non-zero byte.
     let used: Vec<usize> = (0..whole.len()).filter(|at| whole[*at] != 0).collect();
     stored.base = folder.path().join("base.db");
     for round in 0..1500 {
-        let (mut bytes, from) = (whole.clone(), used[random.next_u32() as usize % used.len()]);
+        let mut bytes = whole.clone();
+        let from = used[random.next_u32() as usize % used.len()];
         let piece = from..whole.len().min(from + 8);
         bytes.splice(piece.clone(), damaged(&whole[piece], &mut random));
         fs::write(&stored.base, &bytes).expect("room for it");
@@ -193,7 +198,8 @@ fn damaged_snapshot_fails_its_checksum_and_never_causes_a_panic() {
 
 #[test]
 fn change_log_is_not_replayed_onto_a_snapshot_from_another_history() {
-    let (mut stored, folder) = (Stored::new(), tempfile::tempdir().expect("a folder"));
+    let mut stored = Stored::new();
+    let folder = tempfile::tempdir().expect("a folder");
     let mut bytes = fs::read(&stored.base).expect("a snapshot");
     while let Some(at) = bytes.windows(8).position(|found| found == b"the last") {
         bytes[at] = b'T';

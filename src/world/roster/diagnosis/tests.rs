@@ -88,7 +88,8 @@ const PROCESSES: &[State] = &[
 
 #[test]
 fn member_diagnosis_matches_the_table_for_every_pvc_and_pod_state() {
-    let (rows, expected) = (table(), include_str!("table.txt").lines());
+    let rows = table();
+    let expected = include_str!("table.txt").lines();
     assert_eq!(rows.len(), expected.clone().count());
     let wrong = rows.iter().zip(expected).filter(|(row, expected)| row != expected);
     let wrong: Vec<String> = wrong.map(|(row, expected)| format!("- {expected}\n+ {row}")).collect();
@@ -100,7 +101,8 @@ fn member_diagnosis_matches_the_table_for_every_pvc_and_pod_state() {
 fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
     let roster = Roster::of(&desired.names, observed);
     let it = roster.at(0).unwrap();
-    let (is_listed, in_pod) = (it.listed.is_some(), desired.names.data_in_pods);
+    let is_listed = it.listed.is_some();
+    let in_pod = desired.names.data_in_pods;
     let flag = |name: &str, holds: bool| holds.then(|| name.to_owned());
     vec![
         match it.proof_of_loss() {
@@ -143,8 +145,9 @@ fn base_observed_state() -> Observed {
 }
 
 fn table() -> Vec<String> {
-    let (on_volumes, in_pods, base) =
-        (stack(""), stack("[storage]\nkind = \"memory\"\n"), base_observed_state());
+    let on_volumes = stack("");
+    let in_pods = stack("[storage]\nkind = \"memory\"\n");
+    let base = base_observed_state();
     let mut rows = Vec::new();
     for (claim, change_claim) in CLAIMS {
         for (process, change_process) in PROCESSES {
@@ -178,7 +181,9 @@ fn from_json<T: DeserializeOwned>(value: Value) -> T {
 
 impl Case {
     fn healthy(desired: &Desired) -> Case {
-        let (cluster, id, peer_url) = (Id(7), Id(1), desired.names.peer_url(0));
+        let cluster = Id(7);
+        let id = Id(1);
+        let peer_url = desired.names.peer_url(0);
         let member = json!({ "id": id, "name": NAME, "peer_urls": [peer_url], "client_urls": [], "role": Role::Voter });
         let status = json!({
             "cluster_id": cluster, "member_id": id, "leader": id, "role": Role::Voter, "version": "3.6.16",
@@ -264,7 +269,9 @@ impl Case {
 
     /// Sets the pod's status to show that etcd exited with this code and output.
     fn set_exit_status(&mut self, code: i64, words: &str) -> &mut Self {
-        let (reason, message, last_words) = ("Error".into(), String::new(), Some(words.into()));
+        let reason = "Error".into();
+        let message = String::new();
+        let last_words = Some(words.into());
         self.pod().trouble = Some(Trouble { reason, message, last_words, exit_code: Some(code) });
         self
     }
