@@ -85,7 +85,7 @@ impl OnCall {
         self.before_next = Some(world.clone());
         let advice = match last {
             _ if let Some(resort) = &status.last_resort
-                && self.is_true(resort)? =>
+                && self.is_true(resort, last.unwrap_or_default())? =>
             {
                 self.before_next = None;
                 let step = render::remedy(&resort.step, "orders.toml", Style { color: false, width: 10_000 });
@@ -120,7 +120,7 @@ impl OnCall {
         ]
         .iter()
         .any(|words| next.to_lowercase().contains(words));
-        if is_conditional || next.contains("--recover") && self.heals_with_new_pods() {
+        if is_conditional || next.contains("--recover") && heals_with_new_pods(self.world.clone()) {
             return Err(format!("this is not harmless: {next}"));
         }
         Ok(())
@@ -141,18 +141,8 @@ impl OnCall {
         if lost.is_empty() { Ok(()) } else { Err(format!("`Next:` deleted the last copy of {lost:?}")) }
     }
 
-    /// Whether a copy of the world has a leader after its unready pods were deleted, and some minutes have passed.
-    fn heals_with_new_pods(&self) -> bool {
-        let world = self.world.clone();
-        let mut unready: Vec<usize> = world.read().pods.keys().copied().collect();
-        unready.retain(|ordinal| !world.read().is_ready(*ordinal));
-        unready.into_iter().for_each(|ordinal| world.delete_pod(ordinal));
-        world.let_time_pass(180);
-        world.read().leader.is_some()
-    }
-
-    /// Whether the condition of a last resort holds in the world.
-    fn is_true(&self, LastResort { condition, step, .. }: &LastResort) -> Result<bool, String> {
+    /// Whether the condition of a last resort holds in the world. `next` is the step printed before it.
+    fn is_true(&self, LastResort { condition, step, .. }: &LastResort, next: &str) -> Result<bool, String> {
         let state = self.world.read();
         let says = |words: &str| condition.contains(words);
         let mut named = match step {
@@ -170,7 +160,13 @@ impl OnCall {
                 state.ailments.repelled.iter().all(|ordinal| state.is_stranded(*ordinal))
             }
             _ if says("PVC is empty") => named.all(|claim| state.claims[&claim].data.is_none()),
-            _ if says("cannot be fixed") => state.obstacles.severed.is_empty() && !self.heals_with_new_pods(),
+            // The user first repairs a cut that `status` points out. Any other cut only counts if it causes the outage.
+            _ if says("cannot be fixed") => {
+                let reconnected = self.world.clone();
+                reconnected.by_hand(|state| state.obstacles.severed.clear());
+                let repairs_cut = advises_network_repair(next) && !state.obstacles.severed.is_empty();
+                !repairs_cut && !heals_with_new_pods(reconnected)
+            }
             _ if says("at fault") => !state.ailments.hung.is_empty() || !state.ailments.damaged.is_empty(),
             _ if says("backup has succeeded") => self.most == BY_HAND,
             _ if says("cannot be copied") => false,
@@ -210,7 +206,7 @@ impl OnCall {
                     continue;
                 }
                 // Nor is mending the network.
-                _ if line.starts_with("Next: reconnect") || line.contains("first fix the network") => {
+                _ if advises_network_repair(&line) => {
                     self.world.by_hand(|state| state.obstacles.severed.clear());
                     continue;
                 }
@@ -342,6 +338,19 @@ impl OnCall {
         }
         Ok(())
     }
+}
+
+/// Whether the world has a leader after its unready pods were deleted, and some minutes have passed.
+fn heals_with_new_pods(world: Simulator) -> bool {
+    let mut unready: Vec<usize> = world.read().pods.keys().copied().collect();
+    unready.retain(|ordinal| !world.read().is_ready(*ordinal));
+    unready.into_iter().for_each(|ordinal| world.delete_pod(ordinal));
+    world.let_time_pass(180);
+    world.read().leader.is_some()
+}
+
+fn advises_network_repair(line: &str) -> bool {
+    line.starts_with("Next: reconnect") || line.contains("first fix the network")
 }
 
 fn intent(flags: &[&str]) -> Result<Intent, String> {
@@ -507,6 +516,7 @@ fn common_incidents_are_resolved_in_the_expected_number_of_commands() {
         (vec![Incident::Repelled(2)], 0),
         (vec![Incident::Unmounted], 1),
         (vec![Incident::AllHung], 1),
+        (vec![Incident::AllHung, Incident::Cut(0)], 2),
         (vec![Incident::Hung(0), Incident::Hung(1)], 1),
         (vec![Incident::Hung(1)], 2),
         (vec![Incident::OutOfMemory(1), Incident::Hung(1)], 2),
