@@ -68,7 +68,7 @@ impl Person {
                 text.contains("clients cannot write until the move") && (stack_serves || source_serves),
                 "writes are not down",
             ),
-            (text.to_lowercase().contains("no member runs") && !state.pods.is_empty(), "members have pods"),
+            (text.contains("no member is running") && state.leader.is_some(), "a member is the leader"),
             (
                 status.remedy.as_ref().is_some_and(hides_a_rollback),
                 "it does not say which writes its advice gives up",
