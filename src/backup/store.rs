@@ -410,7 +410,7 @@ impl<'a> Store<'a> {
             return self.with_log(async |log| Ok(log.record(choice).await?)).await;
         };
         let path = self.choice_path(folder);
-        let written = fs::write(&path, serde_json::json!(choice).to_string());
+        let written = snapshot::partial::replace(&path, serde_json::json!(choice).to_string().as_bytes());
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }
 

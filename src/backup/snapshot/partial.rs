@@ -2,7 +2,7 @@
 
 use std::{
     fs::{self, DirBuilder, File},
-    io,
+    io::{self, Write as _},
     os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _},
     path::Path,
 };
@@ -83,6 +83,15 @@ pub fn rename_and_sync(partial: NamedTempFile, path: &Path) -> Result<(), Error>
     })
 }
 
+/// Creates or replaces a small file beside the snapshots. A crash or a full disk leaves the old contents intact.
+pub fn replace(path: &Path, contents: &[u8]) -> io::Result<()> {
+    let mut partial = tempfile::Builder::new().make_in(parent_folder(path), |path| File::create_new(path))?;
+    partial.write_all(contents)?;
+    partial.as_file().sync_all()?;
+    partial.persist(path)?;
+    sync_folder(parent_folder(path))
+}
+
 /// Returns the parent of an absolute path, or the path itself if it is the root.
 pub fn parent_folder(path: &Path) -> &Path {
     path.parent().unwrap_or(path)
@@ -94,9 +103,19 @@ fn sync_folder(folder: &Path) -> io::Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use std::io::Write as _;
-
     use super::*;
+
+    #[test]
+    fn replacing_a_file_never_modifies_the_old_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("choice.json");
+        replace(&path, b"old").unwrap();
+        let old = File::open(&path).unwrap();
+        replace(&path, b"new").unwrap();
+        assert_eq!(io::read_to_string(old).unwrap(), "old");
+        assert_eq!(fs::read_to_string(&path).unwrap(), "new");
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
+    }
 
     #[test]
     fn free_space_check_uses_the_size_in_the_meta_page() {
