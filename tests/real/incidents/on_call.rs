@@ -63,9 +63,8 @@ impl<'a> OnCall<'a> {
     /// The value that `status` says to give a key of the stack file.
     #[track_caller]
     pub fn is_told_to_set(&self, key: &str) -> String {
-        let told = format!("`{key}` to \"");
-        let status = self.sees(&[&told]).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
-        status.split(&told).nth(1).and_then(|rest| rest.split('"').next()).expect("a value").to_owned()
+        let status = self.sees(&[&format!("`{key}` to \"")]).stdout;
+        advised_value(&status, key).expect("a value")
     }
 
     /// The cluster is healthy with so many members. Gives the number of acknowledged writes that it lacks.
@@ -83,4 +82,11 @@ impl<'a> OnCall<'a> {
         );
         missing
     }
+}
+
+/// The value that this output of `status` says to give a key of the stack file.
+pub fn advised_value(status: &str, key: &str) -> Option<String> {
+    let unwrapped = status.split_whitespace().collect::<Vec<_>>().join(" ");
+    let (_, rest) = unwrapped.split_once(&format!("`{key}` to \""))?;
+    Some(rest.split_once('"')?.0.to_owned())
 }

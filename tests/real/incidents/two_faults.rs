@@ -4,7 +4,7 @@ use std::fs;
 
 use super::{
     damage::{files, power_cut},
-    on_call::OnCall,
+    on_call::{OnCall, advised_value},
 };
 use crate::harness::{
     changing::{members, steady},
@@ -43,12 +43,14 @@ fn soak_alone_memory_limit_can_be_raised_while_members_are_being_oom_killed() {
     let place = Place::new("oom", &file("160Mi"));
     let mut person = OnCall::of(&place);
     let mut filler = place.filler(&["-keys", "300", "-size", "1000000"]);
-    // Members that were killed sometimes come back for good once the filler has given up.
-    wait_until("a member stays down", 400, || {
+    // Killed members can recover once the filler has given up, so read the advice from the output that shows one down.
+    let mut limit = None;
+    wait_until("`status` advises a higher limit for a killed member", 400, || {
         run(&mut filler);
-        place.health() == false
+        limit = advised_value(&place.tool("status", &[]).stdout, "resources.limits.memory");
+        limit.is_some()
     });
-    let limit = person.is_told_to_set("resources.limits.memory");
+    let limit = limit.expect("a limit");
     let running = (0..3).map(|ordinal| place.member(ordinal));
     running.into_iter().find(|member| try_fault(&["kill", &place.namespace, member]).code == 0);
     let status = person.sees(&["memory"]).stdout;
