@@ -90,11 +90,9 @@ impl<W: World> Run<'_, W> {
         }
         let name = self.names.member(ordinal);
         let peer_url = self.names.peer_url(ordinal);
-        let listed = self.try_read_member_list(Some(ordinal)).await?;
-        if !listed
-            .response()
-            .is_some_and(|list| list.at(&peer_url).is_some_and(|member| !member.name.is_empty()))
-        {
+        let membership = self.try_read_member_list(Some(ordinal)).await?.response();
+        let listed = membership.as_ref().and_then(|list| list.at(&peer_url));
+        if listed.is_none_or(|member| member.name.is_empty()) {
             return Ok(());
         }
         // The pod's status can still show an earlier crash just after the member has started, so check again.
