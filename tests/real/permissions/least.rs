@@ -75,6 +75,8 @@ impl<'a> Trial<'a> {
             "list nodes" => self.new_says("not allowed to list nodes"),
             "list persistentvolumes" => self.new_says("not allowed to list volumes"),
             "list storageclasses.storage.k8s.io" => self.new_says("not allowed to list StorageClasses"),
+            "list endpointslices.discovery.k8s.io" => self.status_says("not allowed to list EndpointSlices"),
+            "list networkpolicies.networking.k8s.io" => self.cannot_check_policies_for_an_application(),
             "list events" => !self.fails_with_an_event(),
             "list controllerrevisions.apps" => says(&self.takes_back(), "RESTART of 1 member"),
             _ if permission.verb == "delete"
@@ -104,6 +106,21 @@ impl<'a> Trial<'a> {
         self.other.write("[cluster]\nmembers = 1\n");
         self.place.kubectl(&["delete", "limitrange", "floor"]).expect(0);
         warns
+    }
+
+    /// `status` only checks NetworkPolicies if the stack file names an application's namespace.
+    fn cannot_check_policies_for_an_application(&self) -> bool {
+        let namespace = &self.place.namespace;
+        self.place.write(&format!(
+            "{LEAST}[[tls.users]]\nname = \"app\"\nnamespace = \"{namespace}\"\nsecret = \"etcd\"\n"
+        ));
+        let is_unchecked = self.status_says("not allowed to list NetworkPolicies");
+        self.place.write(LEAST);
+        is_unchecked
+    }
+
+    fn status_says(&self, words: &str) -> bool {
+        says(&self.who.tool("status", &[]), words)
     }
 
     fn new_says(&self, words: &str) -> bool {
