@@ -8,11 +8,12 @@ use std::{fs, path::Path, process::Command};
 use crate::harness::{
     cleaning::Finally,
     kubernetes::{Place, kubectl, run, wait_until},
+    s3::IMAGE,
 };
 
-/// An authority, and a certificate for all members and for `root` in each Secret, under the names
-/// that the charts have.
-const CERTIFICATES: &str = r#"
+/// Creates the objects that the stack files refer to. Each Secret uses its chart's key names, and has a CA or a
+/// certificate for all members and for `root`.
+const PREREQUISITES: &str = r#"
 set -e
 cd "$(mktemp -d)"
 openssl req -newkey rsa:2048 -nodes -keyout ca.key -subj /CN=Example -x509 -days 30 -out ca.crt 2> /dev/null
@@ -27,6 +28,12 @@ secret peer-certs --from-file=ca.crt --from-file=server.pem=leaf.crt --from-file
 secret "$NAME-ca" --from-file=tls.crt=ca.crt --from-file=tls.key=ca.key
 kubectl -n "$NAMESPACE" create serviceaccount etcd > /dev/null
 kubectl -n "$NAMESPACE" create configmap region > /dev/null
+kubectl -n "$NAMESPACE" create -f - > /dev/null << END
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: $NAME-backups }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+END
 "#;
 
 /// What these tests have instead of what a file asks for: few processors and nodes, and no registry.
@@ -55,7 +62,7 @@ fn applied(chart: &str, file: &str) -> Place {
     fs::remove_file(&place.file).expect("it was just written");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     let environment = [("NAMESPACE", &place.namespace), ("NAME", &place.name)];
-    run(Command::new("bash").args(["-c", CERTIFICATES]).envs(environment)).expect(0);
+    run(Command::new("bash").args(["-c", PREREQUISITES]).envs(environment)).expect(0);
     let values = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/shipped/charts/{file}.yaml"));
     let names = ["--name", &place.name, "--namespace", &place.namespace];
     let from = ["--from", &values.to_string_lossy(), "--chart", chart];
@@ -64,6 +71,7 @@ fn applied(chart: &str, file: &str) -> Place {
     for (asked, has) in HERE {
         text = text.replace(asked, has);
     }
+    text = text.replace("image = \"etcdctl-stack\"", &format!("image = \"{IMAGE}\""));
     fs::write(&place.file, text).expect("a writable folder");
     place.apply(&[]);
     place.is_settled(3);
