@@ -54,7 +54,7 @@ mod staging;
 pub mod stalled;
 mod version;
 
-pub use larger::ordinals_with_undersized_pvcs;
+pub use larger::{ordinals_to_enlarge, ordinals_with_undersized_pvcs};
 pub use lost::{has_lost_restored_volume, is_beyond_repair, may_revive};
 
 use recover::describe_recoverable_data;

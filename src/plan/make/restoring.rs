@@ -97,18 +97,14 @@ fn plan_membership(
         let rescues = |left: &Restoring| !left.to_rescue.is_empty() || !left.to_read.is_empty();
         state.snapshot.is_owed() || state.restore.as_ref().is_some_and(rescues)
     });
+    let recreate = inputs.recreated.contains_key(&given.desired.names.stateful_set());
     let warnings = [
         // `--move-in` has its own check, which compares the CA with the source cluster's.
         (has_new_authority && given.desired.uses_tls() && given.intended.move_source_id().is_none())
             .then(|| lost_authority::new_client_ca_warning(given.desired)),
         if state.known().is_some() { restore::required_space_warning(given, intent) } else { None },
         draft.revert_advice(),
-        restore::warning(
-            given,
-            saves_snapshot,
-            inputs.recreated.contains_key(&given.desired.names.stateful_set())
-                && !restore::ordinals_with_undersized_pvcs(given).is_empty(),
-        ),
+        restore::warning(given, saves_snapshot, !restore::ordinals_to_enlarge(given, recreate).is_empty()),
     ];
     draft.finish(given.roster.voters(), warnings, Vec::new())
 }
@@ -157,8 +153,7 @@ fn build_restore_state(
     {
         return Err(vec![reason]);
     }
-    let mut to_delete =
-        if recreate { restore::ordinals_with_undersized_pvcs(given) } else { BTreeSet::new() };
+    let mut to_delete = restore::ordinals_to_enlarge(given, recreate);
     to_delete.extend(roster.at(0).filter(|known| known.volume_is_gone()).map(|known| known.ordinal));
     let restoring = Restoring {
         restored: restored.clone(),

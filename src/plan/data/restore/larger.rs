@@ -19,14 +19,19 @@ use crate::{
     },
 };
 
-/// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded. Deleting
-/// them only helps if the StatefulSet is recreated, because the old one would create PVCs of the old size again.
+/// Returns the ordinals of members whose PVCs are smaller than `storage.size` and cannot be expanded.
 pub fn ordinals_with_undersized_pvcs(given: Given<'_>) -> BTreeSet<usize> {
     let is_small = |claim: &Claim| {
         claim.requested < Some(given.desired.stack.storage.size)
             && !may_allow_expansion(&given.observed.live, claim)
     };
     given.ordinals_where(|member| member.claim.is_some_and(is_small))
+}
+
+/// Returns the ordinals of members whose PVCs the restore replaces with larger ones. There are none unless the plan
+/// recreates the StatefulSet, because the old StatefulSet would create PVCs of the old size again.
+pub fn ordinals_to_enlarge(given: Given<'_>, recreates_stateful_set: bool) -> BTreeSet<usize> {
+    if recreates_stateful_set { ordinals_with_undersized_pvcs(given) } else { BTreeSet::new() }
 }
 
 /// Returns true if the restore is allowed to recreate the StatefulSet. The restore must be a recovery from full
@@ -52,7 +57,7 @@ pub fn check_full_volumes(given: Given<'_>, recreated: bool) -> Option<Blocked> 
     if !given.restore.is_some_and(Restored::is_recovery) {
         return None;
     }
-    let small = if recreated { ordinals_with_undersized_pvcs(given) } else { BTreeSet::new() };
+    let small = ordinals_to_enlarge(given, recreated);
     let member = given
         .roster
         .members()
