@@ -39,6 +39,9 @@ pub use planning::{Format, Plan, Show};
 pub use probing::Probe;
 pub use recording::{Against, Record};
 
+/// The stack file that commands use if none is named.
+pub(crate) const DEFAULT_STACK_FILE: &str = "stack.toml";
+
 const EXIT_CODES: &str = "\
 Exit codes:
   0    success, even if a plan has changes

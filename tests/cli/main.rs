@@ -199,6 +199,19 @@ fn flags_are_checked_before_connecting_to_a_cluster() {
 }
 
 #[test]
+fn stack_name_after_a_double_dash_is_not_ignored() {
+    let folder = folder();
+    for command in ["history", "unlock", "backup"] {
+        let said = err(&run(folder.path(), &[command, "-n", "shop", "--", "Bad_Name"]));
+        assert!(said.contains("`Bad_Name` is not the name of a stack"), "{command}: {said}");
+    }
+    // With `connect`, the arguments after `--` belong to the other program.
+    let connect = ["connect", "-n", "shop", "--kubeconfig", "no-such-file", "--", "cat", "stack.toml"];
+    let said = err(&run(folder.path(), &connect));
+    assert!(said.contains("no-such-file"), "{said}");
+}
+
+#[test]
 fn history_and_unlock_need_a_single_valid_stack_file() {
     let folder = folder();
     for command in ["history", "unlock"] {

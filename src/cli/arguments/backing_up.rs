@@ -17,7 +17,7 @@ use crate::{
 #[derive(Debug, Args)]
 pub struct Backup {
     /// The stack file
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
     pub folder: Folder,
@@ -49,7 +49,7 @@ pub struct Drill {
 #[derive(Debug, Args)]
 pub struct Backups {
     /// The stack file
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     #[command(flatten)]
     pub folder: Folder,
@@ -67,7 +67,7 @@ pub struct Backups {
 #[derive(Debug, Args)]
 pub struct Changes {
     /// The stack file
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     /// Only keys with this prefix; write \xNN for any byte, and \\ for a backslash
     #[arg(long, value_name = "PREFIX", allow_hyphen_values = true, value_parser = prefix)]

@@ -9,7 +9,7 @@ use super::Global;
 #[derive(Debug, Args)]
 pub struct Connect {
     /// The stack file
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     /// Connect as this user from [[tls.users]]; defaults to the admin certificate
     #[arg(long, value_name = "NAME")]

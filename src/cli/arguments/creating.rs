@@ -9,7 +9,7 @@ use crate::stack::CHARTS;
 #[derive(Debug, Args)]
 pub struct Init {
     /// The file to create; `-` prints to standard output
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     /// The stack's name; defaults to the file's name
     #[arg(long, value_name = "NAME")]

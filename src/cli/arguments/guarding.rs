@@ -16,7 +16,7 @@ pub enum Guard {
     /// A repair that is under way stops after its current step. The guard still reports problems.
     Pause {
         /// The stack file
-        #[arg(default_value = "stack.toml", value_name = "FILE")]
+        #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
         file: PathBuf,
         /// How long to pause, such as 30m or 2h; at most 168h
         #[arg(long = "for", default_value = "1h", value_name = "TIME", value_parser = parse_pause_duration)]
@@ -25,7 +25,7 @@ pub enum Guard {
     /// End a pause, and re-enable any repairs that the circuit breaker has disabled
     Resume {
         /// The stack file
-        #[arg(default_value = "stack.toml", value_name = "FILE")]
+        #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
         file: PathBuf,
     },
     /// Guard a stack; this is what the guard's pod runs

@@ -63,7 +63,7 @@ pub enum StatusFormat {
 #[derive(Debug, Args)]
 pub struct History {
     /// The stack file
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     /// Print JSON
     #[arg(long)]

@@ -7,7 +7,7 @@ use clap::Args;
 #[derive(Debug, Args)]
 pub struct Record {
     /// The stack file
-    #[arg(default_value = "stack.toml", value_name = "FILE")]
+    #[arg(default_value = super::DEFAULT_STACK_FILE, value_name = "FILE")]
     pub file: PathBuf,
     /// The file to write; `-` prints to standard output; defaults to state/NAME.json
     #[arg(long, short, value_name = "FILE")]

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::stacks;
 use crate::{
     cli::{
-        arguments::Global,
+        arguments::{DEFAULT_STACK_FILE, Global},
         exit::Exit,
         terminal::{commands::Commands, output::Output},
     },
@@ -24,9 +24,7 @@ use crate::{
 pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
     let loaded = match &global.namespace {
         Some(namespace) => {
-            // `path` may be the default file name, so only treat it as a stack name if the user typed it.
-            let mut args = std::env::args_os().take_while(|arg| arg != "--");
-            let typed = Vec::from_iter(args.any(|arg| arg == path).then(|| path.to_owned()));
+            let typed = if is_omitted(path) { Vec::new() } else { vec![path.to_owned()] };
             require_stack(&typed, namespace, global, output).await?
         }
         None => {
@@ -35,6 +33,13 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
     };
     output.set_commands(Commands::of(&loaded, global));
     Ok(loaded)
+}
+
+/// Returns true if `path` is the default file name and the user did not type it. Arguments after `--` do not count,
+/// because `connect` passes them to another program.
+fn is_omitted(path: &Path) -> bool {
+    let mut arguments = std::env::args_os().take_while(|argument| argument != "--");
+    path == Path::new(DEFAULT_STACK_FILE) && arguments.all(|argument| argument != path)
 }
 
 /// Loads the named stack, or the namespace's only stack if `named` is empty. Prints which run the file comes from.

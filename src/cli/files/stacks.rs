@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::{
     cli::{
-        arguments::Global,
+        arguments::{DEFAULT_STACK_FILE, Global},
         exit::Exit,
         terminal::{commands::stack_arguments, output::Output},
     },
@@ -31,7 +31,7 @@ pub fn paths_or_default(named: Vec<PathBuf>, output: &Output) -> Result<Vec<Path
         return Ok(named);
     }
     let defaults: Vec<&str> =
-        ["stack.toml", "stacks"].into_iter().filter(|name| Path::new(name).exists()).collect();
+        [DEFAULT_STACK_FILE, "stacks"].into_iter().filter(|name| Path::new(name).exists()).collect();
     match defaults.as_slice() {
         [name] => {
             output.say(&format!("Using {name}."));
