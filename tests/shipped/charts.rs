@@ -125,6 +125,25 @@ fn chart_conversion_keeps_client_and_peer_tls_settings() {
 }
 
 #[test]
+fn chart_conversion_keeps_different_file_names_for_client_and_peer_certificates() {
+    let side = |secret: &str, certificate: &str| {
+        json!({
+            "secureTransport": true,
+            "existingSecret": secret,
+            "certFilename": certificate,
+            "certKeyFilename": "tls.key",
+        })
+    };
+    for [client, peer] in [["client.pem", "peer.pem"], ["tls.crt", "peer.pem"], ["client.pem", "tls.crt"]] {
+        let auth = json!({ "client": side("clients", client), "peer": side("peers", peer) });
+        let all = made_of(&stack_file("bitnami/etcd", &json!({ "auth": auth })));
+        for file in [client, peer] {
+            assert!(all.contains(&json!({ "key": file, "path": "tls.crt" }).to_string()), "{file}: {all}");
+        }
+    }
+}
+
+#[test]
 fn chart_conversion_keeps_the_default_ports_of_the_chart() {
     let all = made_of(&stack_file("etcd-cluster", &json!({})));
     for flag in [

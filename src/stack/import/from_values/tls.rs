@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{transfer::Transfer, typed::text};
+use crate::stack::draft::to_inline_toml;
 
 /// The comment for `tls.client.accept_plain`.
 pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove this line once they all use TLS";
@@ -64,7 +65,11 @@ pub fn convert_existing_certificates(values: &mut Transfer, side: &str, is_secur
         "copy this Secret to the stack's namespace",
     );
     let keys: Value = json!({ "ca": ca, "cert": cert, "key": key });
-    values.set("tls.existing.keys", keys, &from, "");
+    // `keys` applies to both Secrets, and the client's Secret is converted first.
+    let differs_from_client =
+        values.draft.get("tls.existing", "keys").is_some_and(|row| row.value != to_inline_toml(&keys));
+    let table = if differs_from_client { "tls.existing.peer_keys" } else { "tls.existing.keys" };
+    values.set(table, keys, &from, "");
     true
 }
 
