@@ -1,7 +1,7 @@
 //! Reads what a cluster's previous tool has set up: its Helm release, GitOps application, PodDisruptionBudgets and
 //! the members' etcd options.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ use crate::{
     desired::Names,
     value::{
         git_ops::Mark,
-        object::{Kind, Object, ObjectKey, items, selector::selects_labels, selects},
+        object::{Kind, Object, ObjectKey, items, selector::selects_labels},
         options::Started,
     },
     world::observed::{Former, Lookup},
@@ -38,7 +38,7 @@ impl Reader {
         };
         let (former, budgets, starts, policies, pvcs_without_fs_group) = tokio::try_join!(
             owners,
-            self.foreign_disruption_budgets(names),
+            self.foreign_disruption_budgets(names, set),
             self.their_options(set),
             self.prunable_policies(names, set),
             self.pvcs_without_fs_group(&names.namespace),
@@ -83,9 +83,13 @@ impl Reader {
     }
 
     /// Lists the PodDisruptionBudgets that select the members' pods, except the stack's own.
-    async fn foreign_disruption_budgets(&self, names: &Names) -> Result<BTreeSet<String>, Error> {
-        let labels: BTreeMap<String, String> = names.selector();
-        let selects_members = |budget: &&Value| selects(&budget["spec"]["selector"]["matchLabels"], &labels);
+    async fn foreign_disruption_budgets(
+        &self,
+        names: &Names,
+        set: &Object,
+    ) -> Result<BTreeSet<String>, Error> {
+        let pod_labels = &set.body["spec"]["template"]["metadata"]["labels"];
+        let selects_members = |budget: &&Value| selects_labels(&budget["spec"]["selector"], pod_labels);
         let all = self.list_objects(Kind::PodDisruptionBudget, Some(&names.namespace)).await?;
         let budget_names =
             all.iter().filter(selects_members).filter_map(|budget| budget["metadata"]["name"].as_str());

@@ -118,20 +118,25 @@ fn described(place: &Place) {
     wait_until("the members answer", 40, || place.tool("init", &["--from", &from]).code == 0);
 }
 
-/// Another budget selects the pods, so nothing is done, not even a lock taken.
+/// Checks that other PodDisruptionBudgets on the pods block the adoption before it writes anything, even the lock.
 #[track_caller]
 fn refused_without_a_write(place: &Place) {
-    place.kubectl(&["create", "pdb", "old", "--selector=app=etcd", "--min-available=2"]).expect(0);
+    let selectors =
+        [("old", "app=etcd"), ("by-expression", "app in (etcd)"), ("unrelated", "app=etcd,tier in (proxy)")];
+    for (name, selector) in selectors {
+        place.kubectl(&["create", "pdb", name, "--selector", selector, "--min-available=2"]).expect(0);
+    }
     described(place);
     let log = crate::harness::own_cluster::audit_log();
     let from = log.as_deref().map(lines);
     let set = format!("StatefulSet/{}", place.name);
     let refused = place.tool("apply", &["--auto-approve", "--adopt", &set]).expect(3);
-    says(&refused, &["PodDisruptionBudget `old` also selects its pods"]);
+    says(&refused, &["PodDisruptionBudget `old` also selects its pods", "`by-expression` also selects"]);
     if let (Some(log), Some(from)) = (log, from) {
         assert_eq!(writes(&log, from, &place.namespace), [""; 0]);
     }
-    place.kubectl(&["delete", "pdb", "old"]).expect(0);
+    // `unrelated` stays, and must not block the adoption that follows.
+    place.kubectl(&["delete", "pdb", "old", "by-expression"]).expect(0);
 }
 
 /// Adopts a cluster as the tool describes it, with clients that go on writing.
