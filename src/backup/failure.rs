@@ -19,9 +19,9 @@ pub enum Failure {
     /// A pod has failed to save the snapshot.
     #[error("{0}")]
     InPod(Error),
-    /// The drill failed. The unproven snapshot remains in this file.
+    /// The drill failed. The path is where the unproven snapshot remains, unless it was a temporary copy.
     #[error("{0}")]
-    NotProven(Error, PathBuf),
+    NotProven(Error, Option<PathBuf>),
     /// The restored cluster's hash differs from the member's.
     #[error("{0}")]
     Differs(String),
@@ -62,7 +62,7 @@ impl Failure {
             Failure::InPod(error) => {
                 (error, Some("`--snapshot-dir DIR` saves the snapshot on this machine instead".to_owned()))
             }
-            Failure::NotProven(error, file) => (error, Some(file_kept_message(file))),
+            Failure::NotProven(error, file) => (error, file.as_deref().map(file_kept_message)),
             Failure::Differs(_) => {
                 return Some("check the members with `status`, then save another snapshot".to_owned());
             }

@@ -34,7 +34,7 @@ pub struct Work<'a> {
     time: Duration,
     /// The last pod that was created.
     pod: Option<ObjectKey>,
-    /// The file that is being proven.
+    /// The file that is being proven, unless it is a temporary copy.
     unproven: Option<PathBuf>,
 }
 
@@ -95,6 +95,7 @@ impl<'a> Work<'a> {
         let file = &backup.saved.path;
         let mut stored = Stored::from(backup.saved.clone());
         if is_proven {
+            self.unproven = Some(file.clone());
             backup.require_same_hash(&self.prove_file(file, Some(stored.revision)).await?)?;
             stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
         }
@@ -118,6 +119,9 @@ impl<'a> Work<'a> {
         } else {
             let file = location.fetch(stack, folder.path()).await?;
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
+            if !file.starts_with(folder.path()) {
+                self.unproven = Some(file.clone());
+            }
             let copy @ Copy { revision, .. } = self.prove_file(&file, None).await?;
             if let Location::Point(_, built) = location {
                 copy.require_built_hash(
@@ -142,10 +146,9 @@ impl<'a> Work<'a> {
 
     async fn prove_file(&mut self, path: &Path, revision: Option<i64>) -> Result<Copy, Failure> {
         let pod = self.drill_pod();
-        self.unproven = Some(path.to_owned());
         let copy = self.source.prove_file(Drill { path, revision, time: self.time }, &pod).await;
-        self.unproven = None;
-        copy.map_err(|error| Failure::NotProven(error, path.to_owned()))
+        let kept = self.unproven.take();
+        copy.map_err(|error| Failure::NotProven(error, kept))
     }
 
     /// Proves a snapshot in a pod that downloads it directly. Returns `None` if no pod can read the snapshot.

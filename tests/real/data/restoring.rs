@@ -125,7 +125,7 @@ fn snapshot_restore_and_its_undo_complete_despite_repeated_kills() {
     assert!(proven.len() == 1 && proven[0]["path"] == *file, "{all}");
 
     place.kubectl(&["delete", "secret", &format!("{}-server", place.name)]).expect(0);
-    says(&place.tool("drill", &[&file]).expect(1), &["the drill cannot start"]);
+    says(&place.tool("drill", &[&file]).expect(1), &["the drill cannot start", "the file was kept"]);
 }
 
 #[test]

@@ -71,6 +71,12 @@ fn scheduled_snapshots_are_verified_and_can_be_restored() {
     says(&with_keys(&copy, "plan", &["--restore", "latest"]).expect(1), &["no proven snapshot"]);
     with_keys(&copy, "apply", &["--auto-approve", "--restore", &by_hand]).expect(0);
     assert_eq!(copy.etcdctl(&["get", "key", "--print-value-only"]).expect(0).stdout.trim(), "kept");
+
+    // Without `backup.image`, the CLI downloads a temporary copy, which is deleted even if the drill fails.
+    copy.kubectl(&["delete", "secret", &format!("{}-server", copy.name)]).expect(0);
+    let failed = with_keys(&copy, "drill", &[&by_hand]).expect(1);
+    says(&failed, &["the drill cannot start"]);
+    assert!(!failed.stderr.contains("was kept"), "{}", failed.stderr);
 }
 
 #[test]
