@@ -213,6 +213,8 @@ fn soak_recovery_keeps_the_last_pod_if_its_snapshot_cannot_be_decrypted() {
     streamed.is_up_to_date();
     let place = &mut streamed.place;
     place.variables.retain(|(name, _)| *name != "ESTACK_AGE_KEY");
+    // Remove the key from the Secret too, or the CLI would read the snapshot through a pod.
+    place.kubectl(&["patch", "secret", "bucket", "-p", r#"{"data":{"ESTACK_AGE_KEY":null}}"#]).expect(0);
     place.kubectl(&["delete", "pod", "key-0", "key-2"]).expect(0);
     let (survivor, status) = (place.uid("pod", "key-1"), place.sees(&["--recover --allow"]));
     let stopped = place.follows(&status, "Next:").expect(5);
