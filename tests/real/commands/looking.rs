@@ -76,7 +76,7 @@ fn connected(place: &Place) {
     let mut connect = started(place.command("connect", &["--", "sh", "-c", script]));
     for ordinal in [0, 1] {
         let pod = format!("looking-{ordinal}");
-        place.kubectl(&["delete", "pod", &pod]).expect(0);
+        place.delete_pods(&[&pod]);
         wait_until("the pod is back", 60, || {
             place.kubectl(&["wait", "pod", &pod, "--for=condition=Ready", "--timeout=1s"]).code == 0
         });

@@ -187,7 +187,7 @@ fn soak_lagging_survivor_is_snapshotted_before_the_newer_change_log_is_restored(
     wait_until("the others serve", 60, || place.etcdctl(&["get", "key"]).code == 0);
     let last = place.put(&["key", "new"]);
     wait_until("the log has it", 90, || streamed.timelines()[0]["to"]["revision"] == last);
-    place.kubectl(&["delete", "pod", "lag-0", "lag-2"]).expect(0);
+    place.delete_pods(&["lag-0", "lag-2"]);
     fault(&["kill", &place.namespace, "lag-1", "STOP"]);
     assert!(!place.sees(&["keep the pod of lag-1, and bring"]).stdout.contains("destroy"));
     fault(&["kill", &place.namespace, "lag-1", "CONT"]);
@@ -215,7 +215,7 @@ fn soak_recovery_keeps_the_last_pod_if_its_snapshot_cannot_be_decrypted() {
     place.variables.retain(|(name, _)| *name != "ESTACK_AGE_KEY");
     // Remove the key from the Secret too, or the CLI would read the snapshot through a pod.
     place.kubectl(&["patch", "secret", "bucket", "-p", r#"{"data":{"ESTACK_AGE_KEY":null}}"#]).expect(0);
-    place.kubectl(&["delete", "pod", "key-0", "key-2"]).expect(0);
+    place.delete_pods(&["key-0", "key-2"]);
     let (survivor, status) = (place.uid("pod", "key-1"), place.sees(&["--recover --allow"]));
     let stopped = place.follows(&status, "Next:").expect(5);
     says(&stopped, &["cannot be read back", "ESTACK_AGE_KEY is not set", "no data was deleted"]);

@@ -79,7 +79,7 @@ fn soak_guard_bootstraps_no_empty_cluster_after_all_pods_are_lost() {
         let place = guarded(MEMORY, "repairs = [\"lost-pod\"]\nwait = \"3s\"");
         let mut load = Load::start(&place);
         if is_repairing {
-            place.kubectl(&["delete", "pod", "orders-0"]).expect(0);
+            place.delete_pods(&["orders-0"]);
             place.until("the bootstrap list is open", 90, || !place.has_a_sealed_list());
         }
         place.loses_all_pods();

@@ -13,7 +13,7 @@ use crate::harness::{
 const PODS: &str = "repairs = [\"lost-pod\"]";
 
 fn lose(place: &Place, member: &str) {
-    place.kubectl(&["delete", "pod", member]).expect(0);
+    place.delete_pods(&[member]);
 }
 
 #[test]

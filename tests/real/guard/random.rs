@@ -51,7 +51,7 @@ fn is_at_work(place: &Place) -> bool {
 /// One fault of a stack without volumes. Its guard is one of the victims.
 fn harm_pods(place: &Place, seed: &mut u64) -> &'static str {
     let member = place.member(draw(seed, 3));
-    let lose = || drop(place.kubectl(&["delete", "pod", &member]).expect(0));
+    let lose = || place.delete_pods(&[&member]);
     let (kind, delay) =
         (draw(seed, 6), Duration::from_millis(500) * u32::try_from(draw(seed, 8)).expect("few"));
     let amid = |next: &dyn Fn()| {
@@ -121,7 +121,7 @@ fn harm_volumes(place: &Place, seed: &mut u64) -> &'static str {
             "it is scaled to 2"
         }
         2 => {
-            drop(place.kubectl(&["delete", "pod", &member]).expect(0));
+            place.delete_pods(&[&member]);
             "a pod with a volume is deleted"
         }
         _ => {

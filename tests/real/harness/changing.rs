@@ -120,6 +120,23 @@ impl Place {
         self.kubectl(&["get", kind, name, "-o", "jsonpath={.metadata.uid}"]).stdout
     }
 
+    /// Runs `kubectl delete pod` with these arguments, and waits until each pod is gone or has been recreated.
+    ///
+    /// kubectl 1.34 can wait forever for a StatefulSet's pod. If the pod is recreated just before kubectl starts to
+    /// watch it, kubectl waits for the new pod to be deleted.
+    #[track_caller]
+    pub fn delete_pods(&self, arguments: &[&str]) {
+        let deleted =
+            self.kubectl(&[&["delete", "pod", "--wait=false", "-o", "name"], arguments].concat()).expect(0);
+        for pod in deleted.stdout.lines() {
+            let deletion_time =
+                ["get", pod, "--ignore-not-found", "-o", "jsonpath={.metadata.deletionTimestamp}"];
+            wait_until(&format!("{pod} has terminated"), 180, || {
+                self.kubectl(&deletion_time).expect(0).stdout.is_empty()
+            });
+        }
+    }
+
     /// Empties the volume of a member and ends its process; waits until it says
     /// that it stays out.
     #[track_caller]

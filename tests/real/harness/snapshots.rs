@@ -14,7 +14,7 @@ pub fn lose_volumes(place: &Place, ordinals: &[usize]) {
     let lost = || ordinals.iter().map(|ordinal| place.member(*ordinal));
     for member in lost() {
         place.kubectl(&["delete", "pvc", &place.claim(&member), "--wait=false"]).expect(0);
-        place.kubectl(&["delete", "pod", &member]).expect(0);
+        place.delete_pods(&[&member]);
     }
     lost().for_each(|member| place.stays_out(&member));
 }

@@ -23,7 +23,7 @@ fn edits_secrets(place: &Place, script: &str) {
 }
 
 fn restarts_all(place: &Place) {
-    place.kubectl(&["delete", "pod", "s-0", "s-1", "s-2", "--grace-period=3"]).expect(0);
+    place.delete_pods(&["s-0", "s-1", "s-2", "--grace-period=3"]);
 }
 
 #[test]

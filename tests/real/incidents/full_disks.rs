@@ -23,7 +23,7 @@ fn overflow(place: &Place) {
 /// Frees the volumes, and spares the members the rest of their back-off.
 fn free(disks: &Disks, place: &Place, all: &[&str]) {
     all.iter().for_each(|member| disks.free(place, member));
-    place.kubectl(&[&["delete", "pod"], all].concat()).expect(0);
+    place.delete_pods(all);
     place.sees(&["· healthy"]);
 }
 

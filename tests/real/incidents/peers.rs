@@ -84,7 +84,7 @@ fn soak_alone_status_advises_freeing_node_capacity_for_preempted_members() {
         "freeing resources on the node",
     ]);
     assert!(!status.stdout.contains("uncordon") && !status.stdout.contains("delete pvc"));
-    place.kubectl(&["delete", "pod", &nodes[0], &nodes[1]]).expect(0);
+    place.delete_pods(&[&nodes[0], &nodes[1]]);
     person.sees(&["· healthy"]);
     assert_eq!(person.ends("two members are preempted", 3), 0);
 }

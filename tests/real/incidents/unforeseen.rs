@@ -49,7 +49,7 @@ fn locked_database_is_reported_and_in_memory_stack_recovers_from_one_survivor() 
     assert_eq!(person.ends("a locked database", 1), 0);
 
     memory.etcdctl_in(2, &["put", "kept", "value"]).expect(0);
-    memory.kubectl(&["delete", "pod", "left-0", "left-1"]).expect(0);
+    memory.delete_pods(&["left-0", "left-1"]);
     wait_until("`status` advises a recovery", 120, || {
         memory.tool("status", &[]).stdout.contains("--recover --allow")
     });
@@ -113,7 +113,7 @@ fn soak_status_reports_a_missing_volume_path_and_offers_a_last_resort() {
     fault(&["kill", &place.namespace, "folder-1", "STOP"]);
     fs::remove_dir_all(&folder).expect("the tests run as root");
     let _back = Finally(|| drop(fs::create_dir(&folder)));
-    place.kubectl(&["delete", "pod", "folder-1", "--grace-period=1"]).expect(0);
+    place.delete_pods(&["folder-1", "--grace-period=1"]);
     let status = person.sees(&[
         "cause: its volume's directory or device does not exist",
         "event: FailedMount",
@@ -144,7 +144,7 @@ fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
         let script = "cd \"$1\"; rm -f data/member/wal/*.tmp; mount -t tmpfs -o size=80M full \"$1\"
                       cp -a --sparse=always data \"$1\"; rm -r data; cat /dev/zero > \"$1/filler\" || true";
         shell(script, folder).expect(0);
-        place.kubectl(&["delete", "pod", member, "--grace-period=1"]).expect(0);
+        place.delete_pods(&[member, "--grace-period=1"]);
     }
     place.write(&file(&person.is_told_to_set("storage.size")));
     let status = person.sees(&["Next: free space on the volume of brim-0", "--recover --allow-data-loss"]);
@@ -165,7 +165,7 @@ fn soak_status_advice_reverts_foreign_edits_to_services_and_peer_urls() {
     person.follows(&["--take"]);
 
     patch("edits-peer", r#"{"spec":{"selector":{"team":"a"}}}"#);
-    place.kubectl(&["delete", "pod", "edits-1", "edits-2"]).expect(0);
+    place.delete_pods(&["edits-1", "edits-2"]);
     person.follows(&["--take"]);
     let status = person.sees(&["· healthy"]);
     if let Some(resume) = after(&status.stdout, "Next: ").first() {

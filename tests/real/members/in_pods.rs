@@ -21,7 +21,7 @@ impl Place {
     /// Deletes the pods of three members at once, and waits until they are gone.
     pub fn loses_all_pods(&self) {
         let [a, b, c] = [0, 1, 2].map(|ordinal| self.member(ordinal));
-        self.kubectl(&["delete", "pod", "--ignore-not-found", &a, &b, &c]).expect(0);
+        self.delete_pods(&["--ignore-not-found", &a, &b, &c]);
     }
 
     /// The new pods of voters keep exiting, and `apply` says that the data is gone instead of starting over.
@@ -50,7 +50,7 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
         place.apply(&[]);
         place.etcdctl(&["put", "key", "value"]).expect(0);
         if is_repairing {
-            place.kubectl(&["delete", "pod", "cache-0"]).expect(0);
+            place.delete_pods(&["cache-0"]);
             wait_until("it is missed", 60, || place.status()["healthy"] == false);
             thread::scope(|scope| {
                 let apply = scope.spawn(|| run(&mut place.apply_command()));
@@ -83,7 +83,7 @@ fn in_memory_cluster_survives_pod_deletion_and_template_changes() {
 
     // Nobody asks for it, and nobody has to allow it.
     let lost = place.follower();
-    place.kubectl(&["delete", "pod", &lost]).expect(0);
+    place.delete_pods(&[&lost]);
     wait_until("it is missed", 60, || place.status()["healthy"] == false);
     let plan = place.tool("plan", &[]).expect(0).stdout;
     assert!(plan.contains(&format!("remove {lost}, so that a new member can take its place")), "{plan}");

@@ -54,7 +54,7 @@ fn upgrades(place: &Place, load: &Load) {
         let follower = place.follower();
         assert!(apply_killed(place, When::AfterSteps(2), &[]));
         assert!(place.get("statefulset", "nights")["spec"].to_string().contains("v3.6.16"));
-        place.kubectl(&["delete", "pod", &follower]).expect(0);
+        place.delete_pods(&[&follower]);
         wait_until("the rest is applied", 180, || place.tool("apply", &["--auto-approve"]).code == 0);
     });
     place.write(NEWEST);

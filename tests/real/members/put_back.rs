@@ -53,7 +53,7 @@ fn reverting_a_manual_template_edit_restarts_only_updated_pods() {
     assert_eq!(place.pods(), before, "a pod restarted for nothing");
 
     let flags = edits(&place);
-    place.kubectl(&["delete", "pod", "back-1"]).expect(0);
+    place.delete_pods(&["back-1"]);
     wait_until("its successor is Ready", 120, || place.is_ready("back-1"));
     let edited = place.pods();
     says(&takes_back(&place, &flags), &["RESTART of 1 member", "restart back-1"]);

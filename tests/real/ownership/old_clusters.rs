@@ -242,7 +242,7 @@ fn adopted_members_without_volumes_get_pvcs_one_by_one_and_then_tls() {
     wait_until("the first has a claim that it does not use", 60, || {
         place.kubectl(&["get", "pvc", "data-orders-etcd-0"]).code == 0
     });
-    place.kubectl(&["delete", "pod", "orders-etcd-1", "--grace-period=1"]).expect(0);
+    place.delete_pods(&["orders-etcd-1", "--grace-period=1"]);
     // The first member runs 3.5 and the last one 3.4, which crashes on requests that it does not know.
     let mut child = place.apply_command().stdout(Stdio::null()).spawn().expect("the tool starts");
     let mut progress = BufReader::new(child.stderr.take().expect("piped")).lines().map_while(Result::ok);

@@ -80,7 +80,7 @@ fn one_apply_recovers_a_cluster_with_expired_cas() {
         }
     };
     let ends = age(&place, VALID);
-    place.kubectl(&["delete", "pods", "--all"]).expect(0);
+    place.delete_pods(&["--all"]);
     wait_until("every member has loaded them", 70, || (0..3).all(|one| place.is_ready(&place.member(one))));
     until(ends);
     let plan = place.tool("plan", &[]).expect(3);

@@ -41,7 +41,7 @@ fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
     for member in wiped {
         fault(&["wipe", &place.namespace, &place.claim(member)]);
     }
-    place.kubectl(&[&["delete", "pod"], &wiped[..]].concat()).expect(0);
+    place.delete_pods(&wiped);
     wiped.iter().for_each(|member| place.stays_out(member));
 
     let pods = |place: &Place| place.pods().into_iter().map(|pod| (pod.0, pod.1)).collect::<Vec<_>>();
