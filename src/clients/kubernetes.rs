@@ -49,6 +49,7 @@ mod secret;
 mod session;
 mod spares;
 mod started;
+mod storage_classes;
 mod their_cluster;
 mod volumes;
 mod webhook;

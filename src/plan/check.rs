@@ -168,8 +168,7 @@ fn check_storage_class(given: Given<'_>) -> Checked {
     if wanted == Some("") {
         return passed(NAME, "no StorageClass, as the stack file says");
     }
-    let Some(found) = classes.iter().find(|class| wanted.map_or(class.is_default, |name| class.name == name))
-    else {
+    let Some(found) = classes.iter().find(|class| class.is_selected_by(wanted)) else {
         let missing = |name| format!("StorageClass `{name}` does not exist");
         let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
         let check = Check::new(NAME, Outcome::Fail, &reason);

@@ -14,7 +14,7 @@ use crate::{
         options::{option, port_of},
         quantity::Quantity,
     },
-    world::observed::{Claim, Needs, Node, Pod, Revision, StopHook, StorageClass, Traits, Trouble, Volume},
+    world::observed::{Claim, Needs, Node, Pod, Revision, StopHook, Traits, Trouble, Volume},
 };
 
 /// The termination reason of a container that exceeded its memory limit.
@@ -331,16 +331,6 @@ pub fn claim(value: &Value) -> Claim {
 
 fn quantity_at(value: &Value, pointer: &str) -> Option<Quantity> {
     string_at(value, pointer)?.parse().ok()
-}
-
-/// Parses a StorageClass.
-pub fn storage_class(value: &Value) -> StorageClass {
-    StorageClass {
-        name: name(value),
-        is_default: value["metadata"]["annotations"]["storageclass.kubernetes.io/is-default-class"] == "true",
-        expandable: value["allowVolumeExpansion"] == true,
-        binding_mode: string_at(value, "/volumeBindingMode").unwrap_or_else(|| "Immediate".to_owned()),
-    }
 }
 
 /// Parses a node.

@@ -218,7 +218,7 @@ impl Reader {
     ) -> Result<impl FnOnce(&mut Live) + use<>, Error> {
         let (revisions, storage_classes, nodes, quotas, kubernetes, mut rights) = tokio::try_join!(
             self.controller_revisions(desired),
-            self.list(Kind::StorageClass, "StorageClasses", parse::storage_class),
+            self.storage_classes(),
             self.nodes(),
             self.quotas(&desired.names.namespace),
             async { Ok(self.minor_version().await) },
@@ -233,7 +233,8 @@ impl Reader {
             live.rights = rights;
             live.kubernetes = kubernetes;
             live.revisions = revisions;
-            live.storage_classes = storage_classes;
+            live.storage_classes =
+                storage_classes.map(|classes| classes.into_iter().map(|listed| listed.class).collect());
             live.nodes = nodes;
             live.quotas = quotas;
         })
@@ -327,7 +328,12 @@ impl Reader {
     }
 
     /// Lists a cluster-scoped kind. `what` names the objects in error messages.
-    async fn list<T>(&self, kind: Kind, what: &str, parse: fn(&Value) -> T) -> Result<Lookup<Vec<T>>, Error>
+    pub(super) async fn list<T>(
+        &self,
+        kind: Kind,
+        what: &str,
+        parse: fn(&Value) -> T,
+    ) -> Result<Lookup<Vec<T>>, Error>
     where
         T: Clone + Send + Sync + 'static,
     {

@@ -11,11 +11,6 @@ use crate::{
     world::observed::{Lookup, Volume},
 };
 
-/// The provisioner of classes whose volumes are created by hand.
-/// <https://kubernetes.io/docs/concepts/storage/storage-classes/#local>
-const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
-
-const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const VOLUMES: &str = "/api/v1/persistentvolumes";
 
 impl Reader {
@@ -31,15 +26,12 @@ impl Reader {
         if desired.claim.is_none() {
             return Ok(Lookup::Absent);
         }
-        let classes = self.http.list_optional(CLASSES, "StorageClasses", |class| Some(class.clone()));
         let class = match desired.stack.storage.class.as_deref() {
             Some("") => String::new(),
-            named => match self.http.once("whole StorageClasses", classes).await? {
+            named => match self.storage_classes().await? {
                 Lookup::Found(classes) => {
-                    match classes.iter().find(|class| is_selected_class(class, named)) {
-                        Some(class) if class["provisioner"] == NO_PROVISIONER => {
-                            class["metadata"]["name"].as_str().unwrap_or_default().to_owned()
-                        }
+                    match classes.into_iter().find(|listed| listed.class.is_selected_by(named)) {
+                        Some(listed) if !listed.has_provisioner => listed.class.name,
                         _ => return self.volumes_bound_in_namespace(&desired.names.namespace).await,
                     }
                 }
@@ -96,9 +88,4 @@ struct ListedVolume {
     class: String,
     namespace: Option<String>,
     ignores_fs_group: bool,
-}
-
-fn is_selected_class(class: &Value, name: Option<&str>) -> bool {
-    let parsed = parse::storage_class(class);
-    name.map_or(parsed.is_default, |name| parsed.name == name)
 }

@@ -107,3 +107,10 @@ pub struct StorageClass {
     /// `Immediate` or `WaitForFirstConsumer`.
     pub binding_mode: String,
 }
+
+impl StorageClass {
+    /// Whether a PVC with this `storageClassName` uses the class.
+    pub(crate) fn is_selected_by(&self, class_name: Option<&str>) -> bool {
+        class_name.map_or(self.is_default, |name| self.name == name)
+    }
+}
