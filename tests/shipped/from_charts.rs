@@ -166,3 +166,23 @@ fn init_relocates_a_mount_inside_a_directory_reserved_by_the_tool() {
     assert!(text.contains("priv-key=/inherited/etc/etcd/jwt/key"), "{text}");
     assert!(text.contains("mountPath = \"/inherited/etc/etcd/jwt\""), "{text}");
 }
+
+#[test]
+fn init_from_a_cluster_keeps_the_node_port_of_the_client_port() {
+    let peer = json!({ "name": "peer", "port": 2380, "nodePort": 30080 });
+    let metrics = json!({ "name": "metrics", "port": 2381, "nodePort": 30081 });
+    let port_lists = [
+        json!([peer, { "name": "client", "port": 80, "targetPort": "client", "nodePort": 30079 }]),
+        json!([metrics, { "name": "grpc", "port": 2379, "nodePort": 30079 }]),
+        json!([{ "port": 80, "targetPort": "grpc", "nodePort": 30079 }]),
+        json!([peer, { "name": "grpc", "port": 80, "targetPort": "grpc", "nodePort": 30079 }]),
+    ];
+    for ports in port_lists {
+        let mut theirs = cluster("bitnami", "3.5.35");
+        let spec = &mut theirs.client_service.as_mut().unwrap().body["spec"];
+        spec["type"] = json!("NodePort");
+        spec["ports"] = ports;
+        let text = from_cluster(&theirs).unwrap();
+        assert!(text.contains("node_port = 30079"), "{text}");
+    }
+}

@@ -25,7 +25,7 @@ use crate::{
             wal_directory_on_volume,
         },
         quantity::Quantity,
-        service_ports::{WITHOUT_A_PORT, describe_extra_ports},
+        service_ports::{WITHOUT_A_PORT, describe_extra_ports, find_client_port},
         version::Version,
     },
 };
@@ -167,7 +167,7 @@ fn base_draft(theirs: &Theirs, etcd: &Value, version: Version, host_names: HostN
     draft.add("storage", storage_rows(theirs));
     draft.add("resources", resource_rows(etcd));
     draft.add("ports", port_rows(etcd, theirs.peer_service.as_ref()));
-    draft.add("service", service_rows(theirs.client_service.as_ref()));
+    draft.add("service", service_rows(etcd, theirs.client_service.as_ref()));
     let facts = tls::ClusterFacts {
         has_volumes: theirs.stateful_set.claim_template().is_some(),
         asks_for_certificates: theirs.asks_for_certificates,
@@ -243,12 +243,13 @@ fn client_port(etcd: &Value) -> Option<u16> {
     port_of(&option(etcd, "listen-client-urls")?)
 }
 
-fn service_rows(service: Option<&Object>) -> Vec<Row> {
+fn service_rows(etcd: &Value, service: Option<&Object>) -> Vec<Row> {
     let Some(service) = service else { return Vec::new() };
     let spec = &service.body["spec"];
     let kind = spec["type"].as_str().filter(|kind| *kind != "ClusterIP");
     let kind = kind.map(|kind| row("type", quoted(kind), ""));
-    let node_port = spec["ports"].as_array().into_iter().flatten().find_map(|port| port["nodePort"].as_u64());
+    let node_port =
+        find_client_port(&service.body, client_port(etcd)).and_then(|port| port["nodePort"].as_u64());
     let node_port = node_port.map(|port| row("node_port", port.to_string(), ""));
     let ranges =
         spec.get("loadBalancerSourceRanges").map(|ranges| row("source_ranges", to_inline_toml(ranges), ""));
