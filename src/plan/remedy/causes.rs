@@ -91,11 +91,12 @@ fn members_with_terminating_pvcs(given: Given<'_>) -> Vec<&str> {
 }
 
 /// Advises a backup, and then deleting the pods, if every voter's PVC is being deleted. Such a cluster serves, but
-/// its members can neither restart nor be replaced. Returns `None` if fewer PVCs are being deleted than there are
-/// voters.
+/// its members can neither restart nor be replaced.
 pub fn advise_on_terminating_pvcs(given: Given<'_>) -> Option<Advice> {
     let pods = members_with_terminating_pvcs(given);
-    if pods.len() < given.roster.voters() {
+    let affected_voters =
+        given.roster.members().filter(|known| known.is_voter() && pods.contains(&known.name.as_str()));
+    if affected_voters.count() < given.roster.voters() {
         return None;
     }
     let save = "every PVC is being deleted, so the data will be lost as soon as the pods are deleted. Stop the \

@@ -2,7 +2,7 @@
 
 use etcdctl_stack::{
     report::status::{self, ClusterStatus, State},
-    value::vitals::Vitals,
+    value::{member::Role, vitals::Vitals},
     world::observed::{Intended, LeaseHolder, Lookup},
 };
 
@@ -60,6 +60,22 @@ fn terminating_pvcs_need_attention_in_status() {
     let mut world = World::founded();
     world.claims().iter_mut().for_each(|claim| claim.terminating = true);
     assert!(status(&world).attention.concat().contains("is being deleted"));
+}
+
+#[test]
+fn status_only_gives_up_on_the_data_if_every_voter_has_a_terminating_pvc() {
+    let mut world = World::founded();
+    // Without a StorageClass, the members cannot be replaced.
+    world.classes().clear();
+    world.listed()[2].role = Role::Learner;
+    world.status("orders-2").role = Role::Learner;
+    world.claims().iter_mut().for_each(|claim| claim.terminating = true);
+    let advice = format!("{:?}", status(&world).remedy);
+    assert!(advice.contains("every PVC is being deleted"), "{advice}");
+
+    world.claims()[0].terminating = false;
+    let advice = format!("{:?}", status(&world).remedy);
+    assert!(!advice.contains("every PVC is being deleted"), "{advice}");
 }
 
 #[test]
