@@ -20,7 +20,7 @@ use crate::{
             self, Owner,
             takeover::{self, NOBODY, Predecessor},
         },
-        object::{Kind, Object, ObjectKey, selects},
+        object::{Kind, Object, ObjectKey, selector::selects_labels},
         shell::sanitize_untrusted,
     },
     world::observed::{Live, Lookup, journal::Adopted},
@@ -221,12 +221,14 @@ pub fn foreign_object_reason(given: Given<'_>, wanted: &Object, found: &Object, 
         .with_facts(origin_facts(found).into_iter().chain([adoption_fact]))
 }
 
-/// Returns true for a NetworkPolicy that selects the members of an adopted cluster by their inherited labels.
+/// Returns true for a NetworkPolicy that selects the members of an adopted cluster.
 fn is_policy_of_adopted_cluster(desired: &Desired, live: &Live, found: &Object) -> bool {
     let Some(set) = live.object(&desired.names.stateful_set()) else { return false };
+    let is_adopted = !desired.names.inherited.labels.is_empty() && !is_foreign(desired, set);
+    let pod_labels = &set.body["spec"]["template"]["metadata"]["labels"];
     found.key.kind == Kind::NetworkPolicy
-        && !is_foreign(desired, set)
-        && selects(&found.body["spec"]["podSelector"]["matchLabels"], &desired.names.inherited.labels)
+        && is_adopted
+        && selects_labels(&found.body["spec"]["podSelector"], pod_labels)
 }
 
 /// Describes who created an object, and which tool may apply it again.

@@ -90,8 +90,12 @@ fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
     let mut world = World::applied(&format!("{INHERITED}[network]\npolicy = true\n"));
     let key = world.desired.network_policy.as_ref().unwrap().key.clone();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
-    world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "etcd" } });
-    assert!(world.plan().blocked[0].reason.contains("its existing NetworkPolicy"));
+    let by_label = json!({ "matchLabels": { "app": "etcd" } });
+    let by_expression = json!({ "matchExpressions": [{ "key": "app", "operator": "Exists" }] });
+    for selector in [by_label, by_expression] {
+        world.body(&key)["spec"]["podSelector"] = selector;
+        assert!(world.plan().blocked[0].reason.contains("its existing NetworkPolicy"));
+    }
     world.body(&key)["spec"]["podSelector"] = json!({ "matchLabels": { "app": "web" } });
     assert!(world.plan().blocked[0].reason.contains("exists and does not belong"));
 }
