@@ -42,11 +42,17 @@ pub(crate) struct VolumeRecord {
 impl VolumeRecord {
     /// Parses the annotation's value. Fails if it is malformed, or has a newer format than this release supports.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let record: VolumeRecord = serde_json::from_str(text).map_err(|error| error.to_string())?;
-        if record.format > FORMAT {
-            return Err(format!("it was written by a later release of this tool (format {})", record.format));
+        #[derive(Deserialize)]
+        struct Header {
+            format: u32,
         }
-        Ok(record)
+
+        // Read the format first, because a newer record may have fields that this release rejects.
+        let Header { format } = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        if format > FORMAT {
+            return Err(format!("it was written by a later release of this tool (format {format})"));
+        }
+        serde_json::from_str(text).map_err(|error| error.to_string())
     }
 
     /// Whether runs maintain a record for this stack. They do if the stack has a data directory other than the default,
@@ -175,5 +181,17 @@ fn subset_to_store(journal: &Journal) -> Journal {
         set_aside: journal.set_aside.iter().map(trim_dormant).collect(),
         moving: journal.moving.clone(),
         ..Journal::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn later_format_with_a_new_field_is_reported_as_a_later_release() {
+        let text = serde_json::json!({ "format": FORMAT + 1, "added": true }).to_string();
+        let error = VolumeRecord::parse(&text).unwrap_err();
+        assert!(error.contains("a later release"), "{error}");
     }
 }
