@@ -46,6 +46,12 @@ pub enum Taken {
     Here(Backup),
 }
 
+/// Whether a local snapshot file still exists after the command exits.
+enum FileLifetime {
+    Kept,
+    Temporary,
+}
+
 impl<'a> Work<'a> {
     pub fn new(source: Source<'a>, clock: Clock, time: Duration) -> Self {
         Work { source, clock, time, pod: None, unproven: None }
@@ -95,8 +101,9 @@ impl<'a> Work<'a> {
         let file = &backup.saved.path;
         let mut stored = Stored::from(backup.saved.clone());
         if is_proven {
-            self.unproven = Some(file.clone());
-            backup.require_same_hash(&self.prove_file(file, Some(stored.revision)).await?)?;
+            backup.require_same_hash(
+                &self.prove_file(file, FileLifetime::Kept, Some(stored.revision)).await?,
+            )?;
             stored.proven_at = Some(self.record_proof(file, &stored.sha256)?);
         }
         if route != Route::Folder
@@ -119,10 +126,9 @@ impl<'a> Work<'a> {
         } else {
             let file = location.fetch(stack, folder.path()).await?;
             let sha256 = sha256.map_or_else(|| snapshot::sha256(&file), Ok).map_err(Failure::Damaged)?;
-            if !file.starts_with(folder.path()) {
-                self.unproven = Some(file.clone());
-            }
-            let copy @ Copy { revision, .. } = self.prove_file(&file, None).await?;
+            let lifetime =
+                if file.starts_with(folder.path()) { FileLifetime::Temporary } else { FileLifetime::Kept };
+            let copy @ Copy { revision, .. } = self.prove_file(&file, lifetime, None).await?;
             if let Location::Point(_, built) = location {
                 copy.require_built_hash(
                     build::hash(&file, &mut || None, built, built).map_err(store::Error::Log)?,
@@ -144,7 +150,16 @@ impl<'a> Work<'a> {
         self.unproven.as_deref().map(failure::file_kept_message)
     }
 
-    async fn prove_file(&mut self, path: &Path, revision: Option<i64>) -> Result<Copy, Failure> {
+    async fn prove_file(
+        &mut self,
+        path: &Path,
+        lifetime: FileLifetime,
+        revision: Option<i64>,
+    ) -> Result<Copy, Failure> {
+        self.unproven = match lifetime {
+            FileLifetime::Kept => Some(path.to_owned()),
+            FileLifetime::Temporary => None,
+        };
         let pod = self.drill_pod();
         let copy = self.source.prove_file(Drill { path, revision, time: self.time }, &pod).await;
         let kept = self.unproven.take();
