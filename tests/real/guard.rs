@@ -125,9 +125,9 @@ impl Place {
         all.filter_map(proof).collect()
     }
 
-    /// Does some harm, and waits until the guard has made this repair and so many members are Ready.
+    /// Calls `harm`, then waits until the guard has made `repair` and `members` members are Ready.
     #[track_caller]
-    fn mends(&self, repair: &str, members: usize, harm: impl FnOnce()) {
+    fn expect_repair(&self, repair: &str, members: usize, harm: impl FnOnce()) {
         let before = self.journal()["run"]["started_at"].clone();
         harm();
         self.until(&format!("the guard has made the repair {repair}"), 300, || {

@@ -35,7 +35,7 @@ fn soak_guard_reports_denied_bucket_access_at_startup_and_continues_other_repair
     let status = place.tool("status", &["--detailed-exitcode"]).expect(2);
     println!("{}", status.stdout);
     says(&status, &["the guard cannot store the snapshot", "SignatureDoesNotMatch"]);
-    place.mends("lost-pod", 3, || place.delete_pods(&["orders-1"]));
+    place.expect_repair("lost-pod", 3, || place.delete_pods(&["orders-1"]));
 
     store_keys(&place, SECRET);
     place.types(&quoted(&status.stdout, "kubectl")[0]).expect(0);

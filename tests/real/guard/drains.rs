@@ -109,7 +109,7 @@ fn soak_alone_guard_replaces_a_partitioned_member_only_after_its_node_is_deleted
     thread::sleep(Duration::from_secs(60));
     assert_eq!(place.writes_of_guard(), ["create events"]);
 
-    place.mends("lost-node", 3, || drop(kubectl(&["delete", "node", &cut.0]).expect(0)));
+    place.expect_repair("lost-node", 3, || drop(kubectl(&["delete", "node", &cut.0]).expect(0)));
     assert_ne!(place.uid("pvc", &place.claim(member)), claim);
     place.ends_well(3);
     load.finish("a node is deleted");

@@ -30,7 +30,7 @@ fn soak_guard_cancels_its_scale_up_and_keeps_quorum_when_someone_scales_back() {
         };
         scale(5);
         place.until(moment, 240, || place.guard_log().contains(moment));
-        place.mends("sizes", 3, || scale(3));
+        place.expect_repair("sizes", 3, || scale(3));
         place.tells("RepairBlocked", "was disturbed: kubectl-patch has set the replicas to 3");
         assert_eq!(place.metric("guard_repairs_total", "\"sizes\",result=\"failed\""), Some(0.0));
         place.ends_well(3);

@@ -47,7 +47,7 @@ fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
     says(&place.guard("resume", &[]).expect(0), &["no longer paused"]);
 
     let digest = place.tool("plan", &["--restart", "--json"]).expect(0).json()["digest"].clone();
-    place.mends("lost-pod", 3, || lose(&place, "orders-0"));
+    place.expect_repair("lost-pod", 3, || lose(&place, "orders-0"));
     let stale = place.tool("apply", &["--restart", "--expect", digest.as_str().expect("a digest")]);
     says(&stale.expect(4), &["lost-pod"]);
     load.finish("a guard and a person");
@@ -94,8 +94,8 @@ fn soak_guard_with_an_invalid_mandate_or_missing_permission_writes_only_events()
 
     // Two guards.
     place.kubectl(&["scale", "deployment", "orders-guard", "--replicas=2"]).expect(0);
-    place.mends("lost-pod", 3, || patch("role", "orders-guard", json!({ "rules": rules })));
-    place.mends("lost-pod", 3, || lose(&place, "orders-2"));
+    place.expect_repair("lost-pod", 3, || patch("role", "orders-guard", json!({ "rules": rules })));
+    place.expect_repair("lost-pod", 3, || lose(&place, "orders-2"));
     assert_eq!(place.proofs("lost-pod").len(), 2);
     load.finish("guards that stand down");
     place.tool("destroy", &["--auto-approve", "--allow-data-loss", "all"]).expect(0);

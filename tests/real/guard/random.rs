@@ -55,7 +55,7 @@ fn harm_pods(place: &Place, seed: &mut u64) -> &'static str {
     let (kind, delay) =
         (draw(seed, 6), Duration::from_millis(500) * u32::try_from(draw(seed, 8)).expect("few"));
     let amid = |next: &dyn Fn()| {
-        place.mends("lost-pod", 3, || {
+        place.expect_repair("lost-pod", 3, || {
             lose();
             place.until("the guard is at work", 120, || is_at_work(place));
             thread::sleep(delay);
@@ -64,7 +64,7 @@ fn harm_pods(place: &Place, seed: &mut u64) -> &'static str {
     };
     match kind {
         0 => {
-            place.mends("lost-pod", 3, lose);
+            place.expect_repair("lost-pod", 3, lose);
             "a pod is deleted"
         }
         1 => {

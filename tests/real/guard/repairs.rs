@@ -34,7 +34,7 @@ fn guard_replaces_a_wiped_member_once_and_opens_the_breaker_the_second_time() {
     let load = Load::start(&place);
     let claim = || place.uid("pvc", "data-orders-1");
     let first = claim();
-    place.mends("lost-volume", 3, || place.empty("orders-1"));
+    place.expect_repair("lost-volume", 3, || place.empty("orders-1"));
     assert!(claim() != first && snapshots(&place) == 1);
     let proofs = place.proofs("lost-volume");
     assert!(proofs.last().is_some_and(|proof| proof.ends_with("also in a second pod")), "{proofs:?}");
@@ -47,7 +47,7 @@ fn guard_replaces_a_wiped_member_once_and_opens_the_breaker_the_second_time() {
     assert_eq!((claim(), place.metric("guard_breaker_open", "lost-volume")), (second, Some(1.0)));
     let status = place.tool("status", &[]).expect(0).stdout.split_whitespace().collect::<Vec<_>>().join(" ");
     let resume = status.split('`').find(|part| part.starts_with("etcdctl-stack guard resume"));
-    place.mends("lost-volume", 3, || drop(place.types(resume.expect("advice")).expect(0)));
+    place.expect_repair("lost-volume", 3, || drop(place.types(resume.expect("advice")).expect(0)));
     place.ends_well(3);
     load.finish("a volume is wiped twice");
 }
@@ -88,23 +88,23 @@ fn guard_follows_kubectl_scale_to_allowed_sizes_and_reverts_other_sizes() {
         place.kubectl(&["scale", "statefulset", "orders", &format!("--replicas={replicas}")]).expect(0);
     };
     let budget = || place.get("poddisruptionbudget", "orders")["spec"]["minAvailable"].clone();
-    load.during("3 to 5", || place.mends("sizes", 5, || scale(5)));
+    load.during("3 to 5", || place.expect_repair("sizes", 5, || scale(5)));
     place.ends_well(5);
     assert_eq!(budget(), 3);
 
     let patch = ["patch", "statefulset", "orders", "-p", r#"{"spec":{"replicas":3}}"#];
-    load.during("5 to 3", || place.mends("sizes", 3, || drop(place.kubectl(&patch).expect(0))));
+    load.during("5 to 3", || place.expect_repair("sizes", 3, || drop(place.kubectl(&patch).expect(0))));
     place.ends_well(3);
     assert_eq!(budget(), 2);
     assert_ne!(place.uid("pvc", "data-orders-4"), "", "the claims are kept");
 
-    load.during("3 to 2 is undone", || place.mends("replicas", 3, || scale(2)));
+    load.during("3 to 2 is undone", || place.expect_repair("replicas", 3, || scale(2)));
     place.tells("ScaleRefused", "not one of `guard.sizes`");
     place.ends_well(3);
     let verdict = load.finish("kubectl scale");
     assert!(verdict.longest_gap < Duration::from_secs(10), "the quorum was lost: {verdict}");
 
-    place.mends("replicas", 3, || scale(0));
+    place.expect_repair("replicas", 3, || scale(0));
     let log = place.kubectl(&["logs", "deployment/orders-guard"]).expect(0).stdout;
     let kinds: Vec<&str> = log.lines().filter_map(|line| line.split(' ').nth(1)).collect();
     let without_a_step = ["RepairCompleted:", "RepairStarted:", "RepairCompleted:"];
@@ -173,7 +173,7 @@ fn soak_guard_renews_expired_leaf_certificates_without_a_restart() {
     let members = || place.pods().into_iter().filter(|pod| !pod.0.contains("guard")).collect::<Vec<_>>();
     let (pods, authorities) = (members(), expire_leaves(&place));
     let before = authorities();
-    place.mends("certificates", 3, || place.restart_guard());
+    place.expect_repair("certificates", 3, || place.restart_guard());
     assert_eq!(place.proofs("certificates").concat().matches("expired").count(), 5);
     place.until("members answer", 180, || place.health() == true);
     place.tells("RepairBlocked", "/shut`. To grant the permission, run");
@@ -212,7 +212,7 @@ fn soak_guard_frees_space_so_that_a_full_database_accepts_writes() {
                 .etcdctl(&["compact", "--physical", &status[0]["Status"]["header"]["revision"].to_string()])
                 .expect(0);
         }
-        place.mends(repair, 3, || drop(place.guard("resume", &[]).expect(0)));
+        place.expect_repair(repair, 3, || drop(place.guard("resume", &[]).expect(0)));
         place.etcdctl(&["put", "key", "again"]).expect(0);
         assert_eq!(snapshots(&place), saved);
         place.ends_well(3);
