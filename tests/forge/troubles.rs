@@ -67,12 +67,10 @@ fn comment_command_gives_up_after_five_server_errors_from_github() {
 
 #[test]
 fn a_comment_whose_response_was_lost_is_not_created_twice() {
-    for lost in [Fault::CutAfter(CREATE), Fault::CutAfter(CREATE)] {
-        let server = Server::start(GitHub::default());
-        server.fault(lost);
-        assert_eq!(comment(&server, "writer", &[]).0, 0);
-        assert_eq!((server.comments(), server.count(CREATE)), (1, 1));
-    }
+    let server = Server::start(GitHub::default());
+    server.fault(Fault::CutAfter(CREATE));
+    assert_eq!(comment(&server, "writer", &[]).0, 0);
+    assert_eq!((server.comments(), server.count(CREATE)), (1, 1));
     // One that did not arrive is created after all.
     let server = Server::start(GitHub::default());
     server.fault(Fault::Instead(CREATE, unavailable()));
