@@ -160,8 +160,7 @@ pub fn starter(name: &str) -> String {
     let version = crate::value::version::Version::DEFAULT;
     let image = concat!("change-me/etcdctl-stack:", env!("CARGO_PKG_VERSION"));
     format!(
-        r#"# Replace each {PLACEHOLDER}, and then run `etcdctl-stack check --production` on this file.
-[stack]
+        r#"[stack]
 name = "{name}"
 namespace = "etcd-{name}"
 
@@ -172,7 +171,7 @@ data_folder = "etcd-{name}"
 
 [storage]
 size = "8Gi"
-class = "change-me-ssd"
+class = "change-me-ssd" # replace each {PLACEHOLDER}, then run `etcdctl-stack check --production` on this file
 
 [etcd]
 quota = "1Gi" # determines the default memory limit
@@ -209,6 +208,12 @@ allow_clients = [{{ namespaceSelector.matchLabels."kubernetes.io/metadata.name" 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn starter_has_at_most_forty_lines() {
+        let file = starter("orders");
+        assert!(file.lines().count() <= 40, "{file}");
+    }
 
     #[test]
     fn disabled_compaction_is_a_warning_and_not_a_gap() {

@@ -21,9 +21,7 @@ fn soak_production_stack_file_passes_check_and_applies_once_it_is_filled_in() {
         &place.tool("check", &["--production"]).expect(2),
         &["`backup.schedule`", "16Gi but request only 512Mi"],
     );
-    let text = starter(&place);
-    assert!(text.lines().count() <= 40);
-    fs::write(&place.file, &text).expect("a writable file");
+    fs::write(&place.file, starter(&place)).expect("a writable file");
     says(&place.tool("check", &["--production"]).expect(2), &["placeholders"]);
     fs::write(&place.file, filled_in(&place, &server)).expect("a writable file");
     assert_eq!(place.tool("check", &["--production"]).expect(0).stdout.lines().count(), 1);
