@@ -124,11 +124,11 @@ fn approve(github: &Server<GitHub>) {
     });
 }
 
-/// The names of the snapshots in the bucket.
+/// The names of the snapshots in the bucket. The production stack file compresses them.
 fn snapshots(bucket: &s3::Server) -> Vec<String> {
     let files = fs::read_dir(bucket.folder.path().join("backups/etcd")).into_iter().flatten().flatten();
     files
         .map(|file| file.file_name().to_string_lossy().into_owned())
-        .filter(|name| name.ends_with(".db"))
+        .filter(|name| name.ends_with(".db.zst"))
         .collect()
 }
