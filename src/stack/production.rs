@@ -160,7 +160,8 @@ pub fn starter(name: &str) -> String {
     let version = crate::value::version::Version::DEFAULT;
     let image = concat!("change-me/etcdctl-stack:", env!("CARGO_PKG_VERSION"));
     format!(
-        r#"[stack]
+        r#"# Replace each {PLACEHOLDER}, and then run `etcdctl-stack check --production` on this file.
+[stack]
 name = "{name}"
 namespace = "etcd-{name}"
 
@@ -171,11 +172,9 @@ data_folder = "etcd-{name}"
 
 [storage]
 size = "8Gi"
-class = "change-me-ssd" # replace each {PLACEHOLDER}, then run `etcdctl-stack check --production` on this file
-
+class = "change-me-ssd"
 [etcd]
 quota = "1Gi" # determines the default memory limit
-
 [resources]
 requests = {{ cpu = "500m", memory = "3Gi" }}
 
