@@ -89,3 +89,27 @@ fn comment_from_an_events_file_reports_a_stopped_or_unfinished_apply() {
     assert_eq!(ran(github(&server, here.path(), "writer", &arguments)).0, 0);
     assert!(server.board().rules.comments[0].body.contains("ended without a result"));
 }
+
+#[test]
+fn job_that_cannot_comment_writes_the_result_of_the_apply_to_the_summary() {
+    for token in ["reader", ""] {
+        let server = planned();
+        let here = folder(&[saved("orders.toml", 100)]);
+        let mut command = github(&server, here.path(), token, &["comment", "plans", "--events", "-"]);
+        command.env("GITHUB_ACTOR", "dependabot[bot]");
+        let (code, _, stderr) = fed(command, &start(1), || true, &[summary(Outcome::Completed)]);
+        assert_eq!(code, 0, "{stderr}");
+        let job_summary = fs::read_to_string(here.path().join("summary")).expect("a job summary");
+        assert!(job_summary.contains("applied, 9 steps"), "with token `{token}`: {job_summary}");
+    }
+}
+
+#[test]
+fn dry_run_shows_the_result_of_the_apply_on_stdin() {
+    let server = planned();
+    let here = folder(&[saved("orders.toml", 100)]);
+    let command = github(&server, here.path(), "writer", &["comment", "plans", "--events", "-", "--dry-run"]);
+    let (code, stdout, stderr) = fed(command, &start(1), || true, &[summary(Outcome::Completed)]);
+    assert_eq!(code, 0, "{stderr}");
+    assert!(stdout.contains("applied, 9 steps"), "{stdout}");
+}

@@ -1,6 +1,6 @@
 //! The `comment` command, which posts saved plans on a pull request.
 
-use std::io;
+use std::{fs::File, io, path::Path};
 
 use jiff::Timestamp;
 
@@ -30,32 +30,26 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
     let mut job = CiJob::find(&arguments.place, output)?;
     let task = Task { arguments, plans, run: ci_run(arguments, &job), output };
     task.validate()?;
-    let follows_stdin = arguments.events.as_ref().is_some_and(|file| file.as_os_str() == "-");
-    let progress = match &arguments.outdated {
-        Some(reason) => Progress { state: State::Outdated(reason.clone()), snapshots: Vec::new() },
-        None if follows_stdin || arguments.events.is_none() => Progress::default(),
-        None => task.read_events()?,
-    };
     let mut forge = job.connect(&arguments.place).map_err(|error| report_forge_error(&error, output))?;
     if arguments.dry_run {
-        return task.print_dry_run(&job, &forge, &progress);
+        return task.print_dry_run(&job, &forge, &task.read_final_progress()?);
     }
     if !job.has_token() {
         return if job.is_read_only {
-            task.fall_back_to_summary(&progress)
+            task.fall_back_to_summary(&task.read_final_progress()?)
         } else {
             Err(job.report_missing_token(output))
         };
     }
     let file = if let [only] = &task.plans[..] { std::slice::from_ref(&only.file) } else { &[] };
     job.resolve(&mut forge, file, output).await?;
-    let written = if follows_stdin {
+    let progress = if arguments.events.as_deref().is_some_and(is_stdin) {
         follow::follow(&task, &forge).await
     } else {
-        task.post_comments(&forge, &progress).await.map(|url| (url, progress.clone()))
+        task.read_final_progress()?
     };
-    match written {
-        Ok((url, progress)) => {
+    match task.post_comments(&forge, &progress).await {
+        Ok(url) => {
             if arguments.summary {
                 task.write_summary(&progress);
             }
@@ -67,6 +61,10 @@ pub async fn comment(arguments: &Arguments, output: &Output) -> Result<Exit, Exi
         }
         Err(error) => Err(report_forge_error(&error, output)),
     }
+}
+
+fn is_stdin(path: &Path) -> bool {
+    path.as_os_str() == "-"
 }
 
 /// Returns true if `error` is an expected permission error: CI jobs for forks get a read-only token.
@@ -90,7 +88,7 @@ fn ci_run(arguments: &Arguments, job: &CiJob) -> Run {
 }
 
 /// The current state of the plans, such as applying, applied or outdated.
-#[derive(Clone, Default)]
+#[derive(Default)]
 struct Progress {
     state: State,
     /// The locations of the snapshots that the apply has saved.
@@ -139,14 +137,18 @@ impl Task<'_> {
         }
     }
 
-    /// Reads the `--events` file to find out how the apply finished.
-    fn read_events(&self) -> Result<Progress, Exit> {
-        let path = self.arguments.events.clone().unwrap_or_default();
+    /// Returns the state that the comments end in. With `--events -`, this waits for the apply to finish.
+    fn read_final_progress(&self) -> Result<Progress, Exit> {
+        if let Some(reason) = &self.arguments.outdated {
+            return Ok(Progress { state: State::Outdated(reason.clone()), snapshots: Vec::new() });
+        }
+        let Some(path) = &self.arguments.events else { return Ok(Progress::default()) };
         let failed =
             |error: io::Error| self.output.error(&format!("cannot read `{}`: {error}", path.display()), None);
-        let file = std::fs::File::open(&path).map_err(failed)?;
+        let events: Box<dyn io::Read> =
+            if is_stdin(path) { Box::new(io::stdin()) } else { Box::new(File::open(path).map_err(failed)?) };
         let mut followed = Followed::default();
-        for line in input::lines(file, EVENTS) {
+        for line in input::lines(events, EVENTS) {
             followed.line(&line.map_err(failed)?);
         }
         Ok(Progress::from_finished_apply(followed))

@@ -1,4 +1,4 @@
-//! Updates a comment periodically during an apply, and once more when the apply finishes.
+//! Updates a comment periodically during an apply.
 //!
 //! We keep reading the event stream even if an update is slow or fails, because a full pipe would block the
 //! apply.
@@ -13,15 +13,12 @@ use tokio::{
 use super::{Progress, Task};
 use crate::{
     clients::input,
-    review::{
-        comment::Followed,
-        forge::{Error, Forge},
-    },
+    review::{comment::Followed, forge::Forge},
     value::limit,
 };
 
-/// Updates the comment from the events on stdin. Returns the comment's URL and the final state.
-pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, Progress), Error> {
+/// Updates the comment from the events on stdin. Returns the final state, which the caller must post.
+pub async fn follow(task: &Task<'_>, forge: &Forge) -> Progress {
     let mut followed = Followed::default();
     let mut lines = stdin_lines();
     let mut needs_update = false;
@@ -45,8 +42,7 @@ pub async fn follow(task: &Task<'_>, forge: &Forge) -> Result<(Option<String>, P
             }
         }
     }
-    let progress = Progress::from_finished_apply(followed);
-    task.post_comments(forge, &progress).await.map(|url| (url, progress))
+    Progress::from_finished_apply(followed)
 }
 
 /// Reads lines from stdin on a separate thread, until the end of the input or the first error.
