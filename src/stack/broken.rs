@@ -90,6 +90,8 @@ impl MalformedFile<'_> {
             }
             message if message.starts_with("key with no value") => {
                 let key = shown.split_whitespace().next().unwrap_or_default().trim_end_matches(':');
+                // A line that may be secret is masked whole, including its key.
+                let key = if key.contains('*') { "KEY" } else { key };
                 f.add_syntax_error(span.clone(), message)
                     .label("`=` is missing")
                     .help(format!("write `{key} = ...`"));

@@ -30,7 +30,8 @@ pub(super) fn mask_secrets(text: &str, places: &Places, syntax: Syntax) -> Strin
         // Skip tables: their span is the header, and only the values inside them are secret.
         let inside = format!("{path}.");
         let next = places.keys.range(inside.clone()..).next();
-        let table = next.is_some_and(|(key, _)| key.starts_with(&inside));
+        let is_header = place.value.start < place.key.start;
+        let table = is_header || next.is_some_and(|(key, _)| key.starts_with(&inside));
         let has_password =
             path == "backup.endpoint" && text.get(place.value.clone()).is_some_and(|url| url.contains('@'));
         if is_secret(path) && !table || has_password {
@@ -65,16 +66,21 @@ fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
         let from = match (open_quotes, parse_table_header(content), content.split_once('=')) {
             (Some(_), ..) => Some(0),
             (None, Some(name), _) => {
+                in_secret = is_secret(&name);
                 section = name;
-                in_secret = false;
                 None
             }
-            (None, None, Some((key, _))) if is_key(key) => {
+            (None, None, Some((key, _))) if is_single_key(key) => {
                 in_secret = is_secret(&format!("{section}.{}", unquote_key(key)));
                 if in_secret { Some(key.len() + 1) } else { inline_secret_start(content) }
             }
             _ if in_secret => Some(0),
-            _ => inline_secret_start(content),
+            _ => {
+                let secret_start = inline_secret_start(content);
+                // The value may continue on the following lines, as it does after `extra_env:` in YAML.
+                in_secret = secret_start.is_some() && !content.trim_start().starts_with('#');
+                secret_start
+            }
         };
         let Some(from) = from else { continue };
         let value = &content[from..];
@@ -100,17 +106,26 @@ fn is_key(text: &str) -> bool {
     normalize(text).chars().all(|c| c.is_alphanumeric() || "-_.\"' \t".contains(c))
 }
 
+/// Whether the text before an `=` is only a key. In `token abc==`, that text includes most of the value.
+fn is_single_key(text: &str) -> bool {
+    is_key(text) && normalize(text).split('.').all(|part| part.split_whitespace().count() <= 1)
+}
+
 fn unquote_key(key: &str) -> String {
     normalize(key).chars().filter(|c| !"\"' \t".contains(*c)).collect()
 }
 
-/// Looks for a secret key anywhere in the line, such as in an inline table, and returns the offset after its `=`.
+/// Looks for a secret key anywhere in the line, such as in an inline table, and returns the offset of its value.
+/// The `=` is optional, because a missing `=` may be the syntax error that is being reported.
 fn inline_secret_start(line: &str) -> Option<usize> {
     let names = SECRET_KEYS.iter().filter_map(|path| path.rsplit('.').next());
     // A URL may have a password in it.
     let names = names.chain(line.contains('@').then_some("endpoint"));
     let after = names.filter_map(|name| Some(line.find(name)? + name.len())).min()?;
-    Some(after + line[after..].find('=')? + 1)
+    let after_name = line[after..].trim_start_matches(|c: char| c.is_alphanumeric() || "-_.".contains(c));
+    let after_key = after_name.trim_start_matches(['"', '\'']).trim_start();
+    let value = after_key.strip_prefix(['=', ':']).unwrap_or(after_key);
+    Some(line.len() - value.len())
 }
 
 #[cfg(test)]

@@ -116,8 +116,11 @@ impl PositionRecorder<'_> {
             }
             _ => {}
         }
-        let position = self.lines.position(self.text, value.span().start);
-        self.keys.insert(path, Place { key, value: value.span(), position });
+        // After a syntax error, the parser may invent a value at offset 0. Place that value beside its key, so that
+        // findings about it are suppressed like others on the malformed line.
+        let span = if value.span() == (0..0) { key.end..key.end } else { value.span() };
+        let position = self.lines.position(self.text, span.start);
+        self.keys.insert(path, Place { key, value: span, position });
     }
 }
 

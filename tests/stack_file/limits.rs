@@ -164,3 +164,28 @@ fn secrets_stay_hidden_in_a_file_with_odd_line_endings() {
     let all = findings(&text);
     assert!(!all.is_empty() && !(rendered(&all) + &serde_json::json!(all).to_string()).contains("TOPSECRET"));
 }
+
+#[test]
+fn secrets_stay_hidden_if_the_equals_sign_is_missing() {
+    let keys = [
+        "[cluster]\ntoken",
+        "[cluster]\n\"token\"",
+        "[etcd.extra_env]\nPASSWORD",
+        "[etcd]\nextra_env.PASSWORD",
+        "[etcd]\nextra_env:\n  PASSWORD",
+        "cluster = { token",
+    ];
+    let values = ["TOPSECRET", "\"TOPSECRET\"", "TOPSECRET==", "\"TOPSECRET==\""];
+    for separator in [": ", ":", " "] {
+        let mut mistakes = vec![format!("[backup]\nendpoint{separator}\"https://user:TOPSECRET@host\"")];
+        for key in keys {
+            mistakes.extend(values.map(|value| format!("{key}{separator}{value}")));
+        }
+        for mistake in mistakes {
+            let all = findings(&format!("{mistake}\n{START}"));
+            assert!(!all.is_empty(), "{mistake}");
+            let output = rendered(&all) + &serde_json::json!(all).to_string();
+            assert!(!output.contains("TOPSECRET"), "{mistake}\n{output}");
+        }
+    }
+}
