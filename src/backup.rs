@@ -208,7 +208,7 @@ impl Source<'_> {
     }
 
     /// Picks a healthy follower, or the leader if there is none.
-    fn choose_sender<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
+    fn choose_snapshot_member<'o>(&self, observed: &'o Observed) -> Result<Sender<'o>, Error> {
         let roster = Roster::of(&self.desired.names, observed);
         let candidate = |known: &Known<'_>| {
             let status = match roster.complaint(known) {
@@ -234,7 +234,7 @@ impl Source<'_> {
 
     /// Returns the ordinal of a healthy follower and a client for it. Falls back to the leader.
     pub(crate) async fn connect_to_follower(&self, observed: &Observed) -> Result<(usize, Client), Error> {
-        let Sender { ordinal, pod, .. } = self.choose_sender(observed)?;
+        let Sender { ordinal, pod, .. } = self.choose_snapshot_member(observed)?;
         let member =
             tunnel::client(&self.reader, &self.desired.names, ordinal, pod, &self.load_operator().await?);
         Ok((ordinal, member.map_err(|error| Error::Nobody(error.to_string()))?))

@@ -158,11 +158,11 @@ pub struct SecretRequest {
 
 /// Returns true if `text` is a valid stack file that enables auth.
 pub fn enables_auth(text: &str) -> bool {
-    applied_stack(text).and_then(|stack| stack.auth).is_some_and(|auth| auth.enabled)
+    parse_applied_stack(text).and_then(|stack| stack.auth).is_some_and(|auth| auth.enabled)
 }
 
 /// Parses a stack file stored in the journal. Returns `None` if it is invalid.
-pub(crate) fn applied_stack(text: &str) -> Option<Stack> {
+pub(crate) fn parse_applied_stack(text: &str) -> Option<Stack> {
     Some(parse_stored("applied", text).ok()?.stack)
 }
 
@@ -231,7 +231,7 @@ impl Desired {
     /// Returns true if the peer CA is external and members accept any certificate that this CA has signed.
     pub(crate) fn accepts_any_peer_from_external_ca(&self) -> bool {
         let Stack { tls, etcd, .. } = &self.stack;
-        let is_limited = etcd.has_extra_option(stateful_set::ALLOWED_PEERS)
+        let is_limited = etcd.has_extra_option_with_prefix(stateful_set::ALLOWED_PEERS)
             || self.etcd_arguments().any(stateful_set::is_allowed_peers_argument);
         tls.existing.peer.is_some() && tls.peers == PeerTls::Mutual && !is_limited
     }

@@ -43,7 +43,7 @@ impl Source<'_> {
         observed: &Observed,
         is_proven: bool,
     ) -> Result<Saving, Error> {
-        let Sender { ordinal, bytes, .. } = self.choose_sender(observed)?;
+        let Sender { ordinal, bytes, .. } = self.choose_snapshot_member(observed)?;
         Ok(Saving { ordinal, bytes, has_quorum: true, is_proven })
     }
 
@@ -75,7 +75,7 @@ impl Source<'_> {
     }
 
     /// Uploads a local snapshot through a pod, since this machine may have no access to the bucket.
-    pub(crate) async fn store_by_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
+    pub(crate) async fn upload_through_pod(&self, saved: &Saved, time: Duration) -> Result<Location, Error> {
         let Desired { stack, names, .. } = self.desired;
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
         let pod = snapshot_upload_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());

@@ -15,7 +15,7 @@ use crate::{
         object::{Object, ObjectKey},
         transfer::Update,
     },
-    world::rules::restorer::{Task, fetch_termination_message},
+    world::rules::restorer::{Task, termination_message_of_fetch},
 };
 
 /// The parameters of a drill.
@@ -31,7 +31,7 @@ pub struct Drill<'a> {
 
 impl Copy {
     /// Checks that etcd's hash matches the hash that this tool computed when it built the snapshot.
-    pub(super) fn require_built_hash(&self, built: DataHash) -> Result<(), Error> {
+    pub(super) fn require_expected_hash(&self, built: DataHash) -> Result<(), Error> {
         let why = || {
             format!(
                 "etcd reports hash {:x} for the restored data, but {:x} was expected",
@@ -65,12 +65,13 @@ impl Source<'_> {
     pub(super) async fn prove_file(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
         let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
         let bytes = drill.path.metadata().map_err(in_file)?.len();
-        self.prove(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time).await
+        self.run_drill_in_pod(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time)
+            .await
     }
 
     /// Runs a drill in `pod`, which must already request enough disk. `unsent` is the snapshot to send to the pod, or
     /// `None` if the pod fetches the snapshot itself.
-    pub(crate) async fn prove(
+    pub(crate) async fn run_drill_in_pod(
         &self,
         pod: &Object,
         unsent: Option<&Path>,
@@ -80,9 +81,9 @@ impl Source<'_> {
         self.require_etcdutl()?;
         let read = async |found: &Object| {
             let Ok((_, copy)) = self.read_restored_hash(&pod.key, revision).await else { return Ok(None) };
-            let built = fetch_termination_message(found)
+            let built = termination_message_of_fetch(found)
                 .and_then(|json| serde_json::from_str::<Reported>(json).ok()?.built);
-            built.map_or(Ok(()), |built| copy.require_built_hash(built)).map(|()| Some(copy))
+            built.map_or(Ok(()), |built| copy.require_expected_hash(built)).map(|()| Some(copy))
         };
         self.run_pod(PodRun { task: Task::Prove, pod, unsent, time }, read).await
     }

@@ -137,7 +137,7 @@ impl Source<'_> {
                         Next::Finish if let Some(done) = finish(&found).await? => return Ok(done),
                         Next::Send => {
                             if let Some(file) = unsent
-                                && self.send(key, file).await?
+                                && self.try_send_snapshot(key, file).await?
                             {
                                 unsent = None;
                                 *has_begun = true;
@@ -177,7 +177,7 @@ impl Source<'_> {
     }
 
     /// Sends a snapshot to the pod's receiver. Returns `false` if the receiver is not listening yet.
-    async fn send(&self, pod: &ObjectKey, file: &Path) -> Result<bool, Error> {
+    async fn try_send_snapshot(&self, pod: &ObjectKey, file: &Path) -> Result<bool, Error> {
         match snapshot::send(&tunnel::dial(&self.reader, pod.clone(), RECEIVER), file, None).await {
             Ok(()) => Ok(true),
             Err(snapshot::Error::Member(etcd::Error::Unreachable(_))) => Ok(false),

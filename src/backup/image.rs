@@ -24,11 +24,11 @@ const USER: &str = "65532:65532";
 ///
 /// Fails only if the program is too large for a tar archive.
 pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
-    archive_with_files(program, &Files::new(), name)
+    build_image_archive(program, &Files::new(), name)
 }
 
 /// Builds the image archive for a program and the files that it needs.
-pub(crate) fn archive_with_files(program: &[u8], needed: &Files, name: &str) -> io::Result<Vec<u8>> {
+pub(crate) fn build_image_archive(program: &[u8], needed: &Files, name: &str) -> io::Result<Vec<u8>> {
     let ca_bundle = system_ca_bundle();
     let mut files = vec![(Path::new(CA_BUNDLE_PATH), ca_bundle.as_bytes(), 0o644)];
     // The kernel only starts a loader that is executable.

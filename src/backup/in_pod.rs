@@ -66,7 +66,7 @@ pub async fn store(
 ) -> Result<Stored, Failure> {
     let backup = read_handover()?;
     let proven_at = match members {
-        Some(members) => Some(prove(members, &backup, clock).await?),
+        Some(members) => Some(verify_restore_and_record_proof(members, &backup, clock).await?),
         None => None,
     };
     let location = store.move_to_bucket(&backup.saved.path, say).await.map_err(|error| match error {
@@ -78,7 +78,11 @@ pub async fn store(
 }
 
 /// Waits for the restored etcd, compares its hash with the member's, and writes the proof.
-async fn prove(members: &Members<'_>, backup: &Backup, clock: &Clock) -> Result<Timestamp, Failure> {
+async fn verify_restore_and_record_proof(
+    members: &Members<'_>,
+    backup: &Backup,
+    clock: &Clock,
+) -> Result<Timestamp, Failure> {
     let deadline = Instant::now() + RESTORE_TIMEOUT;
     loop {
         match members.copy(backup.saved.revision).await {

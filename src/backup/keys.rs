@@ -124,7 +124,7 @@ pub async fn compare(
             }
             Ok::<_, NotCompared>(())
         };
-        member.scan(&prefix, *planned_at, each).await?;
+        member.for_each_key(&prefix, *planned_at, each).await?;
     }
     for (key, previous) in old.keys {
         record_difference(key, Some(previous), None);
@@ -216,11 +216,11 @@ async fn read_old_keys(
             if member.check_revision(*revision).await? == Reach::Readable =>
         {
             let remark = remark(require_unambiguous(*revision).await?);
-            member.scan(&prefix, *revision, |record| old.add(&record)).await?;
+            member.for_each_key(&prefix, *revision, |record| old.add(&record)).await?;
             return Ok((old, format!("revision {revision}, from etcd's history{remark}")));
         }
         (Origin::Revision(revision), _) => {
-            let location = find_in_log(*revision, asked.cluster_id, sources).await?;
+            let location = find_revision_in_change_log(*revision, asked.cluster_id, sources).await?;
             let remark = remark(require_unambiguous(*revision).await?);
             let sha256 = location.describe(sources.stack).await?.sha256;
             (location, sha256, format!("revision {revision}, from the change log{remark}"))
@@ -244,7 +244,7 @@ async fn read_old_keys(
 }
 
 /// Looks in the change log for a revision that cannot be read from etcd.
-async fn find_in_log(
+async fn find_revision_in_change_log(
     revision: i64,
     cluster: Option<Id>,
     Sources { member, stack, .. }: Sources<'_>,

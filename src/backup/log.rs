@@ -76,7 +76,7 @@ pub enum Error {
 
 impl Error {
     /// Turns a `Segment` error into `Broken`, adding the last revision that can still be restored.
-    fn with_last_reachable(self, reaches: i64) -> Self {
+    fn with_last_restorable_revision(self, reaches: i64) -> Self {
         match self {
             Error::Segment(why) => Error::Broken { why, reaches, base: String::new() },
             other => other,

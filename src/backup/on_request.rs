@@ -130,7 +130,7 @@ impl<'a> Work<'a> {
                 if file.starts_with(folder.path()) { FileLifetime::Temporary } else { FileLifetime::Kept };
             let copy @ Copy { revision, .. } = self.prove_file(&file, lifetime, None).await?;
             if let Location::Point(_, built) = location {
-                copy.require_built_hash(
+                copy.require_expected_hash(
                     build::hash(&file, &mut || None, built, built).map_err(store::Error::Log)?,
                 )?;
             }
@@ -175,11 +175,12 @@ impl<'a> Work<'a> {
         let Some(pod) = fetching(&pod, stack, &location.to_string(), &sha256) else {
             return Ok(None);
         };
-        let copy = self.source.prove(&pod, None, None, self.time).await.map_err(|error| match error {
-            // The pod's ServiceAccount may not exist.
-            Error::Cluster(_) if !error.is_disk_request_rejected() => Error::NeedsHelp(error.to_string()),
-            other => other,
-        });
+        let copy =
+            self.source.run_drill_in_pod(&pod, None, None, self.time).await.map_err(|error| match error {
+                // The pod's ServiceAccount may not exist.
+                Error::Cluster(_) if !error.is_disk_request_rejected() => Error::NeedsHelp(error.to_string()),
+                other => other,
+            });
         let Some(Copy { revision, .. }) = fall_back_to_local(copy)? else { return Ok(None) };
         Ok(Some(Stored { location, revision, sha256, bytes, proven_at: None }))
     }

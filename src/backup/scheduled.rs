@@ -40,24 +40,24 @@ impl Members<'_> {
     ///
     /// Fails if no member is healthy or the file cannot be written. No partial file is left behind.
     pub async fn save(&self, place: Place<'_>, now: Timestamp) -> Result<Backup, Error> {
-        let (client, member) = self.choose_sender().await?;
+        let (client, member) = self.choose_snapshot_member().await?;
         Ok(Backup::save_from_member(&client, member, Confirmed::ByQuorum, place, now).await?)
     }
 
     /// Waits until this pod can reach a healthy member. A NetworkPolicy may take a while to admit a new pod.
     pub(crate) async fn wait_until_reachable(&self, say: impl FnOnce(&str)) {
-        retry_until_admitted(async || self.choose_sender().await, say).await;
+        retry_until_admitted(async || self.choose_snapshot_member().await, say).await;
     }
 
     /// Requests a snapshot like [`Members::save`], but disconnects after the first bytes.
     pub(super) async fn check_snapshot_access(&self) -> Result<(), Error> {
-        let (client, member) = self.choose_sender().await?;
+        let (client, member) = self.choose_snapshot_member().await?;
         let first = client.snapshot().try_next().await;
         first.map(drop).map_err(|error| Error::Nobody(format!("{member}: {error}")))
     }
 
     /// Picks the member to take a snapshot from, and returns its client and name.
-    async fn choose_sender(&self) -> Result<(Client, String), Error> {
+    async fn choose_snapshot_member(&self) -> Result<(Client, String), Error> {
         let clients: Vec<_> = self.urls.iter().map(|url| self.member_client(url)).collect();
         let query_status = async |ordinal: usize| {
             let status = async { clients[ordinal].clone()?.status().await };
@@ -96,16 +96,19 @@ impl Members<'_> {
     /// Fails if the restored etcd does not respond, for example because it is still starting.
     pub async fn copy(&self, revision: i64) -> Result<Copy, etcd::Error> {
         let url = self.urls.first().ok_or_else(|| etcd::Error::Unusable("there is no member".to_owned()))?;
-        let client = self.client(url, format!("127.0.0.1:{COPY_PORT}"))?;
+        let client = self.client_at_address(url, format!("127.0.0.1:{COPY_PORT}"))?;
         let status = client.status().await?;
         Ok(Copy { revision: status.revision, hash: client.hash(revision).await? })
     }
 
     pub(super) fn member_client(&self, url: &Uri) -> Result<Client, etcd::Error> {
-        self.client(url, format!("{}:{}", url.host().unwrap_or_default(), url.port_u16().unwrap_or(2379)))
+        self.client_at_address(
+            url,
+            format!("{}:{}", url.host().unwrap_or_default(), url.port_u16().unwrap_or(2379)),
+        )
     }
 
-    pub(super) fn client(&self, url: &Uri, address: String) -> Result<Client, etcd::Error> {
+    pub(super) fn client_at_address(&self, url: &Uri, address: String) -> Result<Client, etcd::Error> {
         let host = url.host().unwrap_or_default();
         let dial = etcd::dial_tcp(address);
         match self.credentials {

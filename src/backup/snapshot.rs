@@ -222,7 +222,7 @@ pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Res
     let in_folder = |reason| Error::Folder { folder: folder.to_owned(), reason };
     let path = path::absolute(folder).map_err(in_folder)?.join("check");
     let file = open(&path).map_err(in_folder)?.into_file();
-    write(&file, member.snapshot(), &path).await?;
+    write_and_verify(&file, member.snapshot(), &path).await?;
     contents::marked_removed(file, among).ok_or(Error::Unreadable)
 }
 
@@ -235,11 +235,11 @@ pub async fn receive<E: ToString>(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, E>> + Unpin,
 ) -> Result<(), Error> {
-    save_pieces(path, pieces.map_err(|error| Error::NotSent(error.to_string()))).await
+    save_stream(path, pieces.map_err(|error| Error::NotSent(error.to_string()))).await
 }
 
 /// Like [`receive`], but returns the errors of the stream unchanged.
-pub(crate) async fn save_pieces(
+pub(crate) async fn save_stream(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
 ) -> Result<(), Error> {
@@ -321,12 +321,12 @@ async fn write_and_persist<P: AsRef<[u8]>, E: Into<Error>>(
     snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,
 ) -> Result<Verified, Error> {
-    let verified = write(partial.as_file(), snapshot, path).await?;
+    let verified = write_and_verify(partial.as_file(), snapshot, path).await?;
     rename_and_sync(partial, path)?;
     Ok(verified)
 }
 
-async fn write<P: AsRef<[u8]>, E: Into<Error>>(
+async fn write_and_verify<P: AsRef<[u8]>, E: Into<Error>>(
     file: &File,
     mut snapshot: impl Stream<Item = Result<P, E>> + Unpin,
     path: &Path,

@@ -201,7 +201,7 @@ pub(crate) async fn require_unambiguous_revision(
 /// Lists the snapshots in `folder` and in the stack's bucket, and the end of each change log timeline. If no backup is
 /// found, falls back to the newest snapshot that a move saved.
 pub async fn list_all_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
-    let mut all = own_backups(stack, folder).await;
+    let mut all = list_stack_backups(stack, folder).await;
     if let Some(folder) = folder
         && all.found.is_empty()
         && let Ok(moved) = Store::in_folder(stack, folder.join(KnownSnapshot::MOVED)).catalog().await
@@ -211,7 +211,7 @@ pub async fn list_all_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots
     all
 }
 
-async fn own_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
+async fn list_stack_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
     let folder = folder.map(|folder| Store::in_folder(stack, folder.to_owned()));
     let mut all = Snapshots::default();
     for store in folder.into_iter().chain(Store::in_bucket(stack)) {
@@ -234,7 +234,7 @@ async fn own_backups(stack: &Stack, folder: Option<&Path>) -> Snapshots {
 pub async fn is_there(name: &str, sha256: &str, stack: &Stack) -> bool {
     match Location::named(name) {
         Ok(Location::Bucket(address)) => {
-            let asked = optional_request(&address, stack, async |bucket| {
+            let asked = best_effort_bucket_request(&address, stack, async |bucket| {
                 let Some(size) = bucket.size(&address).await? else { return Ok(false) };
                 Ok(bucket.sha256(&address, size).await? == sha256)
             });
@@ -270,7 +270,7 @@ pub fn open_bucket_directly(backup: &Backup) -> Result<Bucket, bucket::Error> {
 }
 
 /// Whether an object is another tool's archive. Sends no request if the object's name has one of this tool's suffixes.
-pub(crate) async fn is_packed(address: &Address, stack: &Stack) -> Result<bool, Error> {
+pub(crate) async fn is_foreign_archive(address: &Address, stack: &Stack) -> Result<bool, Error> {
     if [".db", crate::value::recipient::ENCRYPTED].iter().any(|end| address.path.ends_with(end))
         || is_compressed(&address.path)
     {
@@ -296,7 +296,7 @@ pub async fn download(address: &Address, stack: &Stack, to: &Path) -> Result<(),
 }
 
 /// Runs an optional bucket request with a short timeout. Returns `None` on any failure.
-async fn optional_request<T>(
+async fn best_effort_bucket_request<T>(
     address: &Address,
     stack: &Stack,
     ask: impl AsyncFnOnce(&Bucket) -> Result<T, bucket::Error>,

@@ -114,8 +114,8 @@ impl<'a> Streamer<'a> {
             }
         };
         tokio::select! {
-            error = self.follow() => disk_error_message(self.place.folder, &error),
-            never = self.upload() => match never {},
+            error = self.run_watch_loop() => disk_error_message(self.place.folder, &error),
+            never = self.run_upload_loop() => match never {},
             never = self.save_snapshots() => match never {},
             () = report => format!("requests to the bucket have failed for {} s", BUCKET_FAILURE_TIMEOUT.as_secs()),
         }
@@ -127,7 +127,7 @@ impl<'a> Streamer<'a> {
         if !self.leases.borrow().is_empty()
             && let Ok(Ok((_, client))) = timeout(SECOND, self.finder.find(None)).await
         {
-            leases = self.fetch_leases_and_size(&client).await;
+            leases = self.fetch_lease_ttls_and_db_size(&client).await;
         }
         if self.spool.borrow().has_open_segment() || !leases.is_empty() {
             drop(self.spool.borrow_mut().close(&leases, self.clock.now()));
@@ -149,7 +149,7 @@ impl<'a> Streamer<'a> {
         Health { stored, timelines: self.timelines.get() }
     }
 
-    async fn upload(&self) -> Infallible {
+    async fn run_upload_loop(&self) -> Infallible {
         let mut failure = None;
         loop {
             match self.upload_next().await {

@@ -43,11 +43,14 @@ pub async fn serve(port: u16, current_state: impl Fn() -> Served + Clone + Send 
         Ok(listener) => listener,
         Err(_) => TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await?,
     };
-    tokio::spawn(accept(listener, current_state));
+    tokio::spawn(accept_connections(listener, current_state));
     Ok(())
 }
 
-async fn accept(listener: TcpListener, current_state: impl Fn() -> Served + Clone + Send + 'static) {
+async fn accept_connections(
+    listener: TcpListener,
+    current_state: impl Fn() -> Served + Clone + Send + 'static,
+) {
     let mut open: VecDeque<AbortHandle> = VecDeque::new();
     loop {
         let Ok((stream, from)) = listener.accept().await else {
@@ -118,7 +121,7 @@ mod tests {
     async fn large_headers_are_refused_and_the_oldest_connection_makes_room() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
-        tokio::spawn(accept(listener, || Served {
+        tokio::spawn(accept_connections(listener, || Served {
             samples: Vec::new(),
             trouble: None,
             obstacles: Vec::new(),

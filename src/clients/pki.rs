@@ -108,9 +108,9 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
         Signer::Again(old, copied) => {
             let (renewed, parents) = match copied {
                 Some(_) => create_or_import_ca(request, copied, now)?,
-                None => (renew(&pair_of(&old), request, now)?, String::new()),
+                None => (renew(&certificate_and_key(&old), request, now)?, String::new()),
             };
-            if renewed == pair_of(&old) && old.ca_pem.contains(&parents) {
+            if renewed == certificate_and_key(&old) && old.ca_pem.contains(&parents) {
                 return Ok(None);
             }
             let keeps_key = renew::have_same_key(&renewed.certificate_pem, &old.certificate_pem);
@@ -123,15 +123,17 @@ pub fn certify(request: &Request, signer: Signer, now: Timestamp) -> Result<Opti
         }
         Signer::Next(present, copied) => {
             let (next, parents) = create_or_import_ca(request, copied, now)?;
-            ca_credentials(pair_of(&present), Some(next), parents + &present.ca_pem, now)
+            ca_credentials(certificate_and_key(&present), Some(next), parents + &present.ca_pem, now)
         }
         Signer::TakesOver(Credentials { next: Some(next), ca_pem, .. }) => {
             ca_credentials(next, None, ca_pem, now)
         }
-        Signer::Authority(authority) => leaf_credentials(request, &pair_of(&authority), &authority, now),
+        Signer::Authority(authority) => {
+            leaf_credentials(request, &certificate_and_key(&authority), &authority, now)
+        }
         Signer::ByNext(authority) => {
             // If there is no successor, the rotation has finished and the current CA is the new CA.
-            let next = authority.next.clone().unwrap_or_else(|| pair_of(&authority));
+            let next = authority.next.clone().unwrap_or_else(|| certificate_and_key(&authority));
             leaf_credentials(request, &next, &authority, now)
         }
     };
@@ -158,7 +160,7 @@ fn create_or_import_ca(
     now: Timestamp,
 ) -> Result<(Pair, String), Error> {
     let Some(copied) = copied else { return Ok((authority(request, now)?, String::new())) };
-    let Pair { certificate_pem, key_pem } = pair_of(&copied);
+    let Pair { certificate_pem, key_pem } = certificate_and_key(&copied);
     let pair = Pair { certificate_pem: renew::first_certificate_pem(&certificate_pem)?, key_pem };
     // Check that the imported CA can sign certificates.
     load_issuer(&pair)?;
@@ -188,7 +190,7 @@ fn leaf_credentials(
     Ok(Credentials { ca_pem: trust_bundle, certificate_pem, key_pem, next: None })
 }
 
-fn pair_of(credentials: &Credentials) -> Pair {
+fn certificate_and_key(credentials: &Credentials) -> Pair {
     let Credentials { certificate_pem, key_pem, .. } = credentials.clone();
     Pair { certificate_pem, key_pem }
 }
@@ -241,7 +243,7 @@ fn load_issuer(authority: &Pair) -> Result<(Issuer<'static, KeyPair>, Timestamp)
     let der = facts::first_certificate(authority.certificate_pem.as_bytes())?;
     let certificate = facts::parse(&der)?;
     let key = renew::ca_signing_key(authority, &certificate)?;
-    let ends = facts::timestamp(certificate.validity().not_after)?;
+    let ends = facts::to_timestamp(certificate.validity().not_after)?;
     Ok((Issuer::from_ca_cert_der(&der, key).map_err(issue_error)?, ends))
 }
 

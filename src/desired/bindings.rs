@@ -11,7 +11,7 @@ use super::{Desired, Names, protected};
 use crate::{
     stack::User,
     value::{
-        binding::{Binding, COPY, COPY_OF, FULL_HOST, FULL_URI, annotated_copy_key},
+        binding::{Binding, COPY, COPY_OF, FULL_HOST, FULL_URI, secret_copy_key_from_annotation},
         object::{Kind, Object, ObjectKey},
     },
 };
@@ -85,7 +85,8 @@ impl Desired {
 /// Returns a binding for the copy of the live Secret `original`, if an annotation on `original` names a copy in
 /// another namespace. The binding has no values, and is only meant for emptying the copy.
 pub(crate) fn binding_for_annotated_copy(names: &Names, original: &Object) -> Option<Binding> {
-    let key = annotated_copy_key(original).filter(|key| key.namespace != original.key.namespace)?;
+    let key =
+        secret_copy_key_from_annotation(original).filter(|key| key.namespace != original.key.namespace)?;
     Some(Binding {
         object: empty_secret_copy(names, &key),
         original: original.key.clone(),
@@ -96,7 +97,7 @@ pub(crate) fn binding_for_annotated_copy(names: &Names, original: &Object) -> Op
 
 /// Annotates a user's certificate Secret with the name of the Secret that the application mounts. If the Secret has no
 /// separate copy, also adds the labels and annotations that the stack file sets for the user.
-pub(super) fn annotate_original(original: &mut Object, user: &User) {
+pub(super) fn annotate_user_secret(original: &mut Object, user: &User) {
     if let Some(ObjectKey { namespace: Some(namespace), name, .. }) = &user.mounted {
         original.body["metadata"]["annotations"][COPY] = json!(format!("{namespace}/{name}"));
     }
@@ -119,7 +120,7 @@ fn empty_secret_copy(names: &Names, key: &ObjectKey) -> Object {
 }
 
 fn client_service_host(names: &Names) -> String {
-    format!("{}.{}.svc{}", names.client_service().name, names.namespace, names.client_domain())
+    format!("{}.{}.svc{}", names.client_service().name, names.namespace, names.client_domain_suffix())
 }
 
 /// The client Service's fully qualified name, which resolves without a DNS search list.

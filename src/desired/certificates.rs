@@ -26,32 +26,45 @@ pub fn secrets(stack: &Stack, names: &Names) -> Vec<SecretRequest> {
     let existing = &stack.tls.existing;
     let mut all = Vec::new();
     if existing.client.is_none() {
-        let generated = secret(stack, names, names.client_authority(), None, ca_request(stack, "client"));
+        let generated =
+            secret_request(stack, names, names.client_authority(), None, ca_request(stack, "client"));
         all.push(SecretRequest { copy_of: names.imported(), ..generated });
     }
     if existing.peer.is_none() {
-        all.push(secret(stack, names, names.peer_authority(), None, ca_request(stack, "peer")));
+        all.push(secret_request(stack, names, names.peer_authority(), None, ca_request(stack, "peer")));
     }
     if existing.client.is_none() {
-        all.push(secret(stack, names, names.server_secret(), client.clone(), server_request(stack, names)));
+        all.push(secret_request(
+            stack,
+            names,
+            names.server_secret(),
+            client.clone(),
+            server_request(stack, names),
+        ));
     }
     if existing.peer.is_none() {
-        all.push(secret(stack, names, names.peer_secret(), peer, peer_request(stack, names)));
+        all.push(secret_request(stack, names, names.peer_secret(), peer, peer_request(stack, names)));
     }
     if existing.client.is_none() {
-        all.push(secret(stack, names, names.operator_secret(), client.clone(), user_request(stack, "root")));
+        all.push(secret_request(
+            stack,
+            names,
+            names.operator_secret(),
+            client.clone(),
+            user_request(stack, "root"),
+        ));
     }
     all.extend(stack.tls.users.iter().map(|user| {
         let request = user_request(stack, user.common_name().unwrap_or_default());
-        let mut secret = secret(stack, names, names.user_secret(user), client.clone(), request);
-        super::bindings::annotate_original(&mut secret.object, user);
+        let mut secret = secret_request(stack, names, names.user_secret(user), client.clone(), request);
+        super::bindings::annotate_user_secret(&mut secret.object, user);
         secret
     }));
     all
 }
 
 /// Builds an `Opaque` Secret, because the API server rejects a `kubernetes.io/tls` Secret that has no data.
-fn secret(
+fn secret_request(
     stack: &Stack,
     names: &Names,
     key: ObjectKey,

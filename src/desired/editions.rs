@@ -88,7 +88,7 @@ impl NewDefault {
             NewDefault::Memory | NewDefault::Protection => edition < 1,
             NewDefault::StartupProbe => edition < 1 && etcd["startupProbe"]["periodSeconds"] == 5,
             NewDefault::DataFolder => {
-                edition < 1 && items(&etcd["args"]).any(|argument| *argument == fixed_data_dir())
+                edition < 1 && items(&etcd["args"]).any(|argument| *argument == fixed_data_dir_argument())
             }
             NewDefault::PeerAddresses => {
                 let is_default = stack.tls.check_peer_addresses.is_none();
@@ -97,7 +97,7 @@ impl NewDefault {
                     && !items(&etcd["args"]).any(is_skip_address_check_argument)
             }
             NewDefault::NodeDisk => {
-                stack.storage.is_on_node() && data_volume_size_limit(stack, &template["spec"]).is_some()
+                stack.storage.is_on_node_disk() && data_volume_size_limit(stack, &template["spec"]).is_some()
             }
             NewDefault::LogSize => has_old_wal_defaults(stack, etcd),
             NewDefault::TinyValues => edition >= 1 && has_lower_memory_limit(stack, etcd),
@@ -149,12 +149,12 @@ impl NewDefault {
                 etcd["startupProbe"]["timeoutSeconds"] = json!(5);
             }
             NewDefault::DataFolder => {
-                remove_variable(etcd, "DATA_FOLDER");
+                remove_env_var(etcd, "DATA_FOLDER");
                 let is_data_dir = |argument: &&mut Value| {
                     argument.as_str().is_some_and(|argument| argument.starts_with("--data-dir="))
                 };
                 let arguments = etcd["args"].as_array_mut().into_iter().flatten();
-                arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir());
+                arguments.filter(is_data_dir).for_each(|argument| *argument = fixed_data_dir_argument());
             }
             NewDefault::PeerAddresses => remove_matching(&mut etcd["args"], is_skip_address_check_argument),
             NewDefault::PeerNames => remove_matching(&mut etcd["args"], is_allowed_peers_argument),
@@ -189,11 +189,11 @@ pub fn with_defaults_of(wanted: Desired, template: &Value) -> Desired {
 /// Removes `GOMEMLIMIT` from the etcd container, unless the stack file sets it explicitly.
 pub fn remove_go_memory_limit(stack: &Stack, etcd: &mut Value) {
     if !stack.etcd.extra_env.contains_key(GO_MEMORY_LIMIT) {
-        remove_variable(etcd, GO_MEMORY_LIMIT);
+        remove_env_var(etcd, GO_MEMORY_LIMIT);
     }
 }
 
-fn remove_variable(container: &mut Value, name: &str) {
+fn remove_env_var(container: &mut Value, name: &str) {
     remove_matching(&mut container["env"], |variable| variable["name"] == name);
 }
 
@@ -226,6 +226,6 @@ fn has_lower_memory_limit(stack: &Stack, etcd: &Value) -> bool {
         && former(stack.etcd.quota).as_ref() < stack.resources.limits.get("memory")
 }
 
-fn fixed_data_dir() -> Value {
+fn fixed_data_dir_argument() -> Value {
     json!(format!("--data-dir={DATA_MOUNT}/data"))
 }

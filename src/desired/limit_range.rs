@@ -22,7 +22,7 @@ pub fn fit_to_limit_ranges(spec: &mut Value, ranges: &[Value]) -> bool {
     for list in ["initContainers", "containers"] {
         for container in spec.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
             for resource in ["cpu", "memory", DISK] {
-                fit_resource(container, resource, ranges);
+                fit_resource_to_limit_ranges(container, resource, ranges);
             }
         }
     }
@@ -30,20 +30,22 @@ pub fn fit_to_limit_ranges(spec: &mut Value, ranges: &[Value]) -> bool {
 }
 
 /// Adjusts a container's request and limit for one resource. If either is unset, the LimitRange's default applies.
-fn fit_resource(container: &mut Value, resource: &str, ranges: &[Value]) {
-    let rules = |rule: &'static str| ranges.iter().filter_map(move |range| quantity(&range[rule][resource]));
+fn fit_resource_to_limit_ranges(container: &mut Value, resource: &str, ranges: &[Value]) {
+    let rules =
+        |rule: &'static str| ranges.iter().filter_map(move |range| parse_quantity(&range[rule][resource]));
     // Only lower the CPU limit, which just slows a container down. With less memory or disk, the container could be
     // killed.
     if resource == "cpu"
         && let Some(maximum) = rules("max").min()
         && let Some(limit) = container.pointer_mut("/resources/limits/cpu")
-        && quantity(limit) > Some(maximum)
+        && parse_quantity(limit) > Some(maximum)
     {
         *limit = json!(maximum);
     }
     let minimum = rules("min").max();
     raise_to_minimum(container, "limits", resource, minimum);
-    let limit = quantity(&container["resources"]["limits"][resource]).or_else(|| rules("default").max());
+    let limit =
+        parse_quantity(&container["resources"]["limits"][resource]).or_else(|| rules("default").max());
     let ratio = rules("maxLimitRequestRatio").min();
     let by_ratio = limit.zip(ratio).and_then(|(limit, ratio)| lowest_request(resource, limit, ratio));
     raise_to_minimum(container, "requests", resource, minimum.max(by_ratio));
@@ -51,7 +53,7 @@ fn fit_resource(container: &mut Value, resource: &str, ranges: &[Value]) {
 
 fn raise_to_minimum(container: &mut Value, table: &str, resource: &str, lowest: Option<Quantity>) {
     if let Some(amount) = container.pointer_mut(&format!("/resources/{table}/{resource}"))
-        && quantity(amount) < lowest
+        && parse_quantity(amount) < lowest
     {
         *amount = json!(lowest);
     }
@@ -68,7 +70,7 @@ fn lowest_request(resource: &str, limit: Quantity, ratio: Quantity) -> Option<Qu
     Some(request.min(limit))
 }
 
-fn quantity(amount: &Value) -> Option<Quantity> {
+fn parse_quantity(amount: &Value) -> Option<Quantity> {
     amount.as_str()?.parse().ok()
 }
 

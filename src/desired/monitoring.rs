@@ -25,8 +25,8 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
         "podMetricsEndpoints": [{ "port": "metrics" }],
     });
     let job = |job| separate_job_labels.then_some(job);
-    let guard_monitor = helper_monitor(guard::pod_labels(names), job("stack-guard"));
-    let streamer_monitor = helper_monitor(streamer::pod_labels(names), job("stack-streamer"));
+    let guard_monitor = helper_pod_monitor_spec(guard::pod_labels(names), job("stack-guard"));
+    let streamer_monitor = helper_pod_monitor_spec(streamer::pod_labels(names), job("stack-streamer"));
     let groups = json!({ "groups": [{ "name": "etcd", "rules": alerts(stack, names) }] });
     let all = [
         (*pod_monitor, names.monitoring(Kind::PodMonitor), monitor),
@@ -55,7 +55,7 @@ pub fn objects(stack: &Stack, names: &Names) -> Vec<Object> {
 /// The operator's default job label is `NAMESPACE/NAME`, and etcd's mixin treats every target that matches
 /// `job=~".*etcd.*"` as a member. A custom `job` must therefore not include the name of the namespace, the stack
 /// or this tool.
-fn helper_monitor(labels: impl Serialize, job: Option<&str>) -> Value {
+fn helper_pod_monitor_spec(labels: impl Serialize, job: Option<&str>) -> Value {
     let mut endpoint = json!({ "port": "metrics", "honorLabels": true });
     if let Some(job) = job {
         // Set `action` explicitly. Otherwise the operator's schema would default it, and the stored list would differ
@@ -230,7 +230,7 @@ fn alert(
         "labels": labels,
         "annotations": {
             "summary": format!("etcd cluster {namespace}/{name}: {summary}"),
-            "description": Names::with_default_settings(name, namespace).replace_file_in_commands("Run `etcdctl-stack status FILE` to see the cause and how to fix it"),
+            "description": Names::with_default_settings(name, namespace).fill_file_placeholder("Run `etcdctl-stack status FILE` to see the cause and how to fix it"),
             "runbook_url": format!("{}#{}", monitoring.runbook_url.as_deref().unwrap_or(RUNBOOK), alert.to_lowercase()),
         },
     })

@@ -103,12 +103,12 @@ impl Names {
 
     /// The client Service.
     pub fn client_service(&self) -> ObjectKey {
-        self.named_or_default(Kind::Service, self.inherited.client_service.as_ref(), "")
+        self.key_with_name_or_suffix(Kind::Service, self.inherited.client_service.as_ref(), "")
     }
 
     /// The headless Service.
     pub fn peer_service(&self) -> ObjectKey {
-        self.named_or_default(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
+        self.key_with_name_or_suffix(Kind::Service, self.inherited.peer_service.as_ref(), "-peer")
     }
 
     /// The name of the initial data directory on each volume, before any restore.
@@ -118,10 +118,10 @@ impl Names {
 
     /// The absolute path of the data directory `folder` in a pod that mounts the member's volume.
     pub(crate) fn data_path(&self, member: &str, folder: &str) -> String {
-        format!("{DATA_MOUNT}/{}", self.path_on_volume(member, folder))
+        format!("{DATA_MOUNT}/{}", self.data_dir_on_volume(member, folder))
     }
 
-    fn path_on_volume(&self, member: &str, folder: &str) -> String {
+    fn data_dir_on_volume(&self, member: &str, folder: &str) -> String {
         self.own_folder.as_ref().map_or_else(|| folder.to_owned(), |own| format!("{own}/{member}/{folder}"))
     }
 
@@ -130,7 +130,7 @@ impl Names {
         let claim = (!self.data_in_pods).then(|| self.inherited.claim.clone());
         DataPlace {
             claim,
-            folder: self.path_on_volume("$(POD_NAME)", self.data_folder()),
+            folder: self.data_dir_on_volume("$(POD_NAME)", self.data_folder()),
             log: self.inherited.wal_dir.clone(),
         }
     }
@@ -167,16 +167,16 @@ impl Names {
 
     /// The CronJob that defragments members.
     pub fn defragment(&self) -> ObjectKey {
-        self.cron_job("-defragment")
+        self.cron_job_key("-defragment")
     }
 
     /// The CronJob that saves snapshots.
     pub fn backup(&self) -> ObjectKey {
-        self.cron_job("-backup")
+        self.cron_job_key("-backup")
     }
 
     /// Shortens the stack's name if the suffix would not fit. A hash keeps names with a common prefix distinct.
-    fn cron_job(&self, suffix: &str) -> ObjectKey {
+    fn cron_job_key(&self, suffix: &str) -> ObjectKey {
         if self.stack.len() + suffix.len() <= MAX_CRON_JOB_NAME_LENGTH {
             return self.key(Kind::CronJob, suffix);
         }
@@ -314,12 +314,12 @@ impl Names {
     }
 
     /// Rewrites the commands in `text` to use `-n NAMESPACE NAME` instead of `FILE`.
-    pub(crate) fn replace_file_in_commands(&self, text: &str) -> String {
-        fill_stack_placeholder(text, &self.as_arguments())
+    pub(crate) fn fill_file_placeholder(&self, text: &str) -> String {
+        fill_stack_placeholder(text, &self.as_cli_arguments())
     }
 
     /// The command-line arguments that select this stack without a stack file.
-    pub(crate) fn as_arguments(&self) -> String {
+    pub(crate) fn as_cli_arguments(&self) -> String {
         format!("-n {} {}", self.namespace, self.stack)
     }
 
@@ -371,7 +371,7 @@ impl Names {
 
     /// The DNS name of a pod as it appears in the server certificate.
     pub(crate) fn client_host(&self, ordinal: usize) -> String {
-        self.host(ordinal) + &self.client_domain()
+        self.host(ordinal) + &self.client_domain_suffix()
     }
 
     /// The DNS name that clients or peers use for a pod. The pod's certificate for that side must cover it.
@@ -380,7 +380,7 @@ impl Names {
     }
 
     /// The suffix after `.svc` in host names for clients: either `.DOMAIN` or nothing.
-    pub(crate) fn client_domain(&self) -> String {
+    pub(crate) fn client_domain_suffix(&self) -> String {
         if self.existing.names_with_domain { format!(".{}", self.domain) } else { String::new() }
     }
 
@@ -411,7 +411,7 @@ impl Names {
     }
 
     /// Uses `name` if it is set, and otherwise the stack's name plus `suffix`.
-    fn named_or_default(&self, kind: Kind, name: Option<&String>, suffix: &str) -> ObjectKey {
+    fn key_with_name_or_suffix(&self, kind: Kind, name: Option<&String>, suffix: &str) -> ObjectKey {
         name.map_or_else(|| self.key(kind, suffix), |name| ObjectKey::new(kind, &self.namespace, name))
     }
 

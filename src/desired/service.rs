@@ -20,7 +20,7 @@ pub fn build_peer_service(stack: &Stack, names: &Names) -> Object {
         "clusterIP": "None",
         "publishNotReadyAddresses": true,
         "selector": names.selector(),
-        "ports": [port(names, "client", ports.client), port(names, "peer", ports.peer)],
+        "ports": [service_port(names, "client", ports.client), service_port(names, "peer", ports.peer)],
     });
     labels::object(stack, names, names.peer_service(), json!({ "spec": spec }))
 }
@@ -28,7 +28,7 @@ pub fn build_peer_service(stack: &Stack, names: &Names) -> Object {
 /// Builds the client Service, which routes to Ready voters.
 pub fn client(stack: &Stack, names: &Names) -> Object {
     let service = &stack.service;
-    let mut client_port = port(names, "client", stack.ports.client);
+    let mut client_port = service_port(names, "client", stack.ports.client);
     set_unless_empty(&mut client_port, "nodePort", service.node_port);
     let mut spec = json!({
         "type": service.kind,
@@ -51,7 +51,7 @@ pub fn client(stack: &Stack, names: &Names) -> Object {
 
 /// Targets the port by name, so that the Service reaches every pod while the port number is being changed. Adopted
 /// pods may have unnamed ports, so for those we use the number.
-fn port(names: &Names, name: &str, number: u16) -> Value {
+fn service_port(names: &Names, name: &str, number: u16) -> Value {
     let target = if names.inherited.is_nothing() { json!(name) } else { json!(number) };
     json!({ "name": name, "port": number, "targetPort": target, "protocol": "TCP" })
 }

@@ -161,7 +161,7 @@ fn volumes(stack: &Stack, names: &Names) -> Value {
     let existing = &stack.tls.existing;
     let ours = [(Side::Client, existing.client.as_ref()), (Side::Peer, existing.peer.as_ref())].map(
         |(side, provided)| {
-            certificate_volume(volume_name(side, provided), &names.mounted(side).name, provided)
+            certificate_volume(tls_volume_name(side, provided), &names.mounted(side).name, provided)
         },
     );
     ours.into_iter()
@@ -190,7 +190,7 @@ pub fn data_volume_size_limit(stack: &Stack, spec: &Value) -> Option<Quantity> {
 
 /// Secret volumes and projected volumes get different names. Server-side apply merges volumes by name, so a shared
 /// name could produce an invalid volume with both types.
-fn volume_name(side: Side, provided: Option<&Provided>) -> &'static str {
+fn tls_volume_name(side: Side, provided: Option<&Provided>) -> &'static str {
     match (side, provided) {
         (Side::Client, None) => "tls-server",
         (Side::Peer, None) => "tls-peer",

@@ -16,7 +16,7 @@ use crate::{
     backup::route::{FolderFrom, Risk, Route, Saver},
     clients::kubernetes::{self, Cluster},
     engine::{
-        execute::{LiveWorld, Options, Stop, World as _, execute, execute_after, finished},
+        execute::{LiveWorld, Options, Stop, World as _, execute, execute_with_step_offset, finished},
         observe::Planned,
     },
     plan::{
@@ -218,7 +218,7 @@ where
     async fn choose_snapshot_route(&self, planned: &Planned) {
         let risk = Risk::of(&planned.plan, |in_folder| self.runner.permissions.missing(in_folder).is_empty());
         let route = Route::of(&planned.desired.stack, Saver::Run(self.folder_from, risk));
-        self.world.set_route(route.strict_if(self.strict_snapshot)).await;
+        self.world.set_snapshot_route(route.strict_if(self.strict_snapshot)).await;
     }
 
     /// Replans after a completed run, and returns the report updated with any remaining work. The report of a run
@@ -246,12 +246,20 @@ where
                 && only_sets_users(users)
             {
                 let options = Options { steps_before: 0, ..options.clone() };
-                report =
-                    Box::pin(execute_after(done, users, names, &self.world, &options, stop, events)).await;
+                report = Box::pin(execute_with_step_offset(
+                    done,
+                    users,
+                    names,
+                    &self.world,
+                    &options,
+                    stop,
+                    events,
+                ))
+                .await;
                 last_plan = users.clone();
                 continue;
             }
-            self.report_leftovers(&last_plan, remaining, &mut report).await;
+            self.report_remaining_steps(&last_plan, remaining, &mut report).await;
             break;
         }
         report
@@ -259,8 +267,13 @@ where
 
     /// Adds any steps that remain after `plan` to the report. Marks the run as stopped if the check for remaining work
     /// fails.
-    async fn report_leftovers(&self, plan: &Plan, remaining: Result<Plan, String>, report: &mut Report) {
-        match self.require_no_leftovers(plan, remaining).await {
+    async fn report_remaining_steps(
+        &self,
+        plan: &Plan,
+        remaining: Result<Plan, String>,
+        report: &mut Report,
+    ) {
+        match self.require_no_unexpected_steps(plan, remaining).await {
             Ok(titles) => report.left = titles,
             Err(FailedCheck { reason, details }) => {
                 let title = "check that nothing is left to do".to_owned();
@@ -363,7 +376,7 @@ where
     /// Fails if work remains after `plan`, unless `plan` is not `complete` and the next plan can be applied. In that
     /// case, returns the titles of the next plan's steps. If an incomplete plan leaves no work, records the run as
     /// finished.
-    async fn require_no_leftovers(
+    async fn require_no_unexpected_steps(
         &self,
         plan: &Plan,
         left: Result<Plan, String>,
@@ -381,7 +394,7 @@ where
             return Ok(left.steps.into_iter().map(|step| step.title).collect());
         }
         let help = left.blocked.iter().filter_map(|blocked| blocked.help.clone()).collect();
-        Err(FailedCheck { reason: describe_leftovers(&left), details: help })
+        Err(FailedCheck { reason: describe_remaining_work(&left), details: help })
     }
 
     /// Plans the remaining work, giving the run's changes time to take effect. One-time operations have been
@@ -407,7 +420,7 @@ where
 }
 
 /// Explains why a plan that should be empty is not.
-fn describe_leftovers(plan: &Plan) -> String {
+fn describe_remaining_work(plan: &Plan) -> String {
     if !plan.is_applicable() {
         return format!("all steps are done, but the next plan is blocked: {}", reasons(plan).join("; "));
     }

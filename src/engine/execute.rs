@@ -203,11 +203,11 @@ pub async fn execute<W: World>(
     stop: &Stop,
     events: &mut dyn FnMut(Event),
 ) -> Report {
-    execute_after(options.steps_before, plan, names, world, options, stop, events).await
+    execute_with_step_offset(options.steps_before, plan, names, world, options, stop, events).await
 }
 
 /// Like `execute`, but numbers the steps from `steps_before + 1`, for a plan that continues an earlier one.
-pub(crate) async fn execute_after<W: World>(
+pub(crate) async fn execute_with_step_offset<W: World>(
     steps_before: usize,
     plan: &Plan,
     names: &Names,

@@ -123,7 +123,7 @@ impl Guard<'_> {
             let changed = async {
                 sleep(min_delay).await;
                 tokio::select! {
-                    () = self.reader.changed(&self.since) => {}
+                    () = self.reader.wait_for_change(&self.since) => {}
                     () = self.wait_for_member_change() => {}
                     _ = tested.changed() => {}
                 }

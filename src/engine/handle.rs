@@ -282,9 +282,9 @@ impl<'a> Proposal<'a> {
             return Err(NotReady::Unread);
         }
         let digest = match self.approval {
-            Some(approval) => {
-                approval.require_covers(plan, &observed.live, &self.intent).map_err(NotReady::NotApproved)?
-            }
+            Some(approval) => approval
+                .require_plan_covered(plan, &observed.live, &self.intent)
+                .map_err(NotReady::NotApproved)?,
             None => plan.digest.as_ref().map(|digest| digest.0.clone()).unwrap_or_default(),
         };
         if plan.is_applicable() { Ok(digest) } else { Err(NotReady::Blocked) }
@@ -307,7 +307,7 @@ impl<'a> Proposal<'a> {
         if plan.is_empty() && self.intent.end.is_some() && !is_begun && !has_copy {
             return Ok(None);
         }
-        match missing_snapshot(plan) {
+        match find_missing_local_snapshot(plan) {
             Some(path) => Err(NotReady::NoSnapshot(path.to_owned())),
             None => Ok(Some(Ready { proposal: self, digest })),
         }
@@ -338,7 +338,7 @@ impl<'a> Ready<'a> {
 
 /// Checks the local snapshots that the plan restores, and returns the path of the first that is missing or has
 /// changed. Without this check, the restore would stop all members before failing.
-fn missing_snapshot(plan: &Plan) -> Option<&str> {
+fn find_missing_local_snapshot(plan: &Plan) -> Option<&str> {
     let restored = plan.steps.iter().flat_map(|step| &step.actions).filter_map(|action| match action {
         Action::Restore { snapshot, .. } => snapshot.as_ref(),
         _ => None,

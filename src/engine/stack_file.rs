@@ -67,7 +67,7 @@ impl StackFile {
         against: Against,
     ) -> Planned {
         let mut planned = from_recording(&self.checked.stack, recorded, intent, now, against);
-        self.add_locations(&mut planned.plan);
+        self.add_source_locations(&mut planned.plan);
         planned
     }
 
@@ -75,7 +75,7 @@ impl StackFile {
     /// stack files in its directory.
     pub(super) fn add_locations_and_warnings(&self, planned: &mut Planned, intent: &Intent) {
         let Planned { plan, desired, observed } = planned;
-        self.add_locations(plan);
+        self.add_source_locations(plan);
         if plan.is_applicable() && intent.end.is_none() {
             if plan.intended.restore.is_none()
                 && let Some(warning) = adopted_neighbour_warning(desired, &observed.live)
@@ -100,16 +100,16 @@ impl StackFile {
     }
 
     /// Inserts this file's path into the commands in `text`.
-    fn with_file_in_commands(&self, text: &str) -> String {
+    fn fill_file_placeholder(&self, text: &str) -> String {
         fill_stack_placeholder(text, &quoted(&self.file))
     }
 
     /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested
     /// commands.
-    fn add_locations(&self, plan: &mut Plan) {
-        plan.warnings.iter_mut().for_each(|warning| *warning = self.with_file_in_commands(warning));
+    fn add_source_locations(&self, plan: &mut Plan) {
+        plan.warnings.iter_mut().for_each(|warning| *warning = self.fill_file_placeholder(warning));
         for blocked in &mut plan.blocked {
-            blocked.help = blocked.help.as_ref().map(|help| self.with_file_in_commands(help));
+            blocked.help = blocked.help.as_ref().map(|help| self.fill_file_placeholder(help));
             let place = blocked.key.as_ref().and_then(|key| self.checked.places.of(key));
             blocked.facts.extend(place.map(|text| Fact { label: "set at".to_owned(), text }));
         }

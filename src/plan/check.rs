@@ -180,7 +180,7 @@ fn check_storage_class(given: Given<'_>) -> Checked {
 }
 
 /// Builds the result of the node check when the nodes could not be listed.
-fn nodes_unchecked(given: Given<'_>) -> Check {
+fn skipped_node_check(given: Given<'_>) -> Check {
     let detail = match &given.observed.live.nodes {
         Lookup::Failed(reason) => reason,
         _ => "not allowed to list nodes",
@@ -192,7 +192,7 @@ fn nodes_unchecked(given: Given<'_>) -> Check {
 fn check_node_count(given: Given<'_>) -> Check {
     let Given { desired, observed, .. } = given;
     let Lookup::Found(nodes) = &observed.live.nodes else {
-        return nodes_unchecked(given);
+        return skipped_node_check(given);
     };
     let usable = nodes.iter().filter(|node| placement::rejection_reason(desired, node).is_none()).count();
     let members = usize::from(desired.stack.members);

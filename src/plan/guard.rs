@@ -125,9 +125,9 @@ pub fn decide(desired: &Desired, observed: &Observed, waits: &mut Waits, now: Ti
     decision.needed = needs.iter().map(|need| need.repair).chain(begun.keys().copied()).collect();
     decision.is_calm = decision.needed.is_empty() && concerns.iter().all(|concern| concern.wait.is_zero());
     decision.notices.extend(needs.iter().map(|need| Notice::for_need(context, need)));
-    decision
-        .notices
-        .extend(journal.guard.breakers.iter().map(|(repair, open)| Notice::for_open_breaker(*repair, open)));
+    decision.notices.extend(
+        journal.guard.breakers.iter().map(|(repair, open)| Notice::for_suspended_repair(*repair, open)),
+    );
     for concern in &concerns {
         let is_due = decision.is_due(waits.wait_deadline(&concern.key, concern.wait, now), now);
         if is_due {
@@ -193,7 +193,7 @@ impl Decision {
             let wait_ends =
                 needs.iter().map(|need| waits.wait_deadline(&need.key(), need.wait, context.now)).max();
             let Some(wait_ends) = wait_ends else { continue };
-            if !context.lists_repair(repair) {
+            if !context.is_repair_configured(repair) {
                 continue;
             }
             let has_waited = self.is_due(wait_ends, context.now);
@@ -290,7 +290,10 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
     }
     // Scaling down deletes the data of members without PVCs. Those members must be repaired in the same run, because no
     // member can join while another is down.
-    if scope.any(Repair::scales) && context.lists_repair(Repair::LostPod) && proofs::has_lost_pods(context) {
+    if scope.any(Repair::scales)
+        && context.is_repair_configured(Repair::LostPod)
+        && proofs::has_lost_pods(context)
+    {
         scope.repairs.entry(Repair::LostPod).or_insert_with(|| {
             "members have lost their pods while the StatefulSet was being scaled".to_owned()
         });
@@ -312,7 +315,7 @@ fn scope_and_intent(context: GuardContext<'_>, needs: &[&Need], begun: Proofs) -
 
 impl GuardContext<'_> {
     /// Returns true if `guard.repairs` lists the repair, regardless of `guard.mode`.
-    fn lists_repair(&self, repair: Repair) -> bool {
+    fn is_repair_configured(&self, repair: Repair) -> bool {
         self.desired.stack.guard.as_ref().is_some_and(|guard| guard.repairs.contains(&repair))
     }
 }

@@ -92,7 +92,7 @@ pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<String> {
             causes.join(", and ")
         )
     });
-    let disk_limit_warning = stack.too_low_disk_limit().map(|limit| {
+    let disk_limit_warning = stack.disk_limit_if_too_low().map(|limit| {
         format!(
             "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: remove \
              `resources.limits.{DISK}`, and run {restart}"

@@ -80,13 +80,13 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(certificates_step(inputs, is_immediate));
     steps.extend(upgrade.first.iter().cloned());
     steps.extend(peer_urls.first);
-    steps.extend(objects_step(inputs, &budget, is_immediate));
+    steps.extend(apply_objects_step(inputs, &budget, is_immediate));
     steps.extend(upgrade.second.clone());
     // Only the peer Service is recreated here. The client Service is handled with the membership steps.
     steps.extend(recreating::recreate_service_step(inputs, &inputs.desired.peer_service));
     steps.extend(membership_steps(inputs, &access.gives, &budget, moves));
     if let Some(at) = applications::index_after_source_stops(&steps) {
-        let written = certificates_step(inputs, is_deferred).into_iter().chain(objects_step(
+        let written = certificates_step(inputs, is_deferred).into_iter().chain(apply_objects_step(
             inputs,
             &budget,
             is_deferred,
@@ -96,7 +96,7 @@ pub fn steps(inputs: &Inputs<'_>, access: &Changes, around: StepsAround, moves: 
     steps.extend(peer_urls.last);
     steps.extend(upgrade.last.clone());
     steps.extend(access.takes.iter().cloned());
-    add_streamer(inputs, &mut steps);
+    add_streamer_step(inputs, &mut steps);
     steps.extend(dating::after(inputs, &steps));
     steps.extend(pruning::prune(inputs));
     upgrade.add_preparation(&mut steps, &inputs.desired.names.stateful_set());
@@ -111,7 +111,7 @@ pub fn steps_for_repair(inputs: &Inputs<'_>, budget: &Schedule, moves: &[Moved])
         .flat_map(|(index, moved)| budget.with_budget_steps(inputs, index, moved.step.clone()));
     certificates_step(inputs, |_| true)
         .into_iter()
-        .chain(objects_step(inputs, budget, |_| true))
+        .chain(apply_objects_step(inputs, budget, |_| true))
         .chain(move_steps)
         .collect()
 }
@@ -212,7 +212,7 @@ fn certificates_title(desired: &Desired, issues: &BTreeMap<ObjectKey, IssueReaso
 ///
 /// The StatefulSet, the bootstrap ConfigMap and normally the client Service are only updated here. They are
 /// created with the membership steps.
-fn objects_step(
+fn apply_objects_step(
     inputs: &Inputs<'_>,
     budget: &Schedule,
     is_selected: impl Fn(&ObjectKey) -> bool,
@@ -252,7 +252,7 @@ fn objects_step(
 ///
 /// The step normally follows the membership steps, so that the streamer starts and stops after the members do. In a new
 /// cluster the step comes before the client Service, because creating the Service waits for the streamer to start.
-fn add_streamer(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
+fn add_streamer_step(inputs: &Inputs<'_>, steps: &mut Vec<Step>) {
     let Some(object) = &inputs.desired.streamer else { return };
     let service = inputs.desired.names.client_service();
     let is_new = inputs.live.object(&service).is_none()

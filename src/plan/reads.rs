@@ -163,9 +163,9 @@ pub(crate) fn reads_due_at(
         AdoptedStacks => intent.end.is_none() && renamed_stack::is_new(desired, live),
         Snapshots => {
             let chooses_data = intent.restore.is_some() && intent.prefix.is_none()
-                || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data())
+                || intent.unfinished_run(live).is_some_and(|run| run.intended.chooses_data_to_keep())
                 || !restored::claims(desired, live).is_empty();
-            (chooses_data || is_down(desired, observed)) && intent.end.is_none()
+            (chooses_data || is_unexpectedly_without_quorum(desired, observed)) && intent.end.is_none()
         }
         FreeSpace | SnapshotAuth => {
             matches!(intent.restore, Some(Restore::Snapshot { .. }))
@@ -210,7 +210,8 @@ pub(crate) fn missing_reads(
     let is_stranded = troubles.any(|trouble| trouble.is_volume_affinity_conflict());
     // A restore might be advised, and it stops all pods. An autoscaler could then remove the emptied nodes, along with
     // their local volumes.
-    let may_empty_nodes = is_down(desired, observed) && desired.stack.placement.autoscaler;
+    let may_empty_nodes =
+        is_unexpectedly_without_quorum(desired, observed) && desired.stack.placement.autoscaler;
     let mut reads = select_reads([
         (Vitals, is_unhealthy),
         (Volumes, plan.binds_volumes() || may_empty_nodes || is_stranded),
@@ -265,7 +266,7 @@ pub(crate) fn for_repairs(desired: &Desired, live: &Live) -> Reads {
 }
 
 /// Returns true if the cluster has no quorum and is not meant to be hibernating.
-fn is_down(desired: &Desired, observed: &Observed) -> bool {
+fn is_unexpectedly_without_quorum(desired: &Desired, observed: &Observed) -> bool {
     !desired.stack.hibernate && !matches!(&observed.members, Members::Read(reading) if reading.linearizable)
 }
 

@@ -12,7 +12,7 @@
 //! - A *caveat* is a sentence that tells the user what to check before following the advice.
 //!
 //! For example, `orders-1` of three members has a damaged database, and someone has scaled the StatefulSet by hand.
-//! `repair` plans `--replace orders-1`, and finds that plan blocked because another manager owns the replicas.
+//! `advise_repair` plans `--replace orders-1`, and finds that plan blocked because another manager owns the replicas.
 //! `PlannedAdvice` adds a `--take` for that field and plans again. The second plan is applicable, so the advice is
 //! one `apply` with both flags and `--allow-data-loss data-orders-1`.
 
@@ -159,7 +159,7 @@ pub(crate) fn advice(
 /// has a quorum.
 ///
 /// Restored PVCs have new UIDs but still hold the members' data. So a voter is only replaced if it cannot start again.
-fn adopt_restored_stack(given: Given<'_>) -> Option<Advice> {
+fn advise_adopting_restored_stack(given: Given<'_>) -> Option<Advice> {
     let desired = given.desired;
     let live = &given.observed.live;
     let is_due =
@@ -256,7 +256,7 @@ fn advise_after_quorum_loss(given: Given<'_>, plain_plan: &Plan) -> Option<Advic
 ///
 /// Returns `None` if no repair is needed. Also returns `None` if the cluster has no quorum and no flag would bring the
 /// members back.
-fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+fn advise_repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let replace = causes::members_to_replace(given);
     let maintain = causes::maintenance_frees_space(given);
     // A pending restore gives every member new data, and cannot be combined with `--replace` or `--maintain`.
@@ -279,8 +279,11 @@ fn repair(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         (false, false) => format!("rebuilds {names} from the other members"),
         (false, true) => format!("rebuilds {names}, and frees space by deleting the old values of keys"),
     };
-    let stranded: Vec<&Known<'_>> =
-        given.roster.members().filter(|known| known.is_stranded() && replace.contains(&known.name)).collect();
+    let stranded: Vec<&Known<'_>> = given
+        .roster
+        .members()
+        .filter(|known| known.is_volume_unreachable() && replace.contains(&known.name))
+        .collect();
     let planned =
         PlannedAdvice::plan_with_needed_flags(given, Intent { replace, maintain, ..Intent::default() });
     if planned.plan.is_applicable() {
@@ -379,7 +382,7 @@ impl PlannedAdvice {
     }
 
     /// Like `into_advice`, but returns a single `Remedy`, for example for use in `Remedy::Choose`.
-    fn advise(self, purpose: &str) -> Remedy {
+    fn into_single_remedy(self, purpose: &str) -> Remedy {
         self.into_advice(purpose).into_remedy()
     }
 

@@ -167,7 +167,7 @@ pub(super) fn check(
     let stops = stops_of_plan(names, plan);
     let dry_run = pod_dry_run(desired, observed, &stops);
     let evidence = shared_evidence(plan, desired, observed, roster, dry_run, now);
-    let Assessment { findings, serving } = assess(&stops, roster, evidence);
+    let Assessment { findings, serving } = assess_stops(&stops, roster, evidence);
 
     for Finding { obstacle, stop, is_blocking } in findings {
         if is_blocking {
@@ -197,7 +197,7 @@ fn is_blocked_by(plan: &Plan, code: Code) -> bool {
     plan.blocked.iter().any(|blocked| blocked.is(code))
 }
 
-/// Collects the evidence that is the same for every member. `assess` fills in the pod and the PVC.
+/// Collects the evidence that is the same for every member. `assess_stops` fills in the pod and the PVC.
 ///
 /// If the plan is already blocked by a rejected pod or a bad certificate, we leave that evidence out so that
 /// the problem is not reported twice.
@@ -267,7 +267,11 @@ struct Finding<'a> {
 ///
 /// An obstacle only blocks if the member is serving clients. Stopping a member that is already down costs
 /// nothing, and blocking the plan could prevent its repair.
-fn assess<'s, 'e>(stops: &'s [Stop], roster: &'e Roster<'_>, mut evidence: Evidence<'e>) -> Assessment<'s> {
+fn assess_stops<'s, 'e>(
+    stops: &'s [Stop],
+    roster: &'e Roster<'_>,
+    mut evidence: Evidence<'e>,
+) -> Assessment<'s> {
     let mut findings: Vec<Finding<'s>> = Vec::new();
     let mut serving = Vec::new();
     for (index, stop) in stops.iter().enumerate() {
@@ -310,7 +314,7 @@ fn voters_without_kubelet(stops: &[Stop], roster: &Roster<'_>) -> Vec<Blocked> {
         |ordinal: usize| stops.iter().any(|stop| stop.ordinal == ordinal && stop.needs_a_pod());
     roster
         .members()
-        .filter(|member| member.votes_unseen() && needs_new_pod(member.ordinal))
+        .filter(|member| member.is_unresponsive_but_voting() && needs_new_pod(member.ordinal))
         .map(|member| {
             Blocked::because(
                 Code::Unhealthy,

@@ -80,12 +80,12 @@ pub fn how_to_allow(Allow { data_loss, delete, downtime, once }: &Allow, values:
     )
 }
 
-/// The sentence that is printed before the flag from `expect_flag`.
+/// The sentence that is printed before the flag from `helm_approval_flag`.
 pub(crate) const HOW_TO_EXPECT: &str = "To carry out only this plan, install or upgrade with:";
 
 /// Returns the Helm flag that restricts an upgrade to this plan. `text` is the release's stack file. Returns `None` if
 /// there is nothing to approve.
-pub(crate) fn expect_flag(text: &str, plan: &Plan) -> Option<String> {
+pub(crate) fn helm_approval_flag(text: &str, plan: &Plan) -> Option<String> {
     if plan.is_empty() || !plan.is_applicable() {
         return None;
     }
@@ -101,9 +101,9 @@ pub(crate) fn describe_digest_mismatch(
     plan: &Plan,
     live: &Live,
 ) -> Option<String> {
-    let flag = expect_flag(text, plan)?;
+    let flag = helm_approval_flag(text, plan)?;
     let approval = Approval { digest: expected.to_owned(), saved: None };
-    approval.require_covers(plan, live, &Intent::default()).err()?;
+    approval.require_plan_covered(plan, live, &Intent::default()).err()?;
     let approved = Digest(expected.to_owned()).short();
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let what = if last_run.is_some_and(|run| run.digest.starts_with(expected)) {

@@ -47,7 +47,7 @@ impl Approved<'_> {
     pub fn differing(&self, now: &Plan) -> Vec<Differing> {
         let Approved::Plan(approved) = self else { return Vec::new() };
         let comparisons = [
-            diff_semantics,
+            diff_semantics_version,
             diff_target,
             diff_operations,
             diff_objects,
@@ -85,7 +85,7 @@ fn diff_value(
     (approved != now).then_some(Differing { about, approved, now })
 }
 
-fn diff_semantics(approved: &Plan, now: &Plan) -> Vec<Differing> {
+fn diff_semantics_version(approved: &Plan, now: &Plan) -> Vec<Differing> {
     let number = |plan: &Plan| format!("plan semantics {}", plan.basis.semantics);
     diff_value("the tool", number(approved), number(now)).into_iter().collect()
 }

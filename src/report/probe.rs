@@ -236,7 +236,11 @@ fn classify_attempt(
     let entries: Vec<Value> =
         attempt.log.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     if let Some(header) = entries.iter().find_map(|entry| entry.get("header")) {
-        return check_identity(header, attempt.member.as_deref(), observed.live.journal.found());
+        return check_cluster_and_member_ids(
+            header,
+            attempt.member.as_deref(),
+            observed.live.journal.found(),
+        );
     }
     // etcdctl logs the real error for each retry. Its last line only says that it gave up.
     let last_line = attempt.log.lines().next_back().unwrap_or("nothing was printed");
@@ -260,7 +264,11 @@ fn innermost_error(error: &str) -> String {
 }
 
 /// Checks that a response header comes from the recorded cluster and from the requested member.
-fn check_identity(header: &Value, member: Option<&str>, journal: Option<&Journal>) -> AttemptOutcome {
+fn check_cluster_and_member_ids(
+    header: &Value,
+    member: Option<&str>,
+    journal: Option<&Journal>,
+) -> AttemptOutcome {
     let [cluster, id] = ["cluster_id", "member_id"].map(|field| Id(header[field].as_u64().unwrap_or(0)));
     let Some((journal, recorded)) = journal.and_then(|journal| Some((journal, journal.cluster_id?))) else {
         return AttemptOutcome::Undecided(Link::Member, "the expected cluster ID is unknown");

@@ -21,7 +21,7 @@ enum Cause {
 pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> {
     let mut groups: Vec<(Cause, Vec<&Unread>)> = Vec::new();
     for failure in unread {
-        let cause = match parse_forbidden(failure) {
+        let cause = match parse_forbidden_error(failure) {
             Some((cause, _)) => cause,
             None => Cause::Other(failure.tried, without_names(&failure.reason)),
         };
@@ -30,18 +30,18 @@ pub fn grouped<'a>(unread: impl IntoIterator<Item = &'a Unread>) -> Vec<String> 
             None => groups.push((cause, vec![failure])),
         }
     }
-    groups.iter().map(|(cause, failures)| describe_group(cause, failures)).collect()
+    groups.iter().map(|(cause, failures)| describe_failure_group(cause, failures)).collect()
 }
 
 /// Describes a group of failed reads. For forbidden reads, lists the missing permissions. Otherwise, uses the first
 /// read's error.
-fn describe_group(cause: &Cause, failures: &[&Unread]) -> String {
+fn describe_failure_group(cause: &Cause, failures: &[&Unread]) -> String {
     let (Cause::Forbidden { user, place }, reads @ 2..) = (cause, failures.len()) else {
         let subjects: Vec<String> = failures.iter().map(|failure| failure.what.clone()).collect();
-        return Unread { what: list_subjects(&subjects), ..failures[0].clone() }.to_string();
+        return Unread { what: format_subject_list(&subjects), ..failures[0].clone() }.to_string();
     };
     let mut permissions = Vec::new();
-    for (_, permission) in failures.iter().copied().filter_map(parse_forbidden) {
+    for (_, permission) in failures.iter().copied().filter_map(parse_forbidden_error) {
         if !permissions.contains(&permission) {
             permissions.push(permission);
         }
@@ -50,7 +50,7 @@ fn describe_group(cause: &Cause, failures: &[&Unread]) -> String {
 }
 
 /// Lists up to three subjects. Longer lists become `a, b and N more`.
-fn list_subjects(subjects: &[String]) -> String {
+fn format_subject_list(subjects: &[String]) -> String {
     match subjects {
         [only] => only.clone(),
         [rest @ .., last] if rest.len() < 3 => format!("{} and {last}", rest.join(", ")),
@@ -61,7 +61,7 @@ fn list_subjects(subjects: &[String]) -> String {
 
 /// Extracts the cause and the missing permission from an API server authorization error, which has the form
 /// `x is forbidden: User "u" cannot VERB resource "r" in API group "g" PLACE`.
-fn parse_forbidden(unread: &Unread) -> Option<(Cause, String)> {
+fn parse_forbidden_error(unread: &Unread) -> Option<(Cause, String)> {
     let (_, rest) = unread.reason.split_once("forbidden: User ")?;
     let (user, rest) = rest.split_once(" cannot ")?;
     let (verb, rest) = rest.split_once(" resource \"")?;

@@ -146,7 +146,7 @@ impl Stack {
 
     /// Returns true if the address is on a PVC other than `backup.claim`. Such a PVC is mounted read-only, so
     /// that the kubelet does not change the ownership of its files.
-    pub(crate) fn is_read_only_pvc(&self, address: &Address) -> bool {
+    pub(crate) fn is_on_read_only_pvc(&self, address: &Address) -> bool {
         address.pvc_name().is_some_and(|claim| Some(claim) != self.backup_pvc_name())
     }
 

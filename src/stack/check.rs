@@ -67,7 +67,7 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         image::resolve_image(cluster.version.as_deref(), file.image.unwrap_or_default(), f);
     let folder = cluster.data_folder.clone();
     let mut cluster = basics::validate_cluster_section(cluster, f);
-    cluster.members = guard::initial_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
+    cluster.members = guard::initial_cluster_size(f, file.guard.as_ref()).unwrap_or(cluster.members);
     let storage = sizes::check_storage_section(file.storage.unwrap_or_default(), folder, f);
     sizes::check_members_without_pvcs(f, storage.kind, cluster.members);
     sizes::check_hibernation(f, storage.kind, cluster.hibernate);
@@ -121,9 +121,9 @@ pub(super) fn check(file: StackFile, f: &mut Finder) -> Stack {
         storage,
     };
     if let Some(section) = file.guard {
-        guard::add_to_stack(f, &mut stack, section, bucket_secret);
+        guard::validate_and_add_guard(f, &mut stack, section, bucket_secret);
     }
-    annotations::check_sizes(f, &stack);
+    annotations::check_annotation_sizes(f, &stack);
     clients::warn_about_client_access(f, &stack);
     shapes::check_kubernetes_fields(f, &stack);
     check_extended_resources(f, &stack.resources);
@@ -190,14 +190,14 @@ fn check_syntax(
 }
 
 /// Checks the syntax of an optional value, if it is set. See [`check_syntax`].
-fn check_optional(f: &mut Finder, key: &str, value: &Option<String>, what: &str, rule: Rule) {
+fn check_optional_syntax(f: &mut Finder, key: &str, value: &Option<String>, what: &str, rule: Rule) {
     if let Some(value) = value {
         check_syntax(f, key, value, what, rule);
     }
 }
 
 /// Checks the syntax of each item in a list. See [`check_syntax`].
-fn check_each(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
+fn check_item_syntax(f: &mut Finder, list: &str, values: &[String], what: &str, rule: Rule) {
     for (index, value) in values.iter().enumerate() {
         check_syntax(f, &format!("{list}[{index}]"), value, what, rule);
     }

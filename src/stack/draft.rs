@@ -79,7 +79,10 @@ impl Draft {
                 Some((table, position, format!("{name}: {}", describe_error(error))))
             });
             let Some((table, position, why)) = droppable else {
-                return Err(errors().next().map(|error| self.error_with_source(error)).unwrap_or_default());
+                return Err(errors()
+                    .next()
+                    .map(|error| self.describe_error_with_source(error))
+                    .unwrap_or_default());
             };
             self.tables[table].1.remove(position);
             self.left.push(why);
@@ -87,7 +90,7 @@ impl Draft {
     }
 
     /// Describes an error. If the invalid row was imported, the text starts with the name of the original setting.
-    fn error_with_source(&self, error: &Finding) -> String {
+    fn describe_error_with_source(&self, error: &Finding) -> String {
         let row = self.find_row(&error.key).map(|(table, position)| &self.tables[table].1[position]);
         let from = row.map(|row| row.from.as_str()).filter(|from| !from.is_empty());
         from.map(|from| format!("{from}: ")).unwrap_or_default() + &describe_error(error)

@@ -103,7 +103,7 @@ pub(super) fn find_syntax_breaking_character(line: &str) -> Option<OddCharacter>
 }
 
 /// Replaces lookalike characters with their ASCII equivalents, and removes invisible characters.
-pub(super) fn normalize(text: &str) -> String {
+pub(super) fn normalize_odd_characters(text: &str) -> String {
     text.char_indices()
         .filter_map(|(at, character)| {
             OddCharacter::of((at, character)).map_or(Some(character), |odd| odd.plain)

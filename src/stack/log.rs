@@ -47,7 +47,7 @@ pub(super) fn max_wal_files(quota: u64, size: Quantity) -> Option<u64> {
 
 impl Storage {
     /// Returns true if the data is in an `emptyDir` on the node's disk.
-    pub(crate) fn is_on_node(&self) -> bool {
+    pub(crate) fn is_on_node_disk(&self) -> bool {
         self.kind == StorageKind::Node
     }
 }
@@ -66,9 +66,9 @@ impl Stack {
     }
 
     /// Returns the configured `ephemeral-storage` limit if a member's data could exceed it and get the pod evicted.
-    pub(crate) fn too_low_disk_limit(&self) -> Option<Quantity> {
+    pub(crate) fn disk_limit_if_too_low(&self) -> Option<Quantity> {
         let limit = *self.resources.limits.get("ephemeral-storage")?;
-        (self.storage.is_on_node() && limit < self.min_safe_disk_limit()).then_some(limit)
+        (self.storage.is_on_node_disk() && limit < self.min_safe_disk_limit()).then_some(limit)
     }
 
     /// Returns the lowest safe `ephemeral-storage` limit, in whole GiB. It covers the database, the copy made

@@ -4,14 +4,14 @@
 
 use std::ops::Range;
 
-use super::{finding::path_contains, invisible::normalize, places::Places};
+use super::{finding::path_contains, invisible::normalize_odd_characters, places::Places};
 use crate::value::recipient::without_private_keys;
 
 /// Keys whose values, and everything inside them, are secret.
 const SECRET_KEYS: [&str; 2] = ["cluster.token", "etcd.extra_env"];
 
 /// Returns true if the value at this key path must never be printed.
-pub(super) fn is_secret(path: &str) -> bool {
+pub(super) fn is_secret_key_path(path: &str) -> bool {
     SECRET_KEYS.iter().any(|outer| path_contains(outer, path))
 }
 
@@ -34,7 +34,7 @@ pub(super) fn mask_secrets(text: &str, places: &Places, syntax: Syntax) -> Strin
         let table = is_header || next.is_some_and(|(key, _)| key.starts_with(&inside));
         let has_password =
             path == "backup.endpoint" && text.get(place.value.clone()).is_some_and(|url| url.contains('@'));
-        if is_secret(path) && !table || has_password {
+        if is_secret_key_path(path) && !table || has_password {
             mask_range(&mut bytes, place.value.clone());
         }
     }
@@ -66,12 +66,12 @@ fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
         let from = match (open_quotes, parse_table_header(content), content.split_once('=')) {
             (Some(_), ..) => Some(0),
             (None, Some(name), _) => {
-                in_secret = is_secret(&name);
+                in_secret = is_secret_key_path(&name);
                 section = name;
                 None
             }
             (None, None, Some((key, _))) if is_single_key(key) => {
-                in_secret = is_secret(&format!("{section}.{}", unquote_key(key)));
+                in_secret = is_secret_key_path(&format!("{section}.{}", unquote_key(key)));
                 if in_secret { Some(key.len() + 1) } else { inline_secret_start(content) }
             }
             _ if in_secret => Some(0),
@@ -96,23 +96,24 @@ fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
 
 /// Returns the table's name if the line is a table header.
 pub(super) fn parse_table_header(line: &str) -> Option<String> {
-    let line = normalize(line);
+    let line = normalize_odd_characters(line);
     let name = line.trim_start().strip_prefix('[')?.trim_start_matches('[');
     let name = name.split([']', '#']).next().unwrap_or_default();
-    is_key(name).then(|| unquote_key(name))
+    has_only_key_characters(name).then(|| unquote_key(name))
 }
 
-fn is_key(text: &str) -> bool {
-    normalize(text).chars().all(|c| c.is_alphanumeric() || "-_.\"' \t".contains(c))
+fn has_only_key_characters(text: &str) -> bool {
+    normalize_odd_characters(text).chars().all(|c| c.is_alphanumeric() || "-_.\"' \t".contains(c))
 }
 
 /// Whether the text before an `=` is only a key. In `token abc==`, that text includes most of the value.
 fn is_single_key(text: &str) -> bool {
-    is_key(text) && normalize(text).split('.').all(|part| part.split_whitespace().count() <= 1)
+    has_only_key_characters(text)
+        && normalize_odd_characters(text).split('.').all(|part| part.split_whitespace().count() <= 1)
 }
 
 fn unquote_key(key: &str) -> String {
-    normalize(key).chars().filter(|c| !"\"' \t".contains(*c)).collect()
+    normalize_odd_characters(key).chars().filter(|c| !"\"' \t".contains(*c)).collect()
 }
 
 /// Looks for a secret key anywhere in the line, such as in an inline table, and returns the offset of its value.

@@ -34,12 +34,12 @@ pub(super) fn min_memory_limit(quota: u64, in_memory: Quantity) -> Quantity {
 }
 
 /// Returns the smallest memory limit for `quota`, rounded up to whole GiB, plus `in_memory`.
-pub(super) fn rounded_up_limit(quota: u64, in_memory: Quantity) -> Quantity {
+pub(super) fn min_memory_limit_rounded_up(quota: u64, in_memory: Quantity) -> Quantity {
     round_up_to_gib(memory_limit_for(quota, TYPICAL_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
 /// Returns a memory limit that is enough even for a database full of tiny values.
-pub(super) fn default_limit(quota: u64, in_memory: Quantity) -> Quantity {
+pub(super) fn default_memory_limit(quota: u64, in_memory: Quantity) -> Quantity {
     round_up_to_gib(memory_limit_for(quota, WORST_HEAP_PERCENT_OF_QUOTA)) + in_memory
 }
 
@@ -88,7 +88,7 @@ impl Stack {
     /// if the stack file overrides the default.
     pub(crate) fn legacy_default_memory_limit(&self, quota: u64) -> Option<Quantity> {
         Some(
-            rounded_up_limit(quota, self.storage.memory_backed_size())
+            min_memory_limit_rounded_up(quota, self.storage.memory_backed_size())
                 .max(self.resources.former_memory_limit?),
         )
     }
@@ -96,7 +96,7 @@ impl Stack {
     /// Returns true if the members still have the lower default memory limit of an earlier release. Always false if the
     /// stack file sets a limit.
     pub(crate) fn has_less_than_default_memory(&self) -> bool {
-        let default = default_limit(self.etcd.quota, self.storage.memory_backed_size());
+        let default = default_memory_limit(self.etcd.quota, self.storage.memory_backed_size());
         self.resources.former_memory_limit.is_some()
             && self.resources.limits.get("memory").is_some_and(|limit| *limit < default)
     }

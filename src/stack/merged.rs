@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::{
     draft::{key, to_inline_toml},
-    mask::is_secret,
+    mask::is_secret_key_path,
     places::{Places, join_key_path},
 };
 
@@ -39,7 +39,7 @@ pub(super) fn is_merged(text: &str) -> bool {
 /// Renders the merged tree with secrets masked, and with each key's file and line in a comment.
 pub(super) fn render_with_origins(tree: &Value, places: &Places) -> String {
     let format_value = |path: &str, value: &Value| {
-        let value = if is_secret(path) { "\"***\"".to_owned() } else { to_inline_toml(value) };
+        let value = if is_secret_key_path(path) { "\"***\"".to_owned() } else { to_inline_toml(value) };
         let line = places.keys.get(path).map(|place| format!(":{}", place.position.line));
         format!("{value}  # {}{}", places.file_of(path).escape_debug(), line.unwrap_or_default())
     };

@@ -610,7 +610,7 @@ pub struct Etcd {
 
 impl Etcd {
     /// Returns true if `extra_args` or `extra_env` sets an option whose flag name has this prefix.
-    pub(crate) fn has_extra_option(&self, prefix: &str) -> bool {
+    pub(crate) fn has_extra_option_with_prefix(&self, prefix: &str) -> bool {
         let env_flags = self.extra_env.keys().filter_map(|name| flag_of_variable(name));
         self.extra_args.keys().cloned().chain(env_flags).any(|flag| flag.starts_with(prefix))
     }

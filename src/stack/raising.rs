@@ -10,7 +10,7 @@ fn double_quantity(amount: Quantity) -> Quantity {
 impl Stack {
     /// Suggests a memory limit of at least twice the current one. Returns `None` if there is no limit.
     pub(crate) fn suggest_memory_limit(&self) -> Option<Quantity> {
-        let enough = memory::rounded_up_limit(self.etcd.quota, self.storage.memory_backed_size());
+        let enough = memory::min_memory_limit_rounded_up(self.etcd.quota, self.storage.memory_backed_size());
         Some(double_quantity(*self.resources.limits.get("memory")?).max(enough))
     }
 

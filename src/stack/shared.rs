@@ -71,7 +71,7 @@ impl Extended {
 /// Returns true if a file holds shared defaults: it is named `_*.toml` and does not set `stack.name`.
 pub fn is_shared(file_name: &str, text: impl FnOnce() -> Option<String>) -> bool {
     let has_name = |text: String| walk::parse_against_schema(file_name, &text).1.is_key_set("stack.name");
-    has_shared_name(file_name) && !text().is_some_and(has_name)
+    is_shared_file_name(file_name) && !text().is_some_and(has_name)
 }
 
 /// Guesses whether an invalid stack file was meant to set `stack.wave`, directly or through a shared file. Returns
@@ -98,7 +98,7 @@ pub fn may_have_wave(text: &str, read: impl Fn(&str) -> Result<Shared, Unusable>
         || paths.any(may_set_wave)
 }
 
-fn has_shared_name(file_name: &str) -> bool {
+fn is_shared_file_name(file_name: &str) -> bool {
     file_name.starts_with('_') && file_name.ends_with(".toml")
 }
 
@@ -142,7 +142,7 @@ pub fn parse_extended(
         layers.iter_mut().for_each(|(_, finder)| finder.found.retain(|finding| !is_missing_key(finding)));
         return Err(Findings { all: collect_findings(layers) });
     }
-    let extended = merge(name, layers)?;
+    let extended = merge_and_validate_layers(name, layers)?;
     require_fits_in_journal(name, &extended.text).map(|()| extended)
 }
 
@@ -157,7 +157,7 @@ fn require_shared_file_path(path: &str) -> Result<(), Unusable> {
         let help = "write the path relative to this file, such as \"../_company.toml\"";
         return Err(Unusable::new("the path must be relative and use forward slashes", help));
     }
-    if !path.rsplit('/').next().is_some_and(has_shared_name) {
+    if !path.rsplit('/').next().is_some_and(is_shared_file_name) {
         let help = "move the shared keys into a file such as `_defaults.toml`";
         return Err(Unusable::new("the name of a shared file must start with `_` and end in `.toml`", help));
     }
@@ -194,7 +194,7 @@ fn is_missing_key(finding: &Finding) -> bool {
 }
 
 /// Merges the files in order and validates the result. The last layer is the stack file itself.
-fn merge(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
+fn merge_and_validate_layers(name: &str, mut layers: Vec<Layer>) -> Result<Extended, Findings> {
     let mut tree = json!({});
     let mut places = Places { file: name.to_owned(), ..Places::default() };
     for (part, finder) in &mut layers {

@@ -15,7 +15,7 @@ use super::{
     file::StackFile,
     finding::{Finder, Finding},
     invisible,
-    mask::{Syntax, is_secret, mask_secrets},
+    mask::{Syntax, is_secret_key_path, mask_secrets},
     places::{Lines, Place, Places, join_key_path},
     schema::{SCHEMA, resolve_ref},
     source::NamedText,
@@ -45,7 +45,7 @@ pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
         return (parse_against_schema(name, "").0, finder);
     }
     let mut recorder = PositionRecorder { text, lines: Lines::of(text), keys: BTreeMap::new() };
-    recorder.table("", tree.get_ref());
+    recorder.record_table_positions("", tree.get_ref());
     let PositionRecorder { lines, keys, .. } = recorder;
     let places = Places { file: name.to_owned(), keys, shared: BTreeMap::new() };
     let is_valid_toml = syntax_errors.is_empty();
@@ -67,7 +67,7 @@ pub(super) fn parse_against_schema(name: &str, text: &str) -> (Value, Finder) {
             .help("save the file with LF or CRLF line endings");
     }
     let mut walk = SchemaValidator { text, finder, is_valid_toml };
-    let tree = walk.table("", &SCHEMA, tree.get_ref());
+    let tree = walk.check_table("", &SCHEMA, tree.get_ref());
     (tree, walk.finder)
 }
 
@@ -100,18 +100,18 @@ struct PositionRecorder<'t> {
 }
 
 impl PositionRecorder<'_> {
-    fn table(&mut self, path: &str, table: &DeTable<'_>) {
+    fn record_table_positions(&mut self, path: &str, table: &DeTable<'_>) {
         for (key, value) in table {
-            self.value(join_key_path(path, key.get_ref()), key.span(), value);
+            self.record_value_position(join_key_path(path, key.get_ref()), key.span(), value);
         }
     }
 
-    fn value(&mut self, path: String, key: Range<usize>, value: &Spanned<DeValue<'_>>) {
+    fn record_value_position(&mut self, path: String, key: Range<usize>, value: &Spanned<DeValue<'_>>) {
         match value.get_ref() {
-            DeValue::Table(table) => self.table(&path, table),
+            DeValue::Table(table) => self.record_table_positions(&path, table),
             DeValue::Array(items) => {
                 for (index, item) in items.iter().enumerate() {
-                    self.value(format!("{path}[{index}]"), item.span(), item);
+                    self.record_value_position(format!("{path}[{index}]"), item.span(), item);
                 }
             }
             _ => {}
@@ -133,7 +133,7 @@ struct SchemaValidator<'a> {
 
 impl<'a> SchemaValidator<'a> {
     /// Converts a value to JSON. If the value does not match the schema, reports it and returns `None`.
-    fn value(&mut self, path: &str, schema: &'a Value, value: &Spanned<DeValue<'_>>) -> Option<Value> {
+    fn check_value(&mut self, path: &str, schema: &'a Value, value: &Spanned<DeValue<'_>>) -> Option<Value> {
         let schema = resolve_ref(schema);
         let got = value.get_ref();
         let wanted = schema["type"].as_str().unwrap_or("string");
@@ -144,7 +144,7 @@ impl<'a> SchemaValidator<'a> {
         match got {
             DeValue::Table(table) => {
                 self.warn_about_toml_1_1(path, table, value.span());
-                Some(self.table(path, schema, table))
+                Some(self.check_table(path, schema, table))
             }
             DeValue::Array(items) => self.check_items(path, &schema["items"], items.iter()),
             DeValue::Integer(_) | DeValue::Float(_) => self.check_integer(path, schema, got),
@@ -183,13 +183,13 @@ impl<'a> SchemaValidator<'a> {
     ) -> Option<Value> {
         let checked_items: Vec<Option<Value>> = items
             .enumerate()
-            .map(|(index, item)| self.value(&format!("{path}[{index}]"), schema, item))
+            .map(|(index, item)| self.check_value(&format!("{path}[{index}]"), schema, item))
             .collect();
         // Drop the whole list if any item is invalid. Dropping only that item would shift the others' indexes.
         checked_items.into_iter().collect::<Option<Vec<Value>>>().map(Value::Array)
     }
 
-    fn table(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>) -> Value {
+    fn check_table(&mut self, path: &str, schema: &'a Value, table: &DeTable<'_>) -> Value {
         let mut valid = Map::new();
         let mut suggested_keys = Vec::new();
         for (key, value) in table {
@@ -198,7 +198,7 @@ impl<'a> SchemaValidator<'a> {
             let known = schema["properties"].get(name).or(Some(&schema["additionalProperties"]));
             match known.filter(|schema| schema.is_object()) {
                 Some(schema) => {
-                    valid.extend(self.value(&path, schema, value).map(|value| (name.to_owned(), value)))
+                    valid.extend(self.check_value(&path, schema, value).map(|value| (name.to_owned(), value)))
                 }
                 None => suggested_keys.extend(self.report_unknown_key(&path, name, schema)),
             }
@@ -265,7 +265,7 @@ impl<'a> SchemaValidator<'a> {
         let finding =
             self.finder.error("stack::wrong_type", path, message).label(format!("this is {got_word}"));
         finding.help = match got {
-            _ if is_secret(path) => None,
+            _ if is_secret_key_path(path) => None,
             _ if wanted == "object" => {
                 let known = allowed_keys(schema);
                 (!known.is_empty())

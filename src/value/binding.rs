@@ -75,7 +75,7 @@ pub struct Bound {
 
 impl Binding {
     /// Returns true if the binding is written to a copy of the user's Secret in another namespace.
-    pub(crate) fn is_copy(&self) -> bool {
+    pub(crate) fn targets_secret_copy(&self) -> bool {
         self.object.key != self.original
     }
 
@@ -90,7 +90,7 @@ impl Binding {
 }
 
 /// Reads the `COPY` annotation of a user's Secret. Returns `None` if the annotation is missing or invalid.
-pub(crate) fn annotated_copy_key(original: &Object) -> Option<ObjectKey> {
+pub(crate) fn secret_copy_key_from_annotation(original: &Object) -> Option<ObjectKey> {
     let (namespace, name) = original.annotation(COPY)?.split_once('/')?;
     let is_name = |text: &str| {
         text.starts_with(|c: char| c.is_ascii_alphanumeric())

@@ -73,7 +73,7 @@ fn write_pretty(value: &Value, indent: usize, key_width: usize, text: &mut Strin
     }
     let (open, close, entries): (char, char, Vec<(String, &Value)>) = match value {
         Value::Object(fields) => {
-            ('{', '}', fields.iter().map(|(key, value)| (key_prefix(key), value)).collect())
+            ('{', '}', fields.iter().map(|(key, value)| (format_key_and_colon(key), value)).collect())
         }
         Value::Array(items) => ('[', ']', items.iter().map(|item| (String::new(), item)).collect()),
         _ => return text.push_str(&inline),
@@ -88,14 +88,14 @@ fn write_pretty(value: &Value, indent: usize, key_width: usize, text: &mut Strin
 }
 
 /// Formats an object key as `"key": `.
-fn key_prefix(key: &str) -> String {
+fn format_key_and_colon(key: &str) -> String {
     format!("{}: ", Value::from(key))
 }
 
 fn format_inline(value: &Value) -> String {
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            let field = |(key, value): (&String, &Value)| key_prefix(key) + &format_inline(value);
+            let field = |(key, value): (&String, &Value)| format_key_and_colon(key) + &format_inline(value);
             format!("{{ {} }}", fields.iter().map(field).collect::<Vec<_>>().join(", "))
         }
         Value::Array(items) => {

@@ -128,7 +128,7 @@ const COMMON_WARNINGS: &[Pattern] =
 
 /// Returns the data loss that a crash log proves. Always returns `None` if the log has an operating system error.
 pub fn loss(log: &str) -> Option<Loss> {
-    let (_, _, loss) = find_pattern(log)?;
+    let (_, _, loss) = find_known_error_pattern(log)?;
     if find_os_error(log).is_some() { None } else { *loss }
 }
 
@@ -136,19 +136,19 @@ pub fn loss(log: &str) -> Option<Loss> {
 pub fn meaning(log: &str) -> Option<&'static str> {
     find_os_error(log)
         .map(Hindrance::explanation_text)
-        .or_else(|| find_pattern(log).map(|(_, meaning, _)| *meaning))
+        .or_else(|| find_known_error_pattern(log).map(|(_, meaning, _)| *meaning))
 }
 
 /// Like `meaning`, but ignores warnings that healthy members also log.
 pub(crate) fn explain_fault(log: &str) -> Option<&'static str> {
     let is_common = find_os_error(log).is_none()
-        && find_pattern(log).is_some_and(|pattern| COMMON_WARNINGS.contains(pattern));
+        && find_known_error_pattern(log).is_some_and(|pattern| COMMON_WARNINGS.contains(pattern));
     if is_common { None } else { meaning(log) }
 }
 
 /// Returns true if a running member's log line reports a disk problem, a resource limit or a cluster ID mismatch. These
 /// are root causes, and any network errors in the log are their symptoms.
-pub(crate) fn is_root_cause(line: &str) -> bool {
+pub(crate) fn reports_root_cause(line: &str) -> bool {
     Hindrance::find_non_fatal(line).is_some() || line.contains(ID_MISMATCH)
 }
 
@@ -187,7 +187,7 @@ pub fn said(log: &str) -> String {
 }
 
 /// Finds a known error in a crash log. Tries the most informative line, then all warnings and errors.
-fn find_pattern(log: &str) -> Option<&'static Pattern> {
+fn find_known_error_pattern(log: &str) -> Option<&'static Pattern> {
     let rest = warnings_and_errors(log);
     let is_fatal = rest.iter().any(|line| format_json_line(line, &["fatal", "panic"]).is_some());
     let find = |text: &str, common: &'static [Pattern]| {

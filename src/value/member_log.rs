@@ -62,7 +62,7 @@ impl Line {
     }
 
     /// Returns true if the line is fatal or names a specific cause.
-    pub(crate) fn is_specific(&self) -> bool {
+    pub(crate) fn is_fatal_or_specific(&self) -> bool {
         self.weight >= Weight::Specific
     }
 }
@@ -118,7 +118,7 @@ fn parse_json_line(at: Timestamp, json: &str, shown: impl Fn(&str) -> String) ->
         "debug" | "info" => Weight::Information,
         "fatal" | "panic" => Weight::Fatal,
         _ if message == "request stats" => return None,
-        _ if crash_log::is_root_cause(message) => Weight::Specific,
+        _ if crash_log::reports_root_cause(message) => Weight::Specific,
         _ if error.is_some_and(|error| !VAGUE_ERRORS.iter().any(|vague| error.contains(vague))) => {
             Weight::Specific
         }

@@ -110,13 +110,13 @@ pub fn separate_log(container: &Value) -> Option<String> {
 ///
 /// Returns `None` instead of guessing, because a member started with the wrong directory would find no data.
 pub fn data_folder(container: &Value, volume: &str) -> Option<String> {
-    path_on_volume(container, volume, &literal_data_path(container)?)
+    path_on_volume(container, volume, &data_path_if_literal(container)?)
 }
 
 /// Returns the path of a separate WAL directory, relative to `volume`. Returns `None` if the WAL directory is outside
 /// `volume`, or if the data directory is inside the WAL directory. A stack supports neither layout.
 pub(crate) fn wal_directory_on_volume(container: &Value, volume: &str) -> Option<String> {
-    let wal_path = separate_log(container).filter(|path| is_literal(path))?;
+    let wal_path = separate_log(container).filter(|path| is_literal_absolute_path(path))?;
     let folder = path_on_volume(container, volume, &wal_path)?;
     (!directory_contains(&folder, &data_folder(container, volume)?)).then_some(folder)
 }
@@ -127,8 +127,8 @@ pub(crate) fn directory_contains(folder: &str, other: &str) -> bool {
 }
 
 fn path_on_volume(container: &Value, volume: &str, path: &str) -> Option<String> {
-    let (mount, rest) =
-        mount_of_volume(container, volume, path).filter(|(mount, _)| mount["subPathExpr"].is_null())?;
+    let (mount, rest) = deepest_mount_if_on_volume(container, volume, path)
+        .filter(|(mount, _)| mount["subPathExpr"].is_null())?;
     let folder = format!("{}{rest}", mount["subPath"].as_str().unwrap_or_default());
     let folder = folder.trim_matches('/');
     Some(if folder.is_empty() { "." } else { folder }.to_owned())
@@ -136,12 +136,13 @@ fn path_on_volume(container: &Value, volume: &str, path: &str) -> Option<String>
 
 /// Returns the path of the data directory if it is known to be outside `volume`.
 pub fn data_outside(container: &Value, volume: &str) -> Option<String> {
-    literal_data_path(container).filter(|path| mount_of_volume(container, volume, path).is_none())
+    data_path_if_literal(container)
+        .filter(|path| deepest_mount_if_on_volume(container, volume, path).is_none())
 }
 
 /// Returns the name of the volume that contains the data directory, if that can be determined.
 pub(crate) fn data_volume_name(container: &Value) -> Option<&str> {
-    deepest_mount(container, &literal_data_path(container)?)?.0["name"].as_str()
+    deepest_mount(container, &data_path_if_literal(container)?)?.0["name"].as_str()
 }
 
 /// Returns true if `path` is at or below the `mountPath` of a `volumeMounts` entry.
@@ -162,15 +163,19 @@ fn deepest_mount<'c, 'p>(container: &'c Value, path: &'p str) -> Option<(&'c Val
 }
 
 /// Like `deepest_mount`, but returns `None` unless the mount belongs to `volume`.
-fn mount_of_volume<'a>(container: &'a Value, volume: &str, path: &'a str) -> Option<(&'a Value, &'a str)> {
+fn deepest_mount_if_on_volume<'a>(
+    container: &'a Value,
+    volume: &str,
+    path: &'a str,
+) -> Option<(&'a Value, &'a str)> {
     deepest_mount(container, path).filter(|(mount, _)| mount["name"] == volume)
 }
 
-fn literal_data_path(container: &Value) -> Option<String> {
-    data_path(container).filter(|path| is_literal(path))
+fn data_path_if_literal(container: &Value) -> Option<String> {
+    data_path(container).filter(|path| is_literal_absolute_path(path))
 }
 
-fn is_literal(path: &str) -> bool {
+fn is_literal_absolute_path(path: &str) -> bool {
     path.starts_with('/') && !path.contains('$') && !path.contains(NOT_SHOWN)
 }
 

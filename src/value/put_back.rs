@@ -143,7 +143,7 @@ pub enum NotCompared {
 
 /// Estimates the bytes that one key and its value add to a transaction. The key counts twice, because it also appears
 /// in the transaction's condition.
-pub(crate) fn size_in_a_request(key: &Key, value: u64) -> u64 {
+pub(crate) fn estimate_transaction_bytes(key: &Key, value: u64) -> u64 {
     2 * key.0.len() as u64 + value + 48
 }
 

@@ -195,12 +195,13 @@ impl Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let whole_bytes = self.billionths % ONE == 0;
         let binary = self.notation == Notation::Binary && whole_bytes && self.billionths.abs() >= 1024 * ONE;
-        let text = if binary { binary_form(self.billionths / ONE) } else { self.decimal_form() };
+        let text =
+            if binary { format_with_binary_suffix(self.billionths / ONE) } else { self.format_as_decimal() };
         f.pad(&text)
     }
 }
 
-fn binary_form(mut bytes: i128) -> String {
+fn format_with_binary_suffix(mut bytes: i128) -> String {
     let mut suffix = "";
     for (name, _) in BINARY_SUFFIXES {
         if bytes % 1024 != 0 {
@@ -213,7 +214,7 @@ fn binary_form(mut bytes: i128) -> String {
 }
 
 impl Quantity {
-    fn decimal_form(&self) -> String {
+    fn format_as_decimal(&self) -> String {
         let mut number = self.billionths;
         let mut exponent = if number == 0 { 0 } else { -9 };
         while number != 0 && number % 1000 == 0 {

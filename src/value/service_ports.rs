@@ -29,13 +29,14 @@ pub(crate) fn find_client_port(service: &Value, client: Option<u16>) -> Option<&
 }
 
 fn is_client_port(port: &Value, client: Option<u16>) -> bool {
-    words(&port["name"]).contains("client") || has_number(port, client.unwrap_or(2379))
+    words(&port["name"]).contains("client") || is_port_or_target_port(port, client.unwrap_or(2379))
 }
 
 fn is_peer_port(port: &Value) -> bool {
-    ["peer", "server"].iter().any(|name| words(&port["name"]).contains(name)) || has_number(port, 2380)
+    ["peer", "server"].iter().any(|name| words(&port["name"]).contains(name))
+        || is_port_or_target_port(port, 2380)
 }
 
-fn has_number(port: &Value, number: u16) -> bool {
+fn is_port_or_target_port(port: &Value, number: u16) -> bool {
     port["port"] == number || port["targetPort"] == number
 }

@@ -57,11 +57,11 @@ pub(crate) fn sanitize_untrusted(text: &str) -> String {
 /// Sanitizes an untrusted name and wraps it in backquotes. Uses double quotes if the name looks like a command.
 pub(crate) fn backquoted(name: &str) -> String {
     let name = sanitize_untrusted(name);
-    if is_command(name.trim_start()) { format!("\"{name}\"") } else { format!("`{name}`") }
+    if looks_like_suggested_command(name.trim_start()) { format!("\"{name}\"") } else { format!("`{name}`") }
 }
 
 /// Returns true if the text starts like one of the commands that this tool suggests.
-pub(crate) fn is_command(text: &str) -> bool {
+pub(crate) fn looks_like_suggested_command(text: &str) -> bool {
     text.split_once(' ')
         .is_some_and(|(program, _)| [PROGRAM, "kubectl", "etcdctl", "helm"].contains(&program))
 }

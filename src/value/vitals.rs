@@ -51,7 +51,7 @@ impl Vitals {
         };
         let page = &page.lines().filter(is_needed).collect::<Vec<_>>().join("\n");
         let peer = |(labels, count): (&str, f64)| {
-            let id = label(labels, "Remote")?;
+            let id = label_value(labels, "Remote")?;
             Some((id.parse::<Id>().ok()?, count > 0.0))
         };
         let peers: Vec<(Id, bool)> = series(page, "etcd_network_active_peers").filter_map(peer).collect();
@@ -90,15 +90,15 @@ impl Vitals {
 /// client disconnects. Requests that the client has cancelled are also left out.
 fn count_failed_requests(page: &str) -> BTreeMap<(String, String), u64> {
     let refusal = |(labels, count): (&str, f64)| {
-        let code = label(labels, "grpc_code")?;
-        let method = label(labels, "grpc_method")?;
-        let is_refusal = label(labels, "grpc_type")? == "unary" && !["OK", "Canceled"].contains(&code);
+        let code = label_value(labels, "grpc_code")?;
+        let method = label_value(labels, "grpc_method")?;
+        let is_refusal = label_value(labels, "grpc_type")? == "unary" && !["OK", "Canceled"].contains(&code);
         is_refusal.then(|| ((sanitize_untrusted(method), sanitize_untrusted(code)), count as u64))
     };
     series(page, "grpc_server_handled_total").filter(|(_, count)| *count > 0.0).filter_map(refusal).collect()
 }
 
-fn label<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
+fn label_value<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
     labels.split_once(name)?.1.strip_prefix("=\"")?.split('"').next()
 }
 
@@ -119,17 +119,17 @@ pub(crate) fn parse_unreachable_peers(log: &str) -> BTreeMap<Id, String> {
 }
 
 /// Reads the database quota, in bytes, from a `/metrics` page.
-pub(crate) fn quota(page: &str) -> Option<u64> {
+pub(crate) fn parse_quota_bytes(page: &str) -> Option<u64> {
     metric_value(page, "etcd_server_quota_backend_bytes").map(|bytes| bytes as u64)
 }
 
 /// Reads from a `/metrics` page whether the member has a leader. Returns `None` if the metric is missing.
-pub(crate) fn has_leader(page: &str) -> Option<bool> {
+pub(crate) fn parse_has_leader(page: &str) -> Option<bool> {
     metric_value(page, "etcd_server_has_leader").map(|value| value > 0.0)
 }
 
 /// Reads the member's ID from its `/metrics` page.
-pub(crate) fn member_id(page: &str) -> Option<Id> {
+pub(crate) fn parse_own_member_id(page: &str) -> Option<Id> {
     series(page, "etcd_server_id").next()?.0.split('"').nth(1)?.parse().ok()
 }
 

@@ -83,7 +83,7 @@ impl<'a> Roster<'a> {
             let uses_pvc = names.data_in_pods || pod.is_none_or(|pod| !pod.mounts_no_claim);
             let known = Known {
                 ordinal,
-                listed: listed.find(|member| has_only_address(member, &url)),
+                listed: listed.find(|member| all_peer_urls_have_address(member, &url)),
                 status: reading.and_then(|reading| reading.statuses.get(&name)),
                 pod,
                 refusal: match observed.proposals.get(&names.pod(ordinal)) {
@@ -114,7 +114,7 @@ impl<'a> Roster<'a> {
     }
 
     /// The highest ordinal that etcd lists.
-    pub(crate) fn highest_listed(&self) -> Option<usize> {
+    pub(crate) fn highest_listed_ordinal(&self) -> Option<usize> {
         self.members.iter().rposition(|known| known.listed.is_some())
     }
 
@@ -188,7 +188,7 @@ impl<'a> Roster<'a> {
     }
 
     /// Returns the responding voter that has applied the most raft entries.
-    pub(crate) fn newest_voter(&self) -> Option<&Known<'a>> {
+    pub(crate) fn most_up_to_date_voter(&self) -> Option<&Known<'a>> {
         let (_, status) =
             links::responding_voters(self.reading?).max_by_key(|(_, status)| status.raft_applied_index)?;
         self.with_id(status.member_id)
@@ -217,7 +217,7 @@ pub(crate) fn pvc_names_of<'k, 'a: 'k>(members: impl Iterator<Item = &'k Known<'
 
 /// Whether all of the member's peer URLs have the same address as `url`. A member has two URLs while peer TLS is
 /// being switched on or off.
-fn has_only_address(member: &Member, url: &str) -> bool {
+fn all_peer_urls_have_address(member: &Member, url: &str) -> bool {
     !member.peer_urls.is_empty() && member.peer_urls.iter().all(|peer_url| same_address(peer_url, url))
 }
 

@@ -126,13 +126,15 @@ impl<'a> Finder<'a> {
     pub async fn locate(&mut self, data: &Data) -> Result<Location, Error> {
         let (base, point) = match data {
             Data::Snapshot(snapshot) => return self.locate_snapshot(snapshot, None).await,
-            Data::Point(None, Point::End) if let Some(end) = self.end_during_unfinished_restore().await => {
+            Data::Point(None, Point::End)
+                if let Some(end) = self.resolve_end_for_unfinished_restore().await =>
+            {
                 return Box::pin(self.locate(&end)).await;
             }
             Data::Point(None, point) => (None, *point),
             Data::Point(Some(snapshot), point) => match self.locate_snapshot(snapshot, Some(*point)).await? {
                 Location::Bucket(base) | Location::Point(base, _) => (Some(base), *point),
-                Location::Local(file) => return self.build_earlier_revision(&file, *point),
+                Location::Local(file) => return self.build_snapshot_at_revision(&file, *point),
             },
         };
         let found = store::find_restore_point(
@@ -148,7 +150,7 @@ impl<'a> Finder<'a> {
 
     /// Resolves an `@end` that an unfinished restore has made ambiguous. That restore saved snapshots of the members,
     /// which can lag behind the change log. They then look like snapshots of a rolled-back volume.
-    async fn end_during_unfinished_restore(&self) -> Option<Data> {
+    async fn resolve_end_for_unfinished_restore(&self) -> Option<Data> {
         let rescued = self.rescued?;
         let catalog = Store::in_bucket(self.stack)?.catalog().await.ok()?;
         let judge = Judge::with_journal_facts(&catalog.known, None, Some(rescued));
@@ -177,7 +179,7 @@ impl<'a> Finder<'a> {
             Snapshot::Latest => self.locate_latest(point).await,
             Snapshot::File(file) => self.unpack_if_needed(snapshot, file),
             Snapshot::Address(address)
-                if self.allows_bare || store::is_packed(address, self.stack).await? =>
+                if self.allows_bare || store::is_foreign_archive(address, self.stack).await? =>
             {
                 let failed = |error| Error::File { path: address.name().into(), error };
                 let name = std::path::absolute(self.require_folder()?.join("packed.db"));
@@ -230,7 +232,7 @@ impl<'a> Finder<'a> {
     }
 
     /// Builds a snapshot of an earlier revision from the history in a local snapshot file.
-    fn build_earlier_revision(&self, file: &Path, point: Point) -> Result<Location, Error> {
+    fn build_snapshot_at_revision(&self, file: &Path, point: Point) -> Result<Location, Error> {
         let Point::Revision(revision) = point else { return Err(Error::NoLogInFile) };
         let sha256 = snapshot::sha256(file)?;
         let built = recipe::file_in(self.require_folder()?, &sha256[..16], revision);

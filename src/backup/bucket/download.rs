@@ -39,8 +39,10 @@ impl Bucket {
         if let Some(pod) = self.decrypting_relay(from) {
             return Ok(pod.stream_decrypted(from).await?.boxed());
         }
-        let found =
-            self.stream(from, GetOptions::default()).await.map_err(|error| read_error(from, &error))?;
+        let found = self
+            .start_streaming_get(from, GetOptions::default())
+            .await
+            .map_err(|error| read_error(from, &error))?;
         let size = found.meta.size;
         let etag = found.meta.e_tag.clone();
         let meter = Meter::begin(format!("reading the snapshot from {}", from.describe_storage_kind()), size);
@@ -76,7 +78,7 @@ impl Bucket {
             }
             other => read_error(from, &other),
         };
-        let found = self.stream(from, GetOptions::default()).await.map_err(to_error)?;
+        let found = self.start_streaming_get(from, GetOptions::default()).await.map_err(to_error)?;
         limit::SEGMENT
             .admit(found.meta.size)
             .map_err(|exceeded| Error::Unusable(from.clone(), exceeded.to_string()))?;
@@ -84,7 +86,7 @@ impl Bucket {
         if is_encrypted(from) { self.keys.decrypt(from, &bytes, u64::MAX) } else { Ok(bytes.into()) }
     }
 
-    pub(super) async fn stream(
+    pub(super) async fn start_streaming_get(
         &self,
         from: &Address,
         mut options: GetOptions,
@@ -119,7 +121,7 @@ impl Download<'_> {
                     let rest = Some(GetRange::Offset(self.meter.bytes()));
                     let options =
                         GetOptions { range: rest, if_match: self.etag.clone(), ..GetOptions::default() };
-                    self.pieces = match self.bucket.stream(&self.from, options).await {
+                    self.pieces = match self.bucket.start_streaming_get(&self.from, options).await {
                         Ok(found) => found.into_stream(),
                         Err(error) => stream::iter([Err(error)]).boxed(),
                     };

@@ -57,7 +57,7 @@ pub(super) struct Reply {
 pub(super) type Refusal = Option<String>;
 
 /// Reads a length-prefixed message.
-pub(super) async fn receive(from: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
+pub(super) async fn receive_message(from: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
     let length = from.read_u32().await?;
     limit::SEGMENT.admit(length.into())?;
     let mut bytes = vec![0; length as usize];
@@ -65,10 +65,10 @@ pub(super) async fn receive(from: &mut (impl AsyncRead + Unpin)) -> io::Result<V
 }
 
 pub(super) async fn receive_json<T: DeserializeOwned>(from: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
-    Ok(serde_json::from_slice(&receive(from).await?)?)
+    Ok(serde_json::from_slice(&receive_message(from).await?)?)
 }
 
-pub(super) async fn send(to: &mut impl Stream, bytes: &[u8]) -> io::Result<()> {
+pub(super) async fn send_message(to: &mut impl Stream, bytes: &[u8]) -> io::Result<()> {
     let length = u32::try_from(bytes.len()).map_err(io::Error::other)?;
     to.write_all(&[&length.to_be_bytes(), bytes].concat()).await?;
     to.flush().await
@@ -93,7 +93,7 @@ impl Relay {
     async fn send_request(&self, ask: Ask, path: &str) -> Result<(Reply, BoxStream<'static, Result<Bytes>>)> {
         let (reply, pod) = with_timeout(async {
             let mut pod = (self.dial)().await?;
-            send(&mut pod, &serde_json::to_vec(&(&self.token, ask, path))?).await?;
+            send_message(&mut pod, &serde_json::to_vec(&(&self.token, ask, path))?).await?;
             Ok((receive_json::<Result<Reply, Refusal>>(&mut pod).await?, pod))
         })
         .await?;
@@ -103,7 +103,7 @@ impl Relay {
         };
         // An empty message marks the end of the data, so a broken connection is never mistaken for the end.
         let pieces = stream::try_unfold(pod, |mut pod| async move {
-            let piece = with_timeout(receive(&mut pod)).await?;
+            let piece = with_timeout(receive_message(&mut pod)).await?;
             Ok((!piece.is_empty()).then(|| (Bytes::from(piece), pod)))
         });
         Ok((reply.map_err(|why| why.map_or_else(absent, relay_error))?, pieces.boxed()))

@@ -15,7 +15,7 @@ use tokio::{
 
 use super::{
     Bucket, Error, read_error,
-    relay::{Ask, Refusal, Reply, receive_json, send},
+    relay::{Ask, Refusal, Reply, receive_json, send_message},
     server_message,
 };
 use crate::{stack::Address, value::canonical::sha256};
@@ -49,13 +49,13 @@ impl Bucket {
             Ok((reply, pieces)) => (Ok(reply), pieces),
             Err(why) => (Err(why), stream::empty().boxed_local()),
         };
-        send(&mut client, &serde_json::to_vec(&reply)?).await?;
+        send_message(&mut client, &serde_json::to_vec(&reply)?).await?;
         while let Some(piece) = pieces.try_next().await.map_err(io::Error::other)? {
             if !piece.is_empty() {
-                send(&mut client, &piece).await?;
+                send_message(&mut client, &piece).await?;
             }
         }
-        send(&mut client, &[]).await?;
+        send_message(&mut client, &[]).await?;
         // Let the client close first. A port-forward drops data in flight soon after this side closes.
         drop(tokio::time::timeout(IDLE_TIMEOUT, client.read_u8()).await);
         Ok(())
@@ -80,7 +80,8 @@ impl Bucket {
                 let range = end
                     .map(|end| GetRange::Bounded(start..end))
                     .or((start > 0).then_some(GetRange::Offset(start)));
-                let found = self.stream(address, GetOptions { range, ..GetOptions::default() }).await;
+                let found =
+                    self.start_streaming_get(address, GetOptions { range, ..GetOptions::default() }).await;
                 let found = found.map_err(|error| {
                     (!matches!(error, object_store::Error::NotFound { .. })).then(|| server_message(&error))
                 })?;

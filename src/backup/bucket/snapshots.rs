@@ -74,7 +74,7 @@ impl Bucket {
         if is_compressed(&snapshot.path) {
             let why = "the metadata at the end of the file is missing. If another tool compressed the snapshot, \
                  download it and pass the local file instead";
-            let described = self.description_at_end(snapshot, bytes).await?;
+            let described = self.read_trailing_description(snapshot, bytes).await?;
             return described.ok_or_else(|| compression::damaged_snapshot_error(snapshot, why));
         }
         snapshot::require_trailer(bytes)?;
@@ -117,7 +117,11 @@ impl Bucket {
     }
 
     /// Reads the description at the end of a compressed snapshot. Returns `None` if the snapshot is truncated.
-    async fn description_at_end(&self, snapshot: &Address, size: u64) -> Result<Option<Described>, Error> {
+    async fn read_trailing_description(
+        &self,
+        snapshot: &Address,
+        size: u64,
+    ) -> Result<Option<Described>, Error> {
         let tail = self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?;
         if compression::has_newer_format(&tail) {
             let reason =
@@ -134,7 +138,7 @@ impl Bucket {
             return Ok(self.read_description(snapshot).await?.sha256);
         }
         if is_compressed(&snapshot.path)
-            && let Some(described) = self.description_at_end(snapshot, size).await?
+            && let Some(described) = self.read_trailing_description(snapshot, size).await?
         {
             return Ok(described.sha256);
         }
@@ -271,7 +275,7 @@ impl Bucket {
             Error::Snapshot(error) => error,
             other => snapshot::Error::NotSent(other.to_string()),
         });
-        Ok(snapshot::save_pieces(file, pieces).await?)
+        Ok(snapshot::save_stream(file, pieces).await?)
     }
 }
 

@@ -71,7 +71,7 @@ fn image_layout(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
     let mut libraries: BTreeMap<&str, PathBuf> = listed
         .lines()
         .filter_map(|line| line.trim().rsplit_once(" (")?.0.split_once(" => "))
-        .map(|(name, file)| (name, baseline_build(Path::new(file))))
+        .map(|(name, file)| (name, baseline_library_path(Path::new(file))))
         // Some loaders list themselves.
         .filter(|(name, file)| !name.contains('/') && file != loader)
         .collect();
@@ -88,7 +88,7 @@ fn image_layout(loader: &Path, listed: &str) -> BTreeMap<PathBuf, PathBuf> {
 
 /// Returns the baseline build of a library. A build in `glibc-hwcaps/LEVEL/` needs CPU features that a node may
 /// lack, and the baseline build is two directories up.
-fn baseline_build(library: &Path) -> PathBuf {
+fn baseline_library_path(library: &Path) -> PathBuf {
     let levels = library.ancestors().nth(2).filter(|folder| folder.ends_with("glibc-hwcaps"));
     match (levels, library.file_name()) {
         (Some(levels), Some(name)) => levels.with_file_name(name),

@@ -177,7 +177,7 @@ impl History<'_> {
         })?;
         let mut checkpoint = (reached, fingerprint(&last));
         while let Some(segment) = (self.log)() {
-            let segment = segment.map_err(|error| error.with_last_reachable(reached))?;
+            let segment = segment.map_err(|error| error.with_last_restorable_revision(reached))?;
             // A restored cluster's streamer can append to this timeline before it notices that its history has
             // diverged.
             if segment.fingerprint_of(checkpoint.0).is_some_and(|logged| logged != checkpoint.1) {
@@ -197,7 +197,8 @@ impl History<'_> {
             }
         }
         if reached < to {
-            Err(Error::Segment(format!("revision {} is missing", reached + 1)).with_last_reachable(reached))
+            Err(Error::Segment(format!("revision {} is missing", reached + 1))
+                .with_last_restorable_revision(reached))
         } else {
             Ok(())
         }

@@ -60,7 +60,7 @@ impl Catalog {
     fn add_timeline_ends(&mut self) {
         for (index, timeline) in self.timelines.iter().enumerate() {
             let Some(bytes) = timeline.bases.first().map(|base| base.bytes) else { continue };
-            let path = self.qualified_point(timeline, Point::End);
+            let path = self.format_point_with_snapshot(timeline, Point::End);
             let (revision, saved_at) = timeline.end();
             let cluster_id = timeline.name.cluster_id;
             self.known.ancestry.timelines[index].typed = Some(path.clone());
@@ -194,7 +194,7 @@ impl Catalog {
             "the timeline of cluster {cluster} that ends with revision {last}, at {}",
             format_utc_seconds(ended)
         );
-        (self.qualified_point(timeline, point), what)
+        (self.format_point_with_snapshot(timeline, point), what)
     }
 
     /// Returns the timelines that cover `point`. If one of them contains another, the contained timeline is omitted.
@@ -236,7 +236,7 @@ impl Catalog {
     }
 
     /// Formats `point` as `SNAPSHOT@POINT`, which also identifies the timeline.
-    fn qualified_point(&self, timeline: &Timeline, point: Point) -> String {
+    fn format_point_with_snapshot(&self, timeline: &Timeline, point: Point) -> String {
         let base = self.base_for(timeline, point).map(|base| base.path.display().to_string());
         let base = base.unwrap_or_default();
         let last = timeline.end().0;
@@ -248,11 +248,11 @@ impl Catalog {
     }
 
     /// Formats `point` as `@POINT` if that is unambiguous, and otherwise as `SNAPSHOT@POINT`.
-    fn shortest_point_name(&self, among: &[&Timeline], timeline: &Timeline, point: Point) -> String {
+    fn format_shortest_point(&self, among: &[&Timeline], timeline: &Timeline, point: Point) -> String {
         if self.distinct_timelines_covering(among, point).len() == 1 {
             format!("@{point}")
         } else {
-            self.qualified_point(timeline, point)
+            self.format_point_with_snapshot(timeline, point)
         }
     }
 
@@ -274,7 +274,7 @@ impl Catalog {
         let named = |(timeline, (revision, time)): (&Timeline, Moment)| {
             format!(
                 "`{}`, from {}",
-                self.shortest_point_name(among, timeline, Point::Revision(revision)),
+                self.format_shortest_point(among, timeline, Point::Revision(revision)),
                 format_utc_seconds(time)
             )
         };

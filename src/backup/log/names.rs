@@ -35,7 +35,7 @@ impl TimelineName {
     }
 
     pub fn parse(name: &str) -> Option<Self> {
-        let [cluster_id, start, began] = split_in_three(name)?;
+        let [cluster_id, start, began] = split_into_three_fields(name)?;
         Some(TimelineName {
             began: parse_time(began, TIME)?,
             cluster_id: cluster_id.parse().ok()?,
@@ -68,7 +68,7 @@ impl SegmentName {
     /// Parses an object name. Also accepts encrypted segments and unknown format versions.
     pub fn parse(name: &str) -> Option<Self> {
         let (rest, version) = name.trim_end_matches(ENCRYPTED).strip_suffix(".gz")?.rsplit_once(".v")?;
-        let [first, last, closed] = split_in_three(rest)?;
+        let [first, last, closed] = split_into_three_fields(rest)?;
         let first = parse_revision(first)?;
         let last = parse_revision(last)?;
         Some(SegmentName {
@@ -102,7 +102,7 @@ pub fn hour_folder_name(time: Timestamp) -> String {
     time.strftime("%Y%m%dT%H").to_string()
 }
 
-fn split_in_three(name: &str) -> Option<[&str; 3]> {
+fn split_into_three_fields(name: &str) -> Option<[&str; 3]> {
     name.split('-').collect::<Vec<_>>().try_into().ok()
 }
 

@@ -192,7 +192,7 @@ impl Recipe {
             Some(last) => {
                 read(bucket, last)
                     .await
-                    .map_err(|error| error.with_last_reachable(last.name.first - 1))?
+                    .map_err(|error| error.with_last_restorable_revision(last.name.first - 1))?
                     .end
                     .in_use
             }
@@ -238,11 +238,15 @@ impl Recipe {
         'both: for _ in 0..2 {
             let all = stream::iter(self.segments.clone());
             let mut all = all
-                .map(|segment| async move { (download(bucket, &segment).await, segment) })
+                .map(|segment| async move { (download_segment(bucket, &segment).await, segment) })
                 .buffered(READ_AHEAD);
             while let Some((packed, segment)) = all.next().await {
                 meter.add(usize::try_from(segment.bytes).unwrap_or_default());
-                if sender.send(Some(packed.and_then(|packed| decode(&packed, &segment)))).await.is_err() {
+                if sender
+                    .send(Some(packed.and_then(|packed| decode_segment(&packed, &segment))))
+                    .await
+                    .is_err()
+                {
                     break 'both;
                 }
             }
@@ -263,10 +267,10 @@ pub fn file_in(folder: &Path, base: &str, revision: i64) -> PathBuf {
 
 /// Downloads and decodes a segment.
 pub async fn read(bucket: &Bucket, segment: &Listed) -> Result<Segment, Error> {
-    decode(&download(bucket, segment).await?, segment)
+    decode_segment(&download_segment(bucket, segment).await?, segment)
 }
 
-async fn download(bucket: &Bucket, Listed { name, address, .. }: &Listed) -> Result<Vec<u8>, Error> {
+async fn download_segment(bucket: &Bucket, Listed { name, address, .. }: &Listed) -> Result<Vec<u8>, Error> {
     if !name.has_known_format() {
         return Err(Error::Segment(format!("{address} was written by a newer release of this tool")));
     }
@@ -276,7 +280,10 @@ async fn download(bucket: &Bucket, Listed { name, address, .. }: &Listed) -> Res
     })
 }
 
-fn decode(packed: &[u8], Listed { name, address, cluster_id, .. }: &Listed) -> Result<Segment, Error> {
+fn decode_segment(
+    packed: &[u8],
+    Listed { name, address, cluster_id, .. }: &Listed,
+) -> Result<Segment, Error> {
     Segment::decode(packed, *cluster_id, name)
         .map_err(|why| Error::Segment(format!("{address} is damaged: {why}")))
 }

@@ -134,7 +134,7 @@ pub fn select_segment_chain(mut all: Vec<Listed>, from: i64, to: i64) -> Result<
             candidates.filter(|segment| segment.name.last > reaches).max_by_key(|segment| segment.name.last)
         else {
             let why = format!("the segment with revision {} is missing", reaches + 1);
-            return Err(Error::Segment(why).with_last_reachable(reaches));
+            return Err(Error::Segment(why).with_last_restorable_revision(reaches));
         };
         reaches = next.name.last;
         chain.push(next);

@@ -72,8 +72,8 @@ pub fn convert_to_snapshot(path: &Path, folder: &Path, checksum: Checksum) -> Re
     };
     let mut start = [0; 2];
     match file.read_exact_at(&mut start, 0).map(|()| start) {
-        Ok(GZIP) => save(flate2::read::MultiGzDecoder::new(file), folder, checksum),
-        Ok(ZSTD) => save(zstd::Decoder::new(file)?, folder, checksum),
+        Ok(GZIP) => save_unpacked(flate2::read::MultiGzDecoder::new(file), folder, checksum),
+        Ok(ZSTD) => save_unpacked(zstd::Decoder::new(file)?, folder, checksum),
         Ok(ZIP) => {
             let mut archive = zip::ZipArchive::new(file).map_err(unpack_error)?;
             // RKE adds its cluster state to the archive, and macOS adds metadata files.
@@ -86,12 +86,12 @@ pub fn convert_to_snapshot(path: &Path, folder: &Path, checksum: Checksum) -> Re
                     .is_ok_and(|entry| is_extra(&String::from_utf8_lossy(entry.name_raw())))
             });
             match files.collect::<Vec<_>>()[..] {
-                [only] => save(archive.by_index(only).map_err(unpack_error)?, folder, checksum),
+                [only] => save_unpacked(archive.by_index(only).map_err(unpack_error)?, folder, checksum),
                 ref several => Err(Unfit::Files(several.len())),
             }
         }
         _ => match check_length(&file) {
-            Err(Unfit::Bare) if checksum == Checksum::Optional => save(file, folder, checksum),
+            Err(Unfit::Bare) if checksum == Checksum::Optional => save_unpacked(file, folder, checksum),
             Ok(()) | Err(Unfit::Other) => Ok(path.to_owned()),
             Err(unfit) => Err(unfit),
         },
@@ -116,7 +116,7 @@ fn check_length(file: &File) -> Result<(), Unfit> {
 }
 
 /// Saves the unpacked snapshot. Its name comes from its checksum, so that `plan` and `apply` use the same path.
-fn save(mut from: impl Read, folder: &Path, checksum: Checksum) -> Result<PathBuf, Unfit> {
+fn save_unpacked(mut from: impl Read, folder: &Path, checksum: Checksum) -> Result<PathBuf, Unfit> {
     let folder = path::absolute(folder)?;
     let mut file = partial::open(&folder.join("unpacked.db"))?;
     let mut piece = vec![0; BUFFER];

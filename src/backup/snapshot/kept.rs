@@ -82,7 +82,8 @@ pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         files => files?,
     };
-    let mut all: Vec<Kept> = files.flatten().filter_map(|file| read(place, &file.path())).collect();
+    let mut all: Vec<Kept> =
+        files.flatten().filter_map(|file| read_snapshot_metadata(place, &file.path())).collect();
     all.sort_by_key(|snapshot| std::cmp::Reverse(snapshot.saved_at));
     Ok(all)
 }
@@ -148,7 +149,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
     })
 }
 
-fn read(place: Place<'_>, path: &Path) -> Option<Kept> {
+fn read_snapshot_metadata(place: Place<'_>, path: &Path) -> Option<Kept> {
     let kept = named(place.namespace, place.stack, path.file_name()?.to_str()?)?;
     let proof = input::file(proof_of(path), limit::PROOF).ok();
     let proven_at = proof.and_then(|proof| proven_at(&proof, &tail(path).ok()?));

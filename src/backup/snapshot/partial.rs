@@ -22,14 +22,14 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     for created in missing {
         sync_folder(self::parent_folder(created))?;
     }
-    delete_abandoned(folder);
+    delete_abandoned_partial_files(folder);
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let mut private = File::options();
     private.read(true).write(true).create_new(true).mode(0o600);
     let prefix = format!(".{name}.");
     let file =
         tempfile::Builder::new().prefix(&prefix).suffix(SUFFIX).make_in(folder, |path| private.open(path))?;
-    // If the file system does not support locks, `delete_abandoned` cannot lock the file either and leaves it
+    // If the file system does not support locks, `delete_abandoned_partial_files` cannot lock the file either and leaves it
     // alone.
     let _unsupported = file.as_file().try_lock();
     Ok(file)
@@ -57,7 +57,7 @@ pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
 
 /// Deletes the temporary files that killed processes left behind. These files can take up gigabytes. Empty files are
 /// skipped, because a running process might be about to lock them.
-fn delete_abandoned(folder: &Path) {
+fn delete_abandoned_partial_files(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name();
         let is_partial = name

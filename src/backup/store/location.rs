@@ -7,7 +7,7 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
-use super::{Error, OPTIONAL_REQUEST_TIMEOUT, Store, optional_request, with_stack_bucket};
+use super::{Error, OPTIONAL_REQUEST_TIMEOUT, Store, best_effort_bucket_request, with_stack_bucket};
 use crate::{
     backup::{
         bucket::{Bucket, Described},
@@ -106,7 +106,7 @@ impl Location {
     /// snapshots, restore points and read-only PVCs.
     pub async fn upload_proof(&self, stack: &Stack, copy: &Path) -> Result<(), Error> {
         let Location::Bucket(address) = self else { return Ok(()) };
-        if stack.is_read_only_pvc(address) {
+        if stack.is_on_read_only_pvc(address) {
             return Ok(());
         }
         with_stack_bucket(address, stack, async |bucket| bucket.store_proof(address, copy).await).await
@@ -117,7 +117,8 @@ impl Location {
         match self {
             Location::Local(path) => Some(fs::metadata(path).ok()?.len()),
             Location::Bucket(address) => {
-                optional_request(address, stack, async |bucket| bucket.size_on_disk(address).await).await
+                best_effort_bucket_request(address, stack, async |bucket| bucket.size_on_disk(address).await)
+                    .await
             }
             // The base and the result are on the disk at once.
             Location::Point(base, _) => {

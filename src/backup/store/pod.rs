@@ -79,7 +79,7 @@ pub async fn allowed<T>(pods: Option<Pods>, work: impl Future<Output = T>) -> T 
 /// Deletes the relay pod, so that pods on other nodes can mount its PVC. The next request starts a new pod.
 pub async fn end() {
     let Ok(allowed) = ALLOWED.try_with(Arc::clone) else { return };
-    allowed.0.end(&mut *allowed.1.lock().await).await;
+    allowed.0.delete_relay_pod(&mut *allowed.1.lock().await).await;
 }
 
 /// Whether this command has read the stack's store through a pod.
@@ -110,12 +110,12 @@ pub(super) async fn relay_if_needed(address: &Address) -> Result<Option<Relay>, 
     {
         return Ok(Some(relay.clone()));
     }
-    pods.end(&mut state).await;
-    let why = match pods.start(&backup, &mut state).await {
+    pods.delete_relay_pod(&mut state).await;
+    let why = match pods.start_relay(&backup, &mut state).await {
         Ok(relay) => return Ok(Some(relay)),
         Err(why) => why,
     };
-    pods.end(&mut state).await;
+    pods.delete_relay_pod(&mut state).await;
     if let Some(claim) = address.pvc_name() {
         return Err(bucket::Error::Refused {
             what: format!("starting a pod with PVC `{claim}`"),
@@ -167,13 +167,13 @@ impl Pods {
         }
     }
 
-    async fn end(&self, state: &mut State) {
+    async fn delete_relay_pod(&self, state: &mut State) {
         if let Some(RelayPod { key, uid, .. }) = state.running.take() {
             drop(self.writer.delete(&key, &uid).await);
         }
     }
 
-    async fn create(&self, backup: &Backup, hash: &str) -> Result<Object, String> {
+    async fn create_relay_pod(&self, backup: &Backup, hash: &str) -> Result<Object, String> {
         for pod in (0..MAX_RELAY_PODS).filter_map(|number| relay_pod(&self.stack, backup, number, hash)) {
             match self.writer.create(&pod).await {
                 Err(kubernetes::Error::AlreadyExists(_)) => {}
@@ -192,9 +192,9 @@ impl Pods {
         ))
     }
 
-    async fn start(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {
+    async fn start_relay(&self, backup: &Backup, state: &mut State) -> Result<Relay, String> {
         let token = hex(&pki::generate_password().ok_or("cannot generate a random token")?);
-        let pod = self.create(backup, &sha256(&token.as_str().into())).await?;
+        let pod = self.create_relay_pod(backup, &sha256(&token.as_str().into())).await?;
         let relay = Relay { dial: tunnel::dial(&self.reader, pod.key.clone(), PROGRESS_PORT), token };
         state.running = Some(RelayPod {
             bucket: backup.bucket.clone(),

@@ -78,7 +78,9 @@ impl Finder<'_> {
                     found.map_err(|error| format!("no member has an address in `{service}`: {error}"))?;
                 found
                     .map(|address| {
-                        members.client(url, address.to_string()).map(|client| (address.to_string(), client))
+                        members
+                            .client_at_address(url, address.to_string())
+                            .map(|client| (address.to_string(), client))
                     })
                     .collect()
             }

@@ -66,7 +66,7 @@ struct RevisionRead {
 
 impl Streamer<'_> {
     /// Watches a member, and reconnects whenever the watch is interrupted. Only returns on a disk error.
-    pub(super) async fn follow(&self) -> io::Error {
+    pub(super) async fn run_watch_loop(&self) -> io::Error {
         let mut failed = None;
         let mut pending_break = None;
         let mut last_logged = String::new();
@@ -150,7 +150,7 @@ impl Streamer<'_> {
                 return Err(Interruption::Member(format!("the watch on {address} makes no progress")));
             }
             if self.spool.borrow().should_close_segment() {
-                self.close_segment(&self.fetch_leases_and_size(client).await)?;
+                self.close_segment(&self.fetch_lease_ttls_and_db_size(client).await)?;
                 if self.spool.borrow().is_full() {
                     return Ok(());
                 }
@@ -190,7 +190,7 @@ impl Streamer<'_> {
 
     /// Fetches the lease TTLs and the database size, which watch events lack. Returns the TTLs and stores the size in
     /// the spool. If a lease lookup fails or times out, the lease stays queued for the next segment.
-    pub(super) async fn fetch_leases_and_size(&self, client: &Client) -> Vec<Lease> {
+    pub(super) async fn fetch_lease_ttls_and_db_size(&self, client: &Client) -> Vec<Lease> {
         let mut granted = Vec::new();
         let leases = self.leases.borrow().clone();
         let fetch_leases = async {

@@ -35,7 +35,7 @@ pub struct Applies {
     #[arg(long, env = "ESTACK_PARALLELISM", default_value_t = 4, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub parallelism: u16,
     /// How long a wave must stay healthy before the next one starts; see `stack.wave`
-    #[arg(long, default_value = "0s", value_name = "TIME", value_parser = time)]
+    #[arg(long, default_value = "0s", value_name = "TIME", value_parser = parse_duration)]
     pub soak: Duration,
     /// Start later waves even if a stack has failed, is blocked or is unhealthy
     #[arg(long, conflicts_with = "soak")]
@@ -153,10 +153,10 @@ pub struct RunFlags {
     #[arg(long, value_name = "DIGEST")]
     pub expect: Option<String>,
     /// The timeout for each wait within a step, such as 90s, 10m or 1h
-    #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = duration)]
+    #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = parse_nonzero_duration)]
     pub step_timeout: Duration,
     /// How long to wait if another run holds the lock
-    #[arg(long, env = "ESTACK_LOCK_TIMEOUT", default_value = "0s", value_name = "TIME", value_parser = time)]
+    #[arg(long, env = "ESTACK_LOCK_TIMEOUT", default_value = "0s", value_name = "TIME", value_parser = parse_duration)]
     pub lock_timeout: Duration,
     /// Where to save snapshots; defaults to ESTACK_SNAPSHOT_DIR, then to the bucket or ~/.local/state
     #[arg(long, value_name = "DIR")]
@@ -247,14 +247,14 @@ impl From<Release> for Apply {
 }
 
 /// Parses a non-zero duration, such as `90s`, `10m` or `1h30m`.
-pub(super) fn duration(text: &str) -> Result<Duration, String> {
-    time(text).and_then(|time| {
+pub(super) fn parse_nonzero_duration(text: &str) -> Result<Duration, String> {
+    parse_duration(text).and_then(|time| {
         if time.is_zero() { Err(format!("`{text}` must be greater than zero")) } else { Ok(time) }
     })
 }
 
 /// Parses a duration that may be zero, such as `0s` or `10m`.
-pub(super) fn time(text: &str) -> Result<Duration, String> {
+pub(super) fn parse_duration(text: &str) -> Result<Duration, String> {
     let parsed: Option<jiff::SignedDuration> = text.parse().ok();
     let time = parsed.and_then(|parsed| Duration::try_from(parsed).ok());
     time.ok_or_else(|| format!("`{text}` is not a time such as 90s, 10m or 1h"))

@@ -5,7 +5,7 @@ use std::{path::PathBuf, time::Duration};
 use clap::{Args, Parser};
 use http::Uri;
 
-use super::{applying::duration, intents::prefix};
+use super::{applying::parse_nonzero_duration, intents::prefix};
 use crate::{
     backup::asked::Data,
     desired::{SHARED, guard::PORT},
@@ -54,7 +54,7 @@ pub struct Backups {
     #[command(flatten)]
     pub folder: Folder,
     /// Exit with 2 unless a proven backup is newer than this, such as 26h
-    #[arg(long, value_name = "TIME", value_parser = duration)]
+    #[arg(long, value_name = "TIME", value_parser = parse_nonzero_duration)]
     pub max_age: Option<Duration>,
     /// List only what the continuous backup covers
     #[arg(long, conflicts_with_all = ["max_age", "snapshot_dir"])]
@@ -102,7 +102,7 @@ pub struct Folder {
 #[derive(Debug, Args)]
 pub struct DrillOptions {
     /// How long to wait for a pod, such as 90s, 10m or 1h; does not limit transfers
-    #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = duration)]
+    #[arg(long, env = "ESTACK_STEP_TIMEOUT", default_value = "10m", value_name = "TIME", value_parser = parse_nonzero_duration)]
     pub step_timeout: Duration,
     /// Print JSON
     #[arg(long)]

@@ -4,7 +4,7 @@ use std::{path::PathBuf, time::Duration};
 
 use clap::{Args, ValueEnum};
 
-use super::{Depth, applying::time};
+use super::{Depth, applying::parse_duration};
 
 #[derive(Debug, Args)]
 pub struct Comment {
@@ -47,7 +47,7 @@ pub struct Comment {
     #[arg(long)]
     pub summary: bool,
     /// The shortest time between two updates of the comment.
-    #[arg(long, hide = true, default_value = "15s", value_parser = time)]
+    #[arg(long, hide = true, default_value = "15s", value_parser = parse_duration)]
     pub every: Duration,
     #[command(flatten)]
     pub place: PullRequest,
@@ -76,7 +76,7 @@ pub struct PullRequest {
     #[arg(long, value_name = "N")]
     pub number: Option<u64>,
     /// How long to wait in total if the server says to try again later
-    #[arg(long, default_value = "2m", value_name = "TIME", value_parser = time)]
+    #[arg(long, default_value = "2m", value_name = "TIME", value_parser = parse_duration)]
     pub patience: Duration,
 }
 

@@ -4,7 +4,7 @@ use std::{path::PathBuf, time::Duration};
 
 use clap::Subcommand;
 
-use super::applying::duration;
+use super::applying::parse_nonzero_duration;
 
 /// Pauses are limited, so that a forgotten pause cannot disable repairs forever.
 const LONGEST_PAUSE: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -42,7 +42,7 @@ pub enum Guard {
 }
 
 fn parse_pause_duration(text: &str) -> Result<Duration, String> {
-    match duration(text)? {
+    match parse_nonzero_duration(text)? {
         time if time <= LONGEST_PAUSE => Ok(time),
         _ => Err("a pause lasts at most 168h; to disable repairs for longer, set `mode = \"report\"` under \
                  `[guard]`"

@@ -52,7 +52,7 @@ pub async fn dispatch_apply(mut arguments: Applies, global: &Global, output: &Ou
             ));
         }
         let loaded = applied::require_stack(&arguments.files, namespace, global, output).await?;
-        return apply_loaded(loaded, None, &arguments.into_single_apply(PathBuf::new()), global, output)
+        return apply_stack_file(loaded, None, &arguments.into_single_apply(PathBuf::new()), global, output)
             .await;
     }
     arguments.files = stacks::paths_or_default(arguments.files, output)?;
@@ -87,10 +87,10 @@ pub async fn apply(arguments: &Arguments, global: &Global, output: &Output) -> R
         ),
         None => plan_file::read_stack_or_plan(&arguments.file, arguments.how.warned, output)?,
     };
-    apply_loaded(loaded, saved, arguments, global, output).await
+    apply_stack_file(loaded, saved, arguments, global, output).await
 }
 
-async fn apply_loaded(
+async fn apply_stack_file(
     loaded: StackFile,
     saved: Option<Made>,
     arguments: &Arguments,
@@ -191,12 +191,12 @@ fn show_and_check<'a>(
     snapshots::check_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     snapshots::check_resumed(&mut proposal.planned, folder, flags.is_strict);
     Commands::of(loaded, global).complete_in_plan(&mut proposal.planned, output.now());
-    show(&proposal, round, loaded, approving, global, output)?;
+    print_and_validate_plan(&proposal, round, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
 
 /// Prints the plan. Fails if it is blocked or differs from the approved plan.
-fn show(
+fn print_and_validate_plan(
     proposal: &Proposal<'_>,
     round: PlanRound,
     loaded: &StackFile,
@@ -225,7 +225,7 @@ fn show(
     if (!plan.is_applicable() || plan.is_empty())
         && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
     {
-        let advice = Commands::of(loaded, global).complete_in_advice(advice, Found(planned, now));
+        let advice = Commands::of(loaded, global).complete_advice_commands(advice, Found(planned, now));
         text.push_str(&render::advice(&advice, &stacks::target_arguments(loaded, global), style));
     }
     if arguments.how.json || has_unseen_plan {

@@ -9,7 +9,7 @@ use crate::cli::{
 
 /// Prints a digest for each file.
 pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Exit> {
-    let files = arguments.files.iter().map(|path| stack_file(path, output));
+    let files = arguments.files.iter().map(|path| planned_stack_file_name(path, output));
     let files: Vec<String> = files.collect::<Result<_, _>>()?;
     let mut reviews = Reviews::connect(&arguments.place, output).await?;
     let mut digests = Vec::new();
@@ -27,7 +27,7 @@ pub async fn approved(arguments: &Arguments, output: &Output) -> Result<Exit, Ex
 }
 
 /// Returns the name under which the stack file was planned. The file may no longer exist at this commit.
-fn stack_file(path: &Path, output: &Output) -> Result<String, Exit> {
+fn planned_stack_file_name(path: &Path, output: &Output) -> Result<String, Exit> {
     match plan_file::peek(path) {
         Some(_) => Ok(plan_file::read(path, output)?.file),
         None => Ok(path.display().to_string()),

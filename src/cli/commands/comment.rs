@@ -75,7 +75,7 @@ async fn is_read_only_token_error(error: &Error, job: &CiJob, forge: &Forge) -> 
     is_refused && (job.is_read_only || forge.request().await.is_ok_and(|request| request.is_fork))
 }
 
-/// Describes the current CI run. Flags override the job's environment. `Task::body` sets `started_at`.
+/// Describes the current CI run. Flags override the job's environment. `Task::render_comment_body` sets `started_at`.
 fn ci_run(arguments: &Arguments, job: &CiJob) -> Run {
     Run {
         head: arguments.head.clone().or_else(|| job.head.clone()),
@@ -156,7 +156,7 @@ impl Task<'_> {
 
     /// Builds one comment per plan, or a single comment with `--combine`.
     fn wanted_comments(&self, progress: &Progress, limit: Limit) -> Vec<Wanted> {
-        let parts = self.parts(progress);
+        let parts = self.parts_with_snapshots(progress);
         if let Some(name) = &self.arguments.combine {
             return self.wanted_comment(&parts, name, limit).into_iter().collect();
         }
@@ -166,17 +166,20 @@ impl Task<'_> {
             .collect()
     }
 
-    fn parts<'a>(&'a self, Progress { state, snapshots }: &'a Progress) -> Vec<(Part<'a>, &'a [String])> {
+    fn parts_with_snapshots<'a>(
+        &'a self,
+        Progress { state, snapshots }: &'a Progress,
+    ) -> Vec<(Part<'a>, &'a [String])> {
         self.plans.iter().map(|saved| (Part { saved, state }, snapshots.as_slice())).collect()
     }
 
-    fn body(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Body {
+    fn render_comment_body(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Body {
         let started_at = parts.iter().map(|(part, _)| part.saved.made_at).min().unwrap_or_default();
         body_with_snapshots(parts, &Run { started_at, ..self.run.clone() }, name, limit)
     }
 
     fn wanted_comment(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Option<Wanted> {
-        let Body { text, .. } = self.body(parts, name, limit);
+        let Body { text, .. } = self.render_comment_body(parts, name, limit);
         let marker = Marker::read(&text)?;
         let is_worth_posting = parts.iter().any(|(part, _)| match part.state {
             State::Planned => part.saved.made().is_none_or(|made| !made.plan.is_empty()),
@@ -233,7 +236,7 @@ impl Task<'_> {
 
     /// Renders all plans as one document, without the marker line that identifies a comment.
     fn text_without_marker(&self, progress: &Progress, limit: Limit) -> String {
-        let Body { text, .. } = self.body(&self.parts(progress), "", limit);
+        let Body { text, .. } = self.render_comment_body(&self.parts_with_snapshots(progress), "", limit);
         text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
     }
 

@@ -42,7 +42,7 @@ pub async fn drift(
     all.sort_by(|a, b| a.0.cmp(&b.0));
     let exit = all.iter().map(|(_, found)| exit_code(found)).fold(Exit::Success, Exit::worse);
     let text = if arguments.printed.format() == Format::Json {
-        let mut values: Vec<Value> = all.iter().map(as_json).collect();
+        let mut values: Vec<Value> = all.iter().map(outcome_to_json).collect();
         let value = if as_list { json!(values) } else { values.pop().unwrap_or_default() };
         format!("{value:#}\n")
     } else {
@@ -131,7 +131,7 @@ fn exit_code(found: &Outcome) -> Exit {
     }
 }
 
-fn as_json((file, found): &(String, Outcome)) -> Value {
+fn outcome_to_json((file, found): &(String, Outcome)) -> Value {
     match found {
         Outcome::Compared(found) => render::drift_json(file, &found.stack, &found.since, &found.drift),
         Outcome::Unknown(findings) => {

@@ -3,7 +3,7 @@
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
 use crate::{
-    backup::image::{archive_with_files, libraries},
+    backup::image::{build_image_archive, libraries},
     cli::{arguments::Image, exit::Exit, terminal::output::Output},
     output::render::size,
 };
@@ -56,6 +56,6 @@ fn build_archive(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
             Some(STATIC_BINARY_HELP),
         )
     })?;
-    archive_with_files(&program, &needed, name)
+    build_image_archive(&program, &needed, name)
         .map_err(|error| output.error(&format!("cannot make the image: {error}"), None))
 }

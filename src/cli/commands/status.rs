@@ -68,7 +68,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             // The empty namespace is a placeholder. Any value makes the suggested commands use each stack's own
             // namespace.
             let global = Global { namespace: Some(String::new()), ..global.clone() };
-            return status_of_several(&entries, arguments, &global, output).await;
+            return report_several_stacks(&entries, arguments, &global, output).await;
         }
         (Some(namespace), names) => {
             let loaded = applied::require_stack(names, namespace, global, output).await;
@@ -76,7 +76,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             applied::print_helm_failures(namespace, name, global, output).await;
             let loaded = loaded?;
             output.set_commands(Commands::of(&loaded, global));
-            return status_of_one(loaded, arguments, global, output).await;
+            return report_single_stack(loaded, arguments, global, output).await;
         }
         (None, _) => {}
     }
@@ -88,7 +88,7 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
             let loaded = loaded.inspect_err(|_| {
                 print_unreadable_metric(&path.display().to_string(), None, arguments, output)
             })?;
-            status_of_one(loaded, arguments, global, output).await
+            report_single_stack(loaded, arguments, global, output).await
         }
         _ if needs_single_stack => {
             let what =
@@ -102,12 +102,12 @@ pub async fn status(arguments: &Arguments, global: &Global, output: &Output) -> 
                     fleet::running::print_stacks_without_files(&entries, global, output).await;
                 }
             };
-            futures::join!(status_of_several(&entries, arguments, global, output), others).0
+            futures::join!(report_several_stacks(&entries, arguments, global, output), others).0
         }
     }
 }
 
-async fn status_of_one(
+async fn report_single_stack(
     loaded: StackFile,
     arguments: &Arguments,
     global: &Global,
@@ -202,7 +202,7 @@ pub async fn read_entry_status(entry: &Entry, look: &Look<'_>, global: &Global) 
 }
 
 /// Reads and prints the status of several stacks, and returns the worst exit code.
-async fn status_of_several(
+async fn report_several_stacks(
     entries: &[Entry],
     arguments: &Arguments,
     global: &Global,

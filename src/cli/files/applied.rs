@@ -24,7 +24,7 @@ use crate::{
 pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<StackFile, Exit> {
     let loaded = match &global.namespace {
         Some(namespace) => {
-            let typed = if is_omitted(path) { Vec::new() } else { vec![path.to_owned()] };
+            let typed = if is_implicit_default_file(path) { Vec::new() } else { vec![path.to_owned()] };
             require_stack(&typed, namespace, global, output).await?
         }
         None => {
@@ -37,7 +37,7 @@ pub async fn load(path: &Path, global: &Global, output: &Output) -> Result<Stack
 
 /// Returns true if `path` is the default file name and the user did not type it. Arguments after `--` do not count,
 /// because `connect` passes them to another program.
-fn is_omitted(path: &Path) -> bool {
+fn is_implicit_default_file(path: &Path) -> bool {
     let mut arguments = std::env::args_os().take_while(|argument| argument != "--");
     path == Path::new(DEFAULT_STACK_FILE) && arguments.all(|argument| argument != path)
 }

@@ -77,7 +77,7 @@ pub fn write(path: &Path, saved: &Saved, output: &Output) -> Result<(), Exit> {
 /// Reads a saved plan.
 pub fn read(path: &Path, output: &Output) -> Result<Saved, Exit> {
     let text = stacks::read(path, Wanted::Plan, output).map_err(|_| Exit::Error)?;
-    parse(path, &text, output)
+    parse_saved_plan(path, &text, output)
 }
 
 /// Reads the given saved plans and the `*.json` files in the given folders, skipping duplicates.
@@ -96,7 +96,7 @@ pub fn peek(path: &Path) -> Option<Result<Saved, Unreadable>> {
         .map(|text| Saved::read(&text))
 }
 
-fn parse(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
+fn parse_saved_plan(path: &Path, text: &str, output: &Output) -> Result<Saved, Exit> {
     Saved::read(text).map_err(|error| {
         output.error(&format!("cannot use `{}`: {error}", path.display()), Some(error.help()))
     })
@@ -116,7 +116,7 @@ pub fn read_stack_or_plan(
     if !Saved::looks_like_one(&text) {
         return Ok((checked(&path.display().to_string(), &text)?, None));
     }
-    let Saved { file, content, .. } = parse(path, &text, output)?;
+    let Saved { file, content, .. } = parse_saved_plan(path, &text, output)?;
     let crate::output::plan_file::Content::Plan(made) = content else {
         let what = format!("`{}` contains no plan: `{file}` could not be planned", path.display());
         return Err(output.error(&what, Some("`etcdctl-stack show PLAN` says why")));

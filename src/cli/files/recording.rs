@@ -41,7 +41,7 @@ pub async fn record(arguments: &Record, global: &Global, output: &Output) -> Res
     let loaded = applied::load(&arguments.file, global, output).await?;
     let cluster = global.cluster_for(&loaded).await.map_err(|error| output.report_cluster_error(&error))?;
     let failed = |reason: String| output.error(&format!("nothing was recorded: {reason}"), None);
-    let recording = capture(&loaded, &cluster).await.map_err(failed)?;
+    let recording = record_live_state(&loaded, &cluster).await.map_err(failed)?;
     let file = arguments.out.clone().unwrap_or_else(|| default_path(&loaded));
     if file == Path::new("-") {
         return Ok(output.print_result(&recording.text()));
@@ -66,7 +66,7 @@ pub async fn record_after_apply(
         None if default_path.exists() => &default_path,
         None => return,
     };
-    let what = match capture(loaded, cluster).await {
+    let what = match record_live_state(loaded, cluster).await {
         // The default file may belong to a stack with the same name on another cluster.
         Ok(recording) if requested.is_none() && belongs_to_another_stack(file, &recording) => {
             Ok(format!("Not recorded: {} belongs to another cluster or namespace.", file.display()))
@@ -92,7 +92,7 @@ pub fn path_in_folder(folder: &Path, below: &Path, loaded: &StackFile) -> PathBu
 }
 
 /// Records the live state. Fails if any of it cannot be read.
-async fn capture(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
+async fn record_live_state(loaded: &StackFile, cluster: &Handle) -> Result<Recording, String> {
     let stack = &loaded.checked.stack;
     let found = look(&cluster.reader(), stack).await;
     let observed = found.map_err(|error| match error.help() {
@@ -154,7 +154,7 @@ pub fn plan(
     output: &Output,
 ) -> Result<Planned, String> {
     let file = if is_folder_path(path) { path_in_folder(path, below, loaded) } else { path.to_owned() };
-    let recording = read(loaded, &file).map_err(|FileError { reason, help }| {
+    let recording = read_recording(loaded, &file).map_err(|FileError { reason, help }| {
         output.error(&reason, Some(&help));
         reason
     })?;
@@ -167,11 +167,11 @@ pub fn plan(
 pub fn recorded_helm_globals(loaded: &StackFile, path: &Path) -> Option<String> {
     let file =
         if is_folder_path(path) { path_in_folder(path, Path::new(""), loaded) } else { path.to_owned() };
-    let live = read(loaded, &file).ok()?.observed().live;
+    let live = read_recording(loaded, &file).ok()?.observed().live;
     Some(crate::stack::helm::global_settings_from_stateful_set(live.object(&loaded.names().stateful_set())?))
 }
 
-fn read(loaded: &StackFile, file: &Path) -> Result<Recording, FileError> {
+fn read_recording(loaded: &StackFile, file: &Path) -> Result<Recording, FileError> {
     let shown = file.display();
     let out = (file != default_path(loaded)).then(|| format!(" --out {}", quoted(&shown.to_string())));
     let record = format!("etcdctl-stack record {}{}", quoted(&loaded.file), out.unwrap_or_default());

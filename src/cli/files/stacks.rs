@@ -67,12 +67,12 @@ pub fn read(path: &Path, wanted: Wanted, output: &Output) -> Result<String, Valu
     };
     input::text_by_start(path, limit).map_err(|error| {
         let what = format!("cannot read `{}`: {}", path.display(), describe_read_error(&error));
-        report_unusable(&path.display().to_string(), what, help_for_unreadable(&error, wanted), output)
+        report_unusable_file(&path.display().to_string(), what, help_for_read_error(&error, wanted), output)
     })
 }
 
 /// Prints an error about a whole file and returns it as a JSON finding.
-fn report_unusable(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
+fn report_unusable_file(file: &str, what: String, help: Option<&str>, output: &Output) -> Value {
     output.error(&what, help);
     finding_without_location("stack::unreadable", file, what, help.unwrap_or_default())
 }
@@ -99,7 +99,7 @@ pub fn describe_read_error(error: &io::Error) -> String {
     }
 }
 
-fn help_for_unreadable(error: &io::Error, wanted: Wanted) -> Option<&'static str> {
+fn help_for_read_error(error: &io::Error, wanted: Wanted) -> Option<&'static str> {
     let create = "create one with `etcdctl-stack plan FILE --out PLAN`";
     let (for_stack, for_plan) = match error.kind() {
         ErrorKind::InvalidData => ("save the stack file as UTF-8 text", create),
@@ -137,7 +137,7 @@ pub fn parse_and_report(
     if Saved::looks_like_one(text) {
         let what = format!("`{file}` is not a stack file: it is JSON");
         let help = "if it is a saved plan, use `etcdctl-stack show` or `etcdctl-stack apply`";
-        return Err(vec![report_unusable(file, what, Some(help), output)]);
+        return Err(vec![report_unusable_file(file, what, Some(help), output)]);
     }
     match StackFile::of(file, text) {
         Ok(loaded) => {
@@ -162,7 +162,7 @@ pub fn parse_and_report(
 /// Reports that the user passed a shared file instead of a stack file.
 pub fn report_shared_file(file: &str, output: &Output) -> Value {
     let what = format!("`{file}` is not a stack file: its name starts with `_`, and it has no `stack.name`");
-    report_unusable(
+    report_unusable_file(
         file,
         what,
         Some(

@@ -36,7 +36,7 @@ fn duplicate_stack_message(first: &str, second: &str, Stack { name, namespace, .
 pub fn find_duplicate_across_contexts(planned: &[(&StackFile, &Plan)]) -> Option<Refusal> {
     // The UID of `kube-system` identifies a cluster, but some users lack permission to read it. So we compare the
     // StatefulSet's UID too.
-    fn uids<'a>(file: &StackFile, plan: &'a Plan) -> [Option<&'a str>; 2] {
+    fn cluster_and_stateful_set_uids<'a>(file: &StackFile, plan: &'a Plan) -> [Option<&'a str>; 2] {
         [
             plan.target.cluster_uid.found().map(String::as_str),
             plan.inventory.uid(&file.names().stateful_set()),
@@ -45,9 +45,9 @@ pub fn find_duplicate_across_contexts(planned: &[(&StackFile, &Plan)]) -> Option
     planned.iter().enumerate().find_map(|(index, (second, second_plan))| {
         let (first, first_plan) = planned[..index].iter().find(|(first, first_plan)| {
             has_same_name_and_namespace(&first.checked.stack, &second.checked.stack)
-                && uids(first, first_plan)
+                && cluster_and_stateful_set_uids(first, first_plan)
                     .into_iter()
-                    .zip(uids(second, second_plan))
+                    .zip(cluster_and_stateful_set_uids(second, second_plan))
                     .any(|(a, b)| a.is_some() && a == b)
         })?;
         let what = format!(

@@ -69,7 +69,7 @@ impl Commands {
     pub fn complete_in_text(&self, text: &str, found: Option<Found<'_>>) -> String {
         let rollbacks = RefCell::new(BTreeMap::new());
         let mut text = rewrite_backquoted_spans(text, |quoted_text| {
-            let Completed { command, given_up } = self.complete(quoted_text, found)?;
+            let Completed { command, given_up } = self.complete_command(quoted_text, found)?;
             rollbacks.borrow_mut().extend(given_up.map(|writes| (command.clone(), writes)));
             Some(command)
         });
@@ -93,8 +93,9 @@ impl Commands {
         {
             // A `Fact` holds only the command, with no room for a warning. If the command would lose writes, leave
             // out its `--allow` flags.
-            let completed = self.complete(&fact.text, found).filter(|completed| completed.given_up.is_none());
-            if let Some(completed) = completed.or_else(|| self.complete(&fact.text, None)) {
+            let completed =
+                self.complete_command(&fact.text, found).filter(|completed| completed.given_up.is_none());
+            if let Some(completed) = completed.or_else(|| self.complete_command(&fact.text, None)) {
                 fact.text = completed.command;
             }
         }
@@ -142,37 +143,37 @@ impl Commands {
         });
         let texts = status.notes.iter_mut().chain(&mut status.attention).chain(clues).chain(reasons);
         texts.for_each(|text| *text = self.complete_in_text(text, Some(found)));
-        status.remedy = status.remedy.take().map(|remedy| self.complete_in_remedy(remedy, found));
+        status.remedy = status.remedy.take().map(|remedy| self.complete_remedy_commands(remedy, found));
         status.last_resort =
-            status.last_resort.take().map(|resort| self.complete_in_last_resort(resort, found));
+            status.last_resort.take().map(|resort| self.complete_last_resort_commands(resort, found));
     }
 
     /// Completes the commands in the remedy and the last resort.
-    pub(crate) fn complete_in_advice(
+    pub(crate) fn complete_advice_commands(
         &self,
         Advice { remedy, last_resort }: Advice,
         found: Found<'_>,
     ) -> Advice {
         Advice {
-            remedy: self.complete_in_remedy(remedy, found),
-            last_resort: last_resort.map(|resort| self.complete_in_last_resort(resort, found)),
+            remedy: self.complete_remedy_commands(remedy, found),
+            last_resort: last_resort.map(|resort| self.complete_last_resort_commands(resort, found)),
         }
     }
 
-    fn complete_in_last_resort(
+    fn complete_last_resort_commands(
         &self,
         LastResort { try_first, condition, step }: LastResort,
         found: Found<'_>,
     ) -> LastResort {
         LastResort {
-            try_first: self.complete_in_remedy(try_first, found),
+            try_first: self.complete_remedy_commands(try_first, found),
             condition,
-            step: self.complete_in_remedy(step, found),
+            step: self.complete_remedy_commands(step, found),
         }
     }
 
     /// Completes the commands in a remedy's text, and adds the stack file's context to a kubectl remedy.
-    fn complete_in_remedy(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
+    fn complete_remedy_commands(&self, mut remedy: Remedy, found: Found<'_>) -> Remedy {
         if self.connection != self.kubectl_connection
             && let Remedy::Kubectl { arguments, .. } = &mut remedy
         {
@@ -187,8 +188,10 @@ impl Commands {
             | Remedy::Kubectl { purpose, .. }
             | Remedy::Save { purpose, .. } => *purpose = self.complete_in_text(purpose, Some(found)),
             Remedy::Choose { choices, .. } => {
-                *choices =
-                    take(choices).into_iter().map(|choice| self.complete_in_remedy(choice, found)).collect();
+                *choices = take(choices)
+                    .into_iter()
+                    .map(|choice| self.complete_remedy_commands(choice, found))
+                    .collect();
             }
             Remedy::Edit { .. } => {}
         }
@@ -197,7 +200,7 @@ impl Commands {
 
     /// Completes one command. Returns `None` for text that is not a command for this stack, and for kubectl
     /// commands that already select a cluster.
-    fn complete(&self, quoted_text: &str, found: Option<Found<'_>>) -> Option<Completed> {
+    fn complete_command(&self, quoted_text: &str, found: Option<Found<'_>>) -> Option<Completed> {
         let Commands { connection, kubectl_connection, .. } = self;
         if let Some(rest) = quoted_text.strip_prefix("kubectl ") {
             // A bare subcommand such as `kubectl uncordon` is a mention, and is not meant to be run.
@@ -253,7 +256,7 @@ fn is_from_helm(loaded: &StackFile) -> bool {
 /// the stack comes from Helm. Otherwise the argument is the stack file.
 pub fn stack_arguments(loaded: &StackFile, global: &Global) -> String {
     if global.namespace.is_some() || is_from_helm(loaded) {
-        loaded.names().as_arguments()
+        loaded.names().as_cli_arguments()
     } else {
         quoted(&loaded.file)
     }

@@ -3,7 +3,7 @@
 use super::{Entry, Error, proto};
 use crate::value::member::{Alarm, Id, Member, Membership, Role, Status};
 
-pub(super) fn status(answer: proto::StatusResponse) -> Result<Status, Error> {
+pub(super) fn parse_status(answer: proto::StatusResponse) -> Result<Status, Error> {
     let header = require_header(answer.header)?;
     Ok(Status {
         cluster_id: Id(header.cluster_id),
@@ -29,31 +29,31 @@ pub(super) fn status(answer: proto::StatusResponse) -> Result<Status, Error> {
     })
 }
 
-pub(super) fn membership(answer: proto::MemberListResponse) -> Result<Membership, Error> {
-    let mut members: Vec<Member> = answer.members.into_iter().map(member).collect();
+pub(super) fn parse_membership(answer: proto::MemberListResponse) -> Result<Membership, Error> {
+    let mut members: Vec<Member> = answer.members.into_iter().map(parse_member).collect();
     members.sort_by(|a, b| a.peer_urls.cmp(&b.peer_urls));
     Ok(Membership { cluster_id: Id(require_header(answer.header)?.cluster_id), members })
 }
 
-fn member(member: proto::Member) -> Member {
+fn parse_member(member: proto::Member) -> Member {
     let proto::Member { id, name, mut peer_urls, mut client_urls, is_learner } = member;
     peer_urls.sort();
     client_urls.sort();
     Member { id: Id(id), name, peer_urls, client_urls, role: role(is_learner) }
 }
 
-pub(super) fn alarms(answer: proto::AlarmResponse) -> Vec<Alarm> {
-    let mut alarms: Vec<Alarm> = answer.alarms.into_iter().map(alarm).collect();
+pub(super) fn parse_alarms(answer: proto::AlarmResponse) -> Vec<Alarm> {
+    let mut alarms: Vec<Alarm> = answer.alarms.into_iter().map(parse_alarm).collect();
     alarms.sort();
     alarms
 }
 
 /// Decodes an alarm record from etcd's database file.
 pub(crate) fn decode_stored_alarm(bytes: &[u8]) -> Option<Alarm> {
-    <proto::AlarmMember as prost::Message>::decode(bytes).ok().map(alarm)
+    <proto::AlarmMember as prost::Message>::decode(bytes).ok().map(parse_alarm)
 }
 
-fn alarm(alarm: proto::AlarmMember) -> Alarm {
+fn parse_alarm(alarm: proto::AlarmMember) -> Alarm {
     let proto::AlarmMember { member_id, alarm } = alarm;
     let name = match proto::AlarmType::try_from(alarm) {
         Ok(known) => known.as_str_name().to_owned(),
@@ -62,7 +62,7 @@ fn alarm(alarm: proto::AlarmMember) -> Alarm {
     Alarm { member_id: Id(member_id), name }
 }
 
-/// Converts an alarm name produced by [`alarms`] back to its protobuf value.
+/// Converts an alarm name produced by [`parse_alarms`] back to its protobuf value.
 pub(super) fn alarm_number(name: &str) -> Result<i32, Error> {
     let known = proto::AlarmType::from_str_name(name).map(i32::from);
     let unknown = || Error::Refused(format!("etcd has no alarm `{name}`"));
@@ -76,7 +76,7 @@ pub(super) fn added_member_id(answer: proto::MemberAddResponse) -> Result<Id, Er
         .ok_or_else(|| Error::Ambiguous("etcd's response does not include the added member".to_owned()))
 }
 
-pub(super) fn entry(answer: proto::RangeResponse) -> Option<Entry> {
+pub(super) fn first_entry(answer: proto::RangeResponse) -> Option<Entry> {
     let proto::KeyValue { mod_revision, value, .. } = answer.kvs.into_iter().next()?;
     Some(Entry { value, mod_revision })
 }
@@ -104,7 +104,7 @@ mod tests {
         let header = proto::ResponseHeader { cluster_id: 7, ..Default::default() };
         let members =
             vec![member(1, "https://b:2380", Role::Learner), member(2, "https://a:2380", Role::Voter)];
-        let got = membership(proto::MemberListResponse { header: Some(header), members }).unwrap();
+        let got = parse_membership(proto::MemberListResponse { header: Some(header), members }).unwrap();
         let wanted = |id, url: &str, role| Member {
             id: Id(id),
             name: String::new(),
@@ -121,7 +121,7 @@ mod tests {
     fn an_unknown_alarm_keeps_its_number() {
         let raised = |alarm| proto::AlarmMember { member_id: 5, alarm };
         let answer = proto::AlarmResponse { header: None, alarms: vec![raised(9), raised(2), raised(1)] };
-        let names: Vec<String> = alarms(answer).into_iter().map(|alarm| alarm.name).collect();
+        let names: Vec<String> = parse_alarms(answer).into_iter().map(|alarm| alarm.name).collect();
         assert_eq!(names, ["9", "CORRUPT", "NOSPACE"]);
         let numbers: Vec<i32> = names.iter().map(|name| alarm_number(name).unwrap()).collect();
         assert_eq!(numbers, [9, 2, 1]);

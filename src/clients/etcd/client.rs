@@ -81,7 +81,7 @@ impl Client {
     /// Returns the member's status. Works on learners too.
     pub async fn status(&self) -> Result<Status, Error> {
         let call = async |channel, request| MaintenanceClient::new(channel).status(request).await;
-        answer::status(self.send_unary(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
+        answer::parse_status(self.send_unary(STATUS_DEADLINE, proto::StatusRequest {}, call).await?)
     }
 
     /// Lists the members. A linearizable request only succeeds if there is a quorum. Otherwise the member returns
@@ -108,7 +108,7 @@ impl Client {
 
     async fn list_members(&self, message: proto::MemberListRequest) -> Result<Membership, Error> {
         let call = async |channel, request| ClusterClient::new(channel).member_list(request).await;
-        answer::membership(self.send_unary(READ_DEADLINE, message, call).await?)
+        answer::parse_membership(self.send_unary(READ_DEADLINE, message, call).await?)
     }
 
     /// Lists the active alarms of all members. Needs a quorum, because etcd sends even this read through Raft.
@@ -119,7 +119,7 @@ impl Client {
             alarm: proto::AlarmType::None.into(),
         };
         let call = async |channel, request| MaintenanceClient::new(channel).alarm(request).await;
-        Ok(answer::alarms(self.send_unary(READ_DEADLINE, message, call).await?))
+        Ok(answer::parse_alarms(self.send_unary(READ_DEADLINE, message, call).await?))
     }
 
     /// Returns the hash of this member's keys up to `revision`. This is slow, as the member reads all its data.
@@ -234,7 +234,7 @@ impl Client {
         let message =
             proto::RangeRequest { key: key.into(), serializable: !linearizable, ..Default::default() };
         let call = async |channel, request| KvClient::new(channel).range(request).await;
-        Ok(answer::entry(self.send_unary(READ_DEADLINE, message, call).await?))
+        Ok(answer::first_entry(self.send_unary(READ_DEADLINE, message, call).await?))
     }
 
     /// Sends a unary request. If etcd rejects the auth token, logs in again and retries once.
@@ -309,7 +309,7 @@ mod tests {
             let response =
                 proto::StatusResponse { header, version: version.into(), leader, ..Default::default() };
             assert_eq!(
-                is_leaderless_before_3_5(&answer::status(response).unwrap()),
+                is_leaderless_before_3_5(&answer::parse_status(response).unwrap()),
                 expected,
                 "{version} {leader}"
             );

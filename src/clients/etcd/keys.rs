@@ -90,7 +90,7 @@ impl Client {
     }
 
     /// Reads the keys under `prefix` at `revision`, and passes them to `each` in key order.
-    pub(crate) async fn scan<E: From<Error>>(
+    pub(crate) async fn for_each_key<E: From<Error>>(
         &self,
         prefix: &Key,
         revision: i64,

@@ -101,7 +101,7 @@ pub async fn send_snapshot(
     snapshot: impl AsyncRead + Unpin + Send + Sync + 'static,
     bytes: u64,
 ) -> Result<(), Error> {
-    let cluster = cluster_id(dial).await?;
+    let cluster = fetch_cluster_id(dial).await?;
     let meter = Meter::begin("sending the snapshot", bytes);
     let sending = upload_file(dial, cluster, SNAPSHOT_INDEX, read_chunks(snapshot, meter.clone()), bytes);
     let silence = async {
@@ -133,8 +133,9 @@ pub async fn send_snapshot(
 pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
     let began = tokio::time::Instant::now();
     loop {
-        let attempt =
-            async { upload_file(dial, cluster_id(dial).await?, mark.index(), stream::empty(), 0).await };
+        let attempt = async {
+            upload_file(dial, fetch_cluster_id(dial).await?, mark.index(), stream::empty(), 0).await
+        };
         match with_timeout(SMALL_REQUEST_TIMEOUT, attempt).await {
             Err(_) if mark == Mark::Arrived && began.elapsed() < SILENCE => {
                 tokio::time::sleep(Duration::from_secs(1)).await;
@@ -144,7 +145,7 @@ pub async fn send_mark(dial: &Dial, mark: Mark) -> Result<(), Error> {
     }
 }
 
-async fn cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
+async fn fetch_cluster_id(dial: &Dial) -> Result<HeaderValue, Error> {
     let request = async { send_request(dial().await, build_get_request("receiver", "/members")).await };
     let response = with_timeout(SMALL_REQUEST_TIMEOUT, request).await.map_err(|error| match error {
         Error::Ambiguous(reason) => Error::Unreachable(reason),

@@ -31,13 +31,15 @@ impl Client {
     /// quorum, so it may be behind the other members.
     pub fn snapshot(&self) -> Snapshot {
         let member = self.clone();
-        let open = async move { open(&member).await.map(|responses| chunks(responses, SILENCE)) };
+        let open = async move {
+            request_snapshot(&member).await.map(|responses| into_chunk_stream(responses, SILENCE))
+        };
         stream::once(open).try_flatten().boxed()
     }
 
     /// Like `snapshot`, but starts immediately and also returns the total size in bytes.
     pub(crate) async fn snapshot_with_size(&self) -> Result<(u64, Snapshot), Error> {
-        let mut download = Download::new(open(self).await?, SILENCE);
+        let mut download = Download::new(request_snapshot(self).await?, SILENCE);
         let first = download.next_chunk().await?;
         Ok((
             download.expected_bytes.unwrap_or_default(),
@@ -47,7 +49,7 @@ impl Client {
 }
 
 /// Sends the snapshot request. etcd does not respond until the first chunk is ready.
-async fn open(member: &Client) -> Result<Responses, Error> {
+async fn request_snapshot(member: &Client) -> Result<Responses, Error> {
     let mut client = proto::maintenance_client::MaintenanceClient::new(member.route.bulk_channel());
     // Log in again, because streaming requests are not retried if the token has expired.
     member.forget_token().await;
@@ -60,7 +62,7 @@ async fn open(member: &Client) -> Result<Responses, Error> {
     }
 }
 
-fn chunks(responses: Responses, idle_timeout: Duration) -> Snapshot {
+fn into_chunk_stream(responses: Responses, idle_timeout: Duration) -> Snapshot {
     Download::new(responses, idle_timeout).into_stream()
 }
 
@@ -155,7 +157,7 @@ mod tests {
     }
 
     async fn read(responses: Vec<Result<proto::SnapshotResponse, Status>>) -> Result<Vec<u8>, Error> {
-        chunks(stream::iter(responses).boxed(), SILENCE).try_concat().await
+        into_chunk_stream(stream::iter(responses).boxed(), SILENCE).try_concat().await
     }
 
     fn broken_off<T>(received: u64, reason: &str) -> Result<T, Error> {
@@ -178,7 +180,7 @@ mod tests {
     #[tokio::test]
     async fn an_error_in_the_middle_says_how_much_was_received() {
         let responses = vec![response(b"abc", 2), Err(Status::unavailable("server stopped")), trailer()];
-        let got: Vec<_> = chunks(stream::iter(responses).boxed(), SILENCE).collect().await;
+        let got: Vec<_> = into_chunk_stream(stream::iter(responses).boxed(), SILENCE).collect().await;
         assert_eq!(got, [Ok(b"abc".to_vec()), broken_off(3, "server stopped")]);
         let learner = Status::unavailable("etcdserver: rpc not supported for learner");
         assert_eq!(read(vec![Err(learner)]).await, Err(Error::RpcNotSupportedForLearner));
@@ -190,13 +192,13 @@ mod tests {
     async fn download_times_out_on_missing_or_empty_responses() {
         let idle_timeout = Duration::from_millis(100);
         let first = || stream::iter([response(b"abc", 2)]);
-        let silent = chunks(first().chain(stream::pending()).boxed(), idle_timeout);
+        let silent = into_chunk_stream(first().chain(stream::pending()).boxed(), idle_timeout);
         assert_eq!(silent.try_concat().await, broken_off(3, "no data for 0 s"));
         let empty = stream::repeat(()).then(move |()| async move {
             tokio::time::sleep(idle_timeout / 10).await;
             response(b"", 2)
         });
-        let empty = chunks(first().chain(empty).boxed(), idle_timeout);
+        let empty = into_chunk_stream(first().chain(empty).boxed(), idle_timeout);
         assert_eq!(empty.try_concat().await, broken_off(3, "no data for 0 s"));
     }
 }

@@ -183,9 +183,12 @@ impl Source {
             };
             let member_id = match &status {
                 Some(status) => Some(status.member_id),
-                None => {
-                    endpoint.client.fetch_metrics_text().await.ok().and_then(|page| vitals::member_id(&page))
-                }
+                None => endpoint
+                    .client
+                    .fetch_metrics_text()
+                    .await
+                    .ok()
+                    .and_then(|page| vitals::parse_own_member_id(&page)),
             };
             Some(Answerer {
                 endpoint: endpoint.url.clone(),
@@ -236,21 +239,27 @@ impl Source {
 
     /// Hashes all data on every member concurrently. No member applies writes while it is hashing.
     pub async fn hash_concurrently(&self) -> Result<Vec<DataHash>, Error> {
-        join_all(self.endpoints.iter().map(|endpoint| hash(endpoint, 0))).await.into_iter().collect()
+        join_all(self.endpoints.iter().map(|endpoint| hash_after_catching_up(endpoint, 0)))
+            .await
+            .into_iter()
+            .collect()
     }
 
     /// Hashes the data up to `revision` on one member at a time, so that the others keep serving.
     pub async fn hash_sequentially(&self, revision: i64) -> Result<Vec<DataHash>, Error> {
         let mut all = Vec::new();
         for endpoint in &self.endpoints {
-            all.push(hash(endpoint, revision).await?);
+            all.push(hash_after_catching_up(endpoint, revision).await?);
         }
         Ok(all)
     }
 }
 
 /// Hashes a member's data, after a linearizable read to make sure it has caught up. Revision 0 means all data.
-async fn hash(Endpoint { client, .. }: &Endpoint, revision: i64) -> Result<DataHash, Error> {
+async fn hash_after_catching_up(
+    Endpoint { client, .. }: &Endpoint,
+    revision: i64,
+) -> Result<DataHash, Error> {
     client.cluster_id_and_revision().await?;
     client.hash(revision).await
 }

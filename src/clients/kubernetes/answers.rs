@@ -17,7 +17,7 @@ use super::request::Http;
 pub struct Answers(Arc<Mutex<HashMap<String, Arc<dyn Any + Send + Sync>>>>);
 
 impl Answers {
-    async fn once<T: Clone + Send + Sync + 'static>(
+    async fn get_or_fetch<T: Clone + Send + Sync + 'static>(
         &self,
         key: String,
         request: impl Future<Output = T>,
@@ -33,7 +33,7 @@ impl Answers {
 
 impl Http {
     /// Returns the cached response for the key. Runs the request on a miss, or if the connection has no cache.
-    pub(super) fn once<T: Clone + Send + Sync + 'static>(
+    pub(super) fn cached_or_fetch<T: Clone + Send + Sync + 'static>(
         &self,
         key: impl Into<String>,
         request: impl Future<Output = T>,
@@ -43,7 +43,7 @@ impl Http {
         let request = Box::pin(request);
         async move {
             match &self.answers {
-                Some(answers) => answers.once(key, request).await,
+                Some(answers) => answers.get_or_fetch(key, request).await,
                 None => request.await,
             }
         }
@@ -61,7 +61,7 @@ mod tests {
         let answers = Answers::default();
         let request_count = Cell::new(0);
         let request = |key: &str| {
-            answers.once(key.to_owned(), async {
+            answers.get_or_fetch(key.to_owned(), async {
                 tokio::task::yield_now().await;
                 request_count.replace(request_count.get() + 1)
             })

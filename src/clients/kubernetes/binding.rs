@@ -25,8 +25,8 @@ impl Reader {
         let key = &binding.object.key;
         let (found, wanted) =
             futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
-        let mut bound = compare(binding, &found, &wanted);
-        if binding.is_copy() {
+        let mut bound = compare_binding_secret(binding, &found, &wanted);
+        if binding.targets_secret_copy() {
             // The plan is not approved yet, so the dry run sends empty values instead of secrets.
             let mut body = binding.object.body.clone();
             body["data"] = json!({ "tls.crt": "", "tls.key": "" });
@@ -62,7 +62,7 @@ impl Writer {
         let key = &binding.object.key;
         let (found, mut wanted) =
             futures::try_join!(get_or_null(&self.http, key), desired_values(&self.http, binding))?;
-        let bound = compare(binding, &found, &wanted);
+        let bound = compare_binding_secret(binding, &found, &wanted);
         let mut body = binding.object.body.clone();
         if bound.has_password && (binds == Binds::Renewal || !wanted.contains_key("password")) {
             wanted.extend(secret::decode_data(&found).remove_entry("password"));
@@ -142,12 +142,12 @@ async fn desired_values(http: &Http, binding: &Binding) -> Result<Values, Error>
     Ok(all)
 }
 
-fn compare(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
+fn compare_binding_secret(binding: &Binding, found: &Value, wanted: &Values) -> Bound {
     let live_values = secret::decode_data(found);
     let metadata = &found["metadata"];
     let wanted_metadata = &binding.object.body["metadata"];
     let (field, owner_key) =
-        if binding.is_copy() { ("annotations", COPY_OF) } else { ("labels", STACK_LABEL) };
+        if binding.targets_secret_copy() { ("annotations", COPY_OF) } else { ("labels", STACK_LABEL) };
     let is_ours = metadata[field][owner_key] == wanted_metadata[field][owner_key];
     let has_all = |field: &str| {
         wanted_metadata[field]

@@ -22,7 +22,7 @@ const MIN_WATCH_INTERVAL: Duration = Duration::from_secs(30);
 pub struct Since(Vec<String>);
 
 impl Reader {
-    /// Captures the current resource versions as the starting point for [`Reader::changed`].
+    /// Captures the current resource versions as the starting point for [`Reader::wait_for_change`].
     pub(crate) async fn capture_watch_start(&self, names: &Names) -> Result<Since, Error> {
         let list_url = |key: ObjectKey| {
             let collection = path::collection(key.kind, key.namespace.as_deref());
@@ -38,7 +38,7 @@ impl Reader {
     }
 
     /// Waits until something may have changed. Never returns for `Since::default()`.
-    pub(crate) async fn changed(&self, Since(watches): &Since) {
+    pub(crate) async fn wait_for_change(&self, Since(watches): &Since) {
         let wait_for_event = async |url: &String| {
             let min_interval = tokio::time::sleep(MIN_WATCH_INTERVAL);
             if !self.http.wait_for_first_bytes(url).await {

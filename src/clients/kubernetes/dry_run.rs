@@ -30,7 +30,7 @@ impl Reader {
             Kind::Pod | Kind::PersistentVolumeClaim => {
                 let mut response = self.dry_run_create(object).await;
                 if let Err(refusal) = &response
-                    && let Some(body) = self.http.fit_refused_pod(object, refusal).await
+                    && let Some(body) = self.http.fit_rejected_pod_to_limit_ranges(object, refusal).await
                 {
                     response = self.dry_run_create(&Object { key: key.clone(), body }).await;
                 }

@@ -43,7 +43,7 @@ impl Reader {
         let path = format!("/api/v1/namespaces/{namespace}/events?fieldSelector=involvedObject.uid%3D{uid}");
         let body = self.http.get(&path).await?.body;
         let mut events: Vec<&Value> = items(&body["items"])
-            .filter(|event| reports_trouble(event) && last_seen(event) >= since)
+            .filter(|event| is_problem_event(event) && last_seen(event) >= since)
             .collect();
         // The server sorts by name, which only reflects when an Event first occurred.
         events.sort_by(|event, other| last_seen(other).cmp(last_seen(event)));
@@ -71,10 +71,10 @@ impl Reader {
     /// Returns the current warnings about a member's pod, then about its PVC. Empty if they cannot be read.
     pub(crate) async fn member_events(&self, names: &Names, ordinal: usize) -> Vec<Event> {
         let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Vec::new() };
-        self.current_events(names, ordinal, pod.as_ref()).await.unwrap_or_default()
+        self.current_pod_warnings(names, ordinal, pod.as_ref()).await.unwrap_or_default()
     }
 
-    async fn current_events(
+    async fn current_pod_warnings(
         &self,
         names: &Names,
         ordinal: usize,
@@ -83,7 +83,9 @@ impl Reader {
         let key = names.pod(ordinal);
         let mut warnings = match pod {
             // Warnings from before the container last started no longer apply.
-            Some(pod) => self.events_since(&key, parse::metadata_field(pod, "uid"), last_start(pod)).await?,
+            Some(pod) => {
+                self.events_since(&key, parse::metadata_field(pod, "uid"), last_etcd_start_time(pod)).await?
+            }
             None => match self.object(&names.stateful_set()).await.found() {
                 Some(set) => self.pod_creation_failures(set, &key.name).await?,
                 None => Vec::new(),
@@ -161,7 +163,7 @@ impl Reader {
         let Ok(pod) = self.get(&names.pod(ordinal)).await else { return Evidence::default() };
         let mut evidence =
             Evidence { pod: pod.iter().flat_map(readiness_problems).collect(), ..Evidence::default() };
-        match self.current_events(names, ordinal, pod.as_ref()).await {
+        match self.current_pod_warnings(names, ordinal, pod.as_ref()).await {
             Ok(events) => evidence.events = events,
             Err(error) => evidence.unread.push(describe_read_failure(
                 "its events",
@@ -193,7 +195,7 @@ fn peer_warnings(name: &str, id: Option<Id>, pods: &[Pod], logs: &Logs) -> Vec<(
         let about_member = member_log::ranked_warnings(
             about_member().filter(|line| last.duration_since(line.at).as_secs() < 6),
         );
-        for line in about_member.into_iter().filter(Line::is_specific) {
+        for line in about_member.into_iter().filter(Line::is_fatal_or_specific) {
             if all.iter().all(|(_, other)| other.deduplication_key() != line.deduplication_key()) {
                 all.push((peer.name.clone(), line));
             }
@@ -274,14 +276,14 @@ fn readiness_problems(pod: &Value) -> Vec<String> {
 }
 
 /// Returns when a pod's etcd container last started, or an empty string if it never has.
-fn last_start(pod: &Value) -> &str {
+fn last_etcd_start_time(pod: &Value) -> &str {
     let pointers = ["/state/running", "/state/terminated", "/lastState/terminated"];
     let state = etcd_container(pod, parse::STATES);
     pointers.iter().find_map(|pointer| state?.pointer(pointer)?["startedAt"].as_str()).unwrap_or_default()
 }
 
 /// Whether an Event is a warning or explains an unbound PVC. Events about unbound PVCs can have the type `Normal`.
-fn reports_trouble(event: &Value) -> bool {
+fn is_problem_event(event: &Value) -> bool {
     event["type"] == "Warning"
         || event["reason"] == "FailedBinding"
         || event["reason"] == "ExternalProvisioning"
@@ -350,6 +352,9 @@ mod tests {
             "ReadinessGatesNotReady: no condition lb",
             "etcd last exited at then (Error, exit code 1): the disk is full",
         ];
-        assert_eq!((readiness_problems(&pod), last_start(&pod)), (wanted.map(str::to_owned).into(), "now"));
+        assert_eq!(
+            (readiness_problems(&pod), last_etcd_start_time(&pod)),
+            (wanted.map(str::to_owned).into(), "now")
+        );
     }
 }

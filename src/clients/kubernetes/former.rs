@@ -19,15 +19,15 @@ use crate::{
 impl Reader {
     /// Reads what the previous tool has set up around this StatefulSet.
     pub async fn former(&self, names: &Names, stateful_set: &Object) -> Lookup<Former> {
-        match Box::pin(self.read_former(names, stateful_set)).await {
+        match Box::pin(self.read_former_installation(names, stateful_set)).await {
             Ok(former) => Lookup::Found(former),
             Err(error) => Lookup::Failed(error.to_string()),
         }
     }
 
-    async fn read_former(&self, names: &Names, set: &Object) -> Result<Former, Error> {
+    async fn read_former_installation(&self, names: &Names, set: &Object) -> Result<Former, Error> {
         let owners = async {
-            let (git_ops, storage_namespace) = self.git_ops(set).await.unzip();
+            let (git_ops, storage_namespace) = self.read_git_ops_state(set).await.unzip();
             let (release, installed) =
                 self.helm_release(names, set, storage_namespace.flatten()).await?.unzip();
             let mut charts = self.charts_from_labels(names, set).await?;

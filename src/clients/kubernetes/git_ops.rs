@@ -14,7 +14,7 @@ use crate::{
 impl Reader {
     /// Returns the StatefulSet's GitOps state, and the namespace where Flux may store its Helm release. `None` if
     /// the StatefulSet has no tracking label or annotation.
-    pub(super) async fn git_ops(&self, set: &Object) -> Option<(GitOps, Option<String>)> {
+    pub(super) async fn read_git_ops_state(&self, set: &Object) -> Option<(GitOps, Option<String>)> {
         let mark = Mark::of(set)?;
         let (versions, plural): (&[&str], _) = match mark.applier {
             Applier::Application => (&["v1alpha1"], "applications"),

@@ -61,7 +61,7 @@ impl Reader {
         Ok(match self.get(key).await {
             Ok(Some(body)) => {
                 require_known_format(key, &body)?;
-                parse(&body).map_or_else(
+                parse_journal(&body).map_or_else(
                     |reason| Lookup::Failed(describe_invalid_journal(key, &reason)),
                     Lookup::Found,
                 )
@@ -191,7 +191,7 @@ impl Writer {
                     .map_err(Error::stale_if_not_found)?
             }
         };
-        Ok(version(&response.body))
+        Ok(parse_resource_version(&response.body))
     }
 }
 
@@ -216,12 +216,12 @@ fn describe_invalid_journal(key: &ObjectKey, reason: &str) -> String {
     )
 }
 
-fn version(body: &Value) -> Version {
+fn parse_resource_version(body: &Value) -> Version {
     Version(body["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_owned())
 }
 
-fn parse(body: &Value) -> Result<(Journal, Version), String> {
+fn parse_journal(body: &Value) -> Result<(Journal, Version), String> {
     let text = body.pointer("/data/journal").and_then(Value::as_str).ok_or("it has no key `journal`")?;
     let journal = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    Ok((journal, version(body)))
+    Ok((journal, parse_resource_version(body)))
 }

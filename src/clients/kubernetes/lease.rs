@@ -97,7 +97,7 @@ impl Reader {
     pub async fn held(&self, names: &Names) -> Result<Option<Held>, Error> {
         let Some(body) = self.get(&names.lease()).await? else { return Ok(None) };
         require_stack_label(names, &body)?;
-        Ok(held(&body))
+        Ok(parse_held_lock(&body))
     }
 
     /// Reads the lock's holder, without checking that the Lease belongs to the stack.
@@ -165,7 +165,7 @@ impl Writer {
         // Check the journal format after reading the Lease. To write the journal after this check, another run must
         // first take the lock. Our write to the Lease would then fail as stale.
         self.require_known_journal_format(names).await?;
-        acquire(&mut body, identity, now, seconds);
+        set_holder(&mut body, identity, now, seconds);
         let response = self.http.send(method, &path, Content::Json(&body)).await?;
         Ok(Lock { key, body: response.body, seconds })
     }
@@ -218,11 +218,13 @@ impl Writer {
         loop {
             let mut body = self.http.get(&path::object(&key)).await.map_err(Error::stale_if_not_found)?.body;
             require_stack_label(names, &body)?;
-            if !held(&body).is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken) {
+            if !parse_held_lock(&body)
+                .is_some_and(|held| held.identity == seen.identity && held.taken == seen.taken)
+            {
                 return Err(Error::Stale(format!("`{key}` was released or taken by another run")));
             }
             self.require_known_journal_format(names).await?;
-            acquire(&mut body, identity, now, seconds);
+            set_holder(&mut body, identity, now, seconds);
             match self.replace(&key, &body).await {
                 Ok(body) => return Ok(Lock { key, body, seconds }),
                 // The holder renewed the Lease between our read and our write.
@@ -311,7 +313,7 @@ fn new_lease(names: &Names) -> Value {
     })
 }
 
-fn acquire(body: &mut Value, identity: &str, now: Timestamp, seconds: u32) {
+fn set_holder(body: &mut Value, identity: &str, now: Timestamp, seconds: u32) {
     body["spec"]["holderIdentity"] = json!(identity);
     body["spec"]["acquireTime"] = json!(format_micro_time(now));
     set_renewal(body, now, seconds);
@@ -338,7 +340,7 @@ fn parse_holder(body: &Value) -> Option<LeaseHolder> {
     Some(LeaseHolder { identity: identity.to_owned(), until })
 }
 
-fn held(body: &Value) -> Option<Held> {
+fn parse_held_lock(body: &Value) -> Option<Held> {
     let LeaseHolder { identity, until } = parse_holder(body)?;
     let since = body.pointer("/spec/acquireTime").and_then(Value::as_str).and_then(|time| time.parse().ok());
     let taken = ["/metadata/uid", "/spec/acquireTime"];

@@ -21,12 +21,16 @@ impl Http {
         let path = format!("/api/v1/namespaces/{namespace}/limitranges");
         let listed =
             self.list_optional(&path, "LimitRanges", |range| range["spec"]["limits"].as_array().cloned());
-        Ok(self.once(&path, listed).await?.map(|ranges| ranges.concat()))
+        Ok(self.cached_or_fetch(&path, listed).await?.map(|ranges| ranges.concat()))
     }
 
     /// If a LimitRange rejected a short-lived pod because its resource requests are too low, returns an adjusted
     /// pod to retry with. `None` for any other object or error, and if the LimitRanges cannot be listed.
-    pub(super) async fn fit_refused_pod(&self, pod: &Object, refusal: &Error) -> Option<Value> {
+    pub(super) async fn fit_rejected_pod_to_limit_ranges(
+        &self,
+        pod: &Object,
+        refusal: &Error,
+    ) -> Option<Value> {
         let is_short_lived = pod.key.kind == Kind::Pod && pod.body["spec"]["restartPolicy"] == "Never";
         if !is_short_lived || !limit_range::is_fixable_rejection(&refusal.to_string()) {
             return None;

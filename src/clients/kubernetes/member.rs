@@ -62,7 +62,7 @@ impl Reader {
     }
 
     /// Returns the peers that this member recently logged as unreachable. Empty if the log cannot be read.
-    pub(crate) async fn peers_logged_unreachable(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
+    pub(crate) async fn unreachable_peers_from_log(&self, pod: &ObjectKey) -> BTreeMap<Id, String> {
         let log = self.read_log(pod, &format!("sinceSeconds={RECENT_SECONDS}&tailLines={LOG_LINES}")).await;
         vitals::parse_unreachable_peers(&log.unwrap_or_default())
     }

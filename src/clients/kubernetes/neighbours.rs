@@ -12,7 +12,7 @@ use super::{
     path,
 };
 use crate::{
-    desired::{Names, STACK_LABEL, applied_stack},
+    desired::{Names, STACK_LABEL, parse_applied_stack},
     value::object::{Kind, ObjectKey, items},
     world::observed::Neighbours,
 };
@@ -94,7 +94,7 @@ impl Reader {
             }
             adopted
         };
-        let mut adopted = self.http.once(format!("adopted stacks in {namespace}"), find).await;
+        let mut adopted = self.http.cached_or_fetch(format!("adopted stacks in {namespace}"), find).await;
         adopted.remove(&names.stack);
         adopted
     }
@@ -102,7 +102,7 @@ impl Reader {
     /// Returns whether a stack was adopted, or `None` if its journal cannot be read.
     async fn was_adopted(&self, namespace: &str, stack: &str) -> Option<bool> {
         let journal = self.journal(&Names::with_default_settings(stack, namespace)).await.ok()?;
-        let applied = applied_stack(&journal.found()?.0.run.as_ref()?.stack)?;
+        let applied = parse_applied_stack(&journal.found()?.0.run.as_ref()?.stack)?;
         Some(!Names::of(&applied).inherited.is_nothing())
     }
 
@@ -110,7 +110,9 @@ impl Reader {
     async fn discover_resources(&self, namespace: &str) -> Result<(Vec<Resource>, BTreeSet<String>), Error> {
         let groups = self.http.get("/apis").await?.body;
         let mut roots = vec!["/api/v1".to_owned()];
-        roots.extend(items(&groups["groups"]).flat_map(versions).map(|version| format!("/apis/{version}")));
+        roots.extend(
+            items(&groups["groups"]).flat_map(api_group_versions).map(|version| format!("/apis/{version}")),
+        );
         let lists = run_throttled(roots.iter().map(|root| self.http.get(root)).collect()).await?;
         let mut resources = Vec::new();
         let mut unread = BTreeSet::new();
@@ -155,7 +157,7 @@ async fn run_throttled<T>(
 
 /// The versions of a group, the preferred one first. A kind may exist in only one
 /// of them.
-fn versions(group: &Value) -> Vec<&str> {
+fn api_group_versions(group: &Value) -> Vec<&str> {
     let preferred = group["preferredVersion"]["groupVersion"].as_str();
     let others = items(&group["versions"]).filter_map(|version| version["groupVersion"].as_str());
     preferred.into_iter().chain(others.filter(|version| Some(*version) != preferred)).collect()
@@ -302,6 +304,6 @@ mod tests {
             "preferredVersion": version("a/v1"),
             "versions": [version("a/v2alpha1"), version("a/v1")],
         });
-        assert_eq!(versions(&group), ["a/v1", "a/v2alpha1"]);
+        assert_eq!(api_group_versions(&group), ["a/v1", "a/v2alpha1"]);
     }
 }

@@ -38,7 +38,10 @@ impl Reader {
     pub(crate) async fn network_policies(&self, namespace: &str) -> Result<Lookup<Vec<Value>>, Error> {
         let path = path::collection(Kind::NetworkPolicy, Some(namespace));
         self.http
-            .once(&path, self.http.list_optional(&path, "NetworkPolicies", |policy| Some(policy.clone())))
+            .cached_or_fetch(
+                &path,
+                self.http.list_optional(&path, "NetworkPolicies", |policy| Some(policy.clone())),
+            )
             .await
     }
 

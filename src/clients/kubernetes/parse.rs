@@ -62,7 +62,7 @@ pub fn pod(value: &Value) -> Pod {
         image: etcd_container(value, CONTAINERS).and_then(|container| string_at(container, "/image")),
         client_port: named_port(value, "client").or_else(|| listening_port(value, "listen-client-urls")),
         plain: Side::BOTH.into_iter().filter(|side| listens_without_tls(value, *side)).collect(),
-        stop_hook: stop_hook(value),
+        stop_hook: foreign_pre_stop_hook(value),
         foreign: None,
         mounts_no_claim: !mounts_own_pvc(value),
         restarts: etcd_container(value, STATES)
@@ -75,7 +75,7 @@ pub fn pod(value: &Value) -> Pod {
         finalizers: foreign_finalizers(value),
         revision: string_at(value, "/metadata/labels/controller-revision-hash"),
         owner: controller_uid(value),
-        trouble: trouble(value),
+        trouble: why_not_running(value),
     }
 }
 
@@ -156,7 +156,7 @@ fn named_port(value: &Value, name: &str) -> Option<u16> {
 }
 
 /// Returns the `preStop` hook of a pod that another tool created. Hooks that only sleep are ignored.
-fn stop_hook(value: &Value) -> Option<StopHook> {
+fn foreign_pre_stop_hook(value: &Value) -> Option<StopHook> {
     if value.pointer("/metadata/labels")?.get(STACK_LABEL).is_some() {
         return None;
     }
@@ -242,17 +242,17 @@ fn last_termination(status: &Value) -> Option<&Value> {
 
 /// Why a pod is not running, as reported by the scheduler, the kubelet or the
 /// process itself.
-fn trouble(value: &Value) -> Option<Trouble> {
+fn why_not_running(value: &Value) -> Option<Trouble> {
     if let Some(scheduled) =
         condition(value, "PodScheduled").filter(|condition| condition["status"] == "False")
     {
-        return Some(pod_level_trouble(scheduled));
+        return Some(parse_reason_and_message(scheduled));
     }
     // The kubelet or the control plane stopped the whole pod, with a reason such as `Evicted`.
     if value.pointer("/status/phase").is_some_and(|phase| phase == "Failed")
         && let Some(status) = value.get("status").filter(|status| status["reason"].is_string())
     {
-        return Some(pod_level_trouble(status));
+        return Some(parse_reason_and_message(status));
     }
     let status = etcd_container(value, STATES)?;
     let now = status.pointer("/state/terminated");
@@ -291,7 +291,7 @@ fn trouble(value: &Value) -> Option<Trouble> {
 }
 
 /// Builds a `Trouble` from a pod's status or condition, neither of which has an exit code.
-fn pod_level_trouble(value: &Value) -> Trouble {
+fn parse_reason_and_message(value: &Value) -> Trouble {
     Trouble {
         reason: string_at(value, "/reason").unwrap_or_default(),
         message: string_at(value, "/message").unwrap_or_default(),

@@ -26,7 +26,7 @@ fn parse_pause(lease: &Value) -> Option<Pause> {
 
 impl Reader {
     /// Reads the stack's Lease. Returns the lock holder, the guard's last pause and any failed backup test.
-    pub(crate) async fn lease_and_pause(
+    pub(crate) async fn read_lease_state(
         &self,
         names: &Names,
     ) -> (Lookup<LeaseHolder>, Option<Pause>, Option<FailedTest>) {

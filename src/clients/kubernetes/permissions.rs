@@ -115,7 +115,7 @@ impl Reader {
     /// Checks whether the guard has permission to list nodes, unless none of its repairs needs the node list. The
     /// other cluster-wide permissions are not checked, to save requests during planning.
     pub(crate) async fn guard_node_access(&self, desired: &Desired) -> ClusterView {
-        check_cluster_view(desired, &VIEW[..1], |requested| {
+        check_cluster_list_permissions(desired, &VIEW[..1], |requested| {
             review_guard_access(&self.http, &desired.names, requested)
         })
         .await
@@ -123,7 +123,7 @@ impl Reader {
 
     /// Checks whether the guard has permission to list nodes, volumes and storage classes.
     pub(crate) async fn guard_cluster_access(&self, desired: &Desired) -> ClusterView {
-        check_cluster_view(desired, &VIEW, |requested| {
+        check_cluster_list_permissions(desired, &VIEW, |requested| {
             review_guard_access(&self.http, &desired.names, requested)
         })
         .await
@@ -131,11 +131,12 @@ impl Reader {
 
     /// Like [`Reader::guard_cluster_access`], but checks our own permissions. The guard itself calls this.
     pub(crate) async fn own_cluster_access(&self, desired: &Desired) -> ClusterView {
-        check_cluster_view(desired, &VIEW, |requested| review_own_access(&self.http, requested)).await
+        check_cluster_list_permissions(desired, &VIEW, |requested| review_own_access(&self.http, requested))
+            .await
     }
 }
 
-async fn check_cluster_view<Answer: Future<Output = Result<Permission, Error>>>(
+async fn check_cluster_list_permissions<Answer: Future<Output = Result<Permission, Error>>>(
     desired: &Desired,
     listed: &[(&str, &str)],
     check_access: impl Fn(Permission) -> Answer,
@@ -241,8 +242,9 @@ async fn review_own_access_to(
             "name": name,
         } },
     });
-    let allowed =
-        http.once(review.to_string(), is_allowed(http, "selfsubjectaccessreviews", &review)).await?;
+    let allowed = http
+        .cached_or_fetch(review.to_string(), is_allowed(http, "selfsubjectaccessreviews", &review))
+        .await?;
     Ok(Permission { allowed, ..requested })
 }
 

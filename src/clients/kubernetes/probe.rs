@@ -161,7 +161,7 @@ fn redact_log(log: &str) -> String {
 impl Writer {
     /// Deletes a pod by name, if it exists. The caller may not know the UID, because the response to the create
     /// request may have been lost.
-    pub(crate) async fn delete_if_created(&self, key: &ObjectKey) -> Result<(), Error> {
+    pub(crate) async fn delete_pod_if_exists(&self, key: &ObjectKey) -> Result<(), Error> {
         let Some(pod) = self.get_if_exists(key).await? else { return Ok(()) };
         self.delete(key, parse::metadata_field(&pod, "uid")).await
     }

@@ -14,7 +14,7 @@ impl Reader {
             let path = format!("/apis/monitoring.coreos.com/{resource}");
             let listed =
                 self.http.list_all_pages(&path, Content::None, |body| Some(parse_prometheus(kind, &body)));
-            match self.http.once(&path, listed).await {
+            match self.http.cached_or_fetch(&path, listed).await {
                 // The ThanosRuler and PrometheusAgent CRDs are optional. If the Prometheus CRD is missing, a
                 // different operator reads the rules, and its selectors are unknown.
                 Err(Error::NotFound(_)) if kind != "Prometheus" => Ok(Vec::new()),

@@ -14,27 +14,29 @@ impl Reader {
     /// Lists the quotas of a namespace, if we have permission.
     pub(super) async fn quotas(&self, namespace: &str) -> Result<Lookup<Vec<Quota>>, Error> {
         let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
-        self.http.once(&path, self.http.list_optional(&path, "quotas", |body| Some(parse_quota(body)))).await
+        self.http
+            .cached_or_fetch(&path, self.http.list_optional(&path, "quotas", |body| Some(parse_quota(body))))
+            .await
     }
 }
 
-fn text(value: &Value) -> String {
+fn string_or_empty(value: &Value) -> String {
     value.as_str().unwrap_or_default().to_owned()
 }
 
 fn parse_quota(body: &Value) -> Quota {
     let plain = items(&body["spec"]["scopes"]).map(|name| Scope {
-        name: text(name),
+        name: string_or_empty(name),
         operator: "Exists".to_owned(),
         values: Vec::new(),
     });
     let selected = items(&body["spec"]["scopeSelector"]["matchExpressions"]).map(|expression| Scope {
-        name: text(&expression["scopeName"]),
-        operator: text(&expression["operator"]),
-        values: items(&expression["values"]).map(text).collect(),
+        name: string_or_empty(&expression["scopeName"]),
+        operator: string_or_empty(&expression["operator"]),
+        values: items(&expression["values"]).map(string_or_empty).collect(),
     });
     Quota {
-        name: text(&body["metadata"]["name"]),
+        name: string_or_empty(&body["metadata"]["name"]),
         hard: parse_quantities(&body["spec"]["hard"]),
         used: parse_quantities(&body["status"]["used"]),
         scopes: plain.chain(selected).collect(),

@@ -105,10 +105,10 @@ impl Reader {
             pods,
             self.list_pvcs(names),
             self.journal(names),
-            self.lease_and_pause(names)
+            self.read_lease_state(names)
         );
         let journal = journal?.map(|(journal, _)| journal);
-        let leftovers = self.get_all(unread_inventory(names, &journal, &keys)).await;
+        let leftovers = self.get_all(inventory_keys_to_read(names, &journal, &keys)).await;
         let objects: Vec<_> = objects.into_iter().chain(leftovers).collect();
         let provided: Vec<ObjectKey> = names.provided().into_keys().chain(names.imported()).collect();
         let provided = join_all(
@@ -163,7 +163,7 @@ impl Reader {
     pub async fn unknown_kinds(&self, desired: &Desired) -> Result<BTreeSet<Kind>, Error> {
         let kinds: BTreeSet<Kind> = desired.monitoring.iter().map(|object| object.key.kind).collect();
         let Some(first) = kinds.first() else { return Ok(kinds) };
-        let known = match self.get_shared(&path::group_discovery(*first)).await {
+        let known = match self.get_cached(&path::group_discovery(*first)).await {
             Ok(body) => body["resources"].as_array().cloned().unwrap_or_default(),
             Err(Error::NotFound(_)) => Vec::new(),
             Err(error) if error.is_fatal() => return Err(error),
@@ -252,7 +252,7 @@ impl Reader {
     /// Reads the Kubernetes version as `MAJOR.MINOR`. Errors are ignored, because every user may read the version
     /// and little depends on it.
     async fn minor_version(&self) -> Option<String> {
-        let version = self.get_shared("/version").await.ok()?;
+        let version = self.get_cached("/version").await.ok()?;
         let number = |field: &str| version[field].as_str().map(|text| text.trim_end_matches('+').to_owned());
         Some(format!("{}.{}", number("major")?, number("minor")?))
     }
@@ -312,7 +312,7 @@ impl Reader {
     pub(super) async fn get(&self, key: &ObjectKey) -> Result<Option<Value>, Error> {
         let path = path::object(key);
         let found = match key.kind {
-            Kind::Namespace => self.get_shared(&path).await,
+            Kind::Namespace => self.get_cached(&path).await,
             _ => self.http.get(&path).await.map(|answer| answer.body),
         };
         match found {
@@ -323,8 +323,8 @@ impl Reader {
     }
 
     /// Reads a path that many stacks need, reusing the response if this connection shares responses.
-    async fn get_shared(&self, path: &str) -> Result<Value, Error> {
-        self.http.once(path, async { Ok(self.http.get(path).await?.body) }).await
+    async fn get_cached(&self, path: &str) -> Result<Value, Error> {
+        self.http.cached_or_fetch(path, async { Ok(self.http.get(path).await?.body) }).await
     }
 
     /// Lists a cluster-scoped kind. `what` names the objects in error messages.
@@ -338,7 +338,7 @@ impl Reader {
         T: Clone + Send + Sync + 'static,
     {
         let path = path::collection(kind, None);
-        self.http.once(&path, self.http.list_optional(&path, what, |item| Some(parse(item)))).await
+        self.http.cached_or_fetch(&path, self.http.list_optional(&path, what, |item| Some(parse(item)))).await
     }
 
     /// Lists the ControllerRevisions that store the StatefulSet's pod templates, if we have permission.
@@ -374,7 +374,7 @@ impl Reader {
         };
         let parsed = |all: Vec<Value>| all.iter().map(owned).collect::<Arc<[LabelledPvc]>>();
         let list = async { Ok::<_, Error>(self.http.list_items(&path).await?.map(parsed)) };
-        let list = self.http.once(&path, list).await?;
+        let list = self.http.cached_or_fetch(&path, list).await?;
         let stacks = list.found().map(|all| count_other_stacks_pvcs(names, all)).unwrap_or_default();
         let is_wanted = |claim: &&Claim| wanted.contains(&claim.name);
         Ok((list.map(|all| all.iter().map(|pvc| &pvc.claim).filter(is_wanted).cloned().collect()), stacks))
@@ -415,7 +415,11 @@ fn count_other_stacks_pvcs(names: &Names, claims: &[LabelledPvc]) -> BTreeMap<St
 
 /// Returns the objects in the journal's inventory that have not been read yet. Entries that no run could have
 /// created are ignored, because the stack cannot own them.
-fn unread_inventory(names: &Names, journal: &Lookup<Journal>, already_read: &[ObjectKey]) -> Vec<ObjectKey> {
+fn inventory_keys_to_read(
+    names: &Names,
+    journal: &Lookup<Journal>,
+    already_read: &[ObjectKey],
+) -> Vec<ObjectKey> {
     let known = journal.found().into_iter().flat_map(|journal| journal.inventory.keys());
     known.filter(|key| names.may_make(key) && !already_read.contains(key)).cloned().collect()
 }

@@ -152,7 +152,7 @@ pub fn hide(body: &mut Value, sent: &Value) {
     for part in ["", "/spec/template", "/spec/jobTemplate", "/spec/jobTemplate/spec/template"] {
         hide_annotations(body, sent, &applied, &format!("{part}/metadata/annotations"));
         for list in ["containers", "initContainers"] {
-            hide_variables(body, sent, &applied, &format!("{part}/spec/{list}"));
+            hide_env_values(body, sent, &applied, &format!("{part}/spec/{list}"));
             body.pointer_mut(&format!("{part}/spec/{list}")).into_iter().for_each(hide_passwords);
         }
     }
@@ -268,7 +268,7 @@ fn hide_annotations(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, 
     }
 }
 
-fn hide_variables(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, list: &str) {
+fn hide_env_values(body: &mut Value, sent: &Value, applied: &BTreeSet<String>, list: &str) {
     let sent = sent.pointer(list).unwrap_or(&Value::Null);
     let containers = body.pointer_mut(list).and_then(Value::as_array_mut);
     for (number, container) in containers.into_iter().flatten().enumerate() {

@@ -45,7 +45,7 @@ impl Reader {
         let pods = pods?.iter().map(parse::pod).collect();
         let prefix = stateful_set.claim_template().map(|template| format!("{template}-{}-", key.name));
         let belongs_to_member =
-            |claim: &Claim| prefix.as_ref().is_some_and(|prefix| has_ordinal_after(prefix, &claim.name));
+            |claim: &Claim| prefix.as_ref().is_some_and(|prefix| is_prefix_plus_ordinal(prefix, &claim.name));
         let claims = claims?.iter().map(parse::claim).filter(belongs_to_member).collect();
         let services = services?.into_iter().map(service).collect();
         Ok(Some(TheirCluster { stateful_set, services, pods, claims }))
@@ -80,7 +80,7 @@ impl Reader {
 }
 
 /// Whether `name` consists of the prefix and an ordinal.
-fn has_ordinal_after(prefix: &str, name: &str) -> bool {
+fn is_prefix_plus_ordinal(prefix: &str, name: &str) -> bool {
     name.strip_prefix(prefix).is_some_and(|rest| rest.parse::<usize>().is_ok())
 }
 
@@ -90,8 +90,8 @@ mod tests {
 
     #[test]
     fn pvcs_of_a_stateful_set_with_a_longer_name_are_ignored() {
-        assert!(has_ordinal_after("data-kv-", "data-kv-10"));
-        assert!(!has_ordinal_after("data-kv-", "data-kv-old-0"));
-        assert!(!has_ordinal_after("data-kv-", "data-kv-2-0"));
+        assert!(is_prefix_plus_ordinal("data-kv-", "data-kv-10"));
+        assert!(!is_prefix_plus_ordinal("data-kv-", "data-kv-old-0"));
+        assert!(!is_prefix_plus_ordinal("data-kv-", "data-kv-2-0"));
     }
 }

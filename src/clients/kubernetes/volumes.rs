@@ -78,7 +78,7 @@ impl Reader {
         let wanted = |all: Arc<Vec<ListedVolume>>| {
             all.iter().filter(|item| is_wanted(item)).map(|item| item.volume.clone()).collect()
         };
-        Ok(self.http.once(VOLUMES, all).await?.map(wanted))
+        Ok(self.http.cached_or_fetch(VOLUMES, all).await?.map(wanted))
     }
 }
 

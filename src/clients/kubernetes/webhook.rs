@@ -34,7 +34,7 @@ impl Reader {
         if failed.is_empty() {
             return;
         }
-        let configured = self.configured_webhooks().await;
+        let configured = self.configurations_by_webhook().await;
         for reason in &mut failed {
             let owner = webhook_name(reason).and_then(|name| configured.get(name));
             **reason = describe_failure(reason, owner.map(String::as_str));
@@ -42,7 +42,7 @@ impl Reader {
     }
 
     /// Maps webhook names to their configuration objects. Omits configurations that cannot be listed.
-    async fn configured_webhooks(&self) -> BTreeMap<String, String> {
+    async fn configurations_by_webhook(&self) -> BTreeMap<String, String> {
         let mut all = BTreeMap::new();
         for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {
             let path = format!("/apis/admissionregistration.k8s.io/v1/{}s", kind.to_lowercase());

@@ -55,7 +55,7 @@ impl Writer {
         );
         let mut answer = self.http.send(Method::POST, &path, Content::Json(&object.body)).await;
         if let Err(refusal) = &answer
-            && let Some(fitted) = self.http.fit_refused_pod(object, refusal).await
+            && let Some(fitted) = self.http.fit_rejected_pod_to_limit_ranges(object, refusal).await
         {
             answer = self.http.send(Method::POST, &path, Content::Json(&fitted)).await;
         }
@@ -274,7 +274,7 @@ impl Writer {
         claimed: &Claimed,
         take: &[Conflict],
     ) -> Result<Object, Error> {
-        if crate::value::binding::annotated_copy_key(object).as_ref() == Some(&object.key) {
+        if crate::value::binding::secret_copy_key_from_annotation(object).as_ref() == Some(&object.key) {
             // This Secret also holds the address and password that an application reads, so keep its other keys.
             values = secret::decode_data(&self.get_if_exists(&object.key).await?.unwrap_or_default())
                 .into_iter()

@@ -47,8 +47,8 @@ pub fn facts(
         usage: classify_usage(&certificate)?,
         dns_names,
         ip_addresses,
-        not_before: timestamp(certificate.validity().not_before)?,
-        not_after: timestamp(certificate.validity().not_after)?,
+        not_before: to_timestamp(certificate.validity().not_before)?,
+        not_after: to_timestamp(certificate.validity().not_after)?,
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
         key_matches,
@@ -68,8 +68,8 @@ pub(crate) fn parse_ca(der: &CertificateDer<'_>) -> Result<Authority, Error> {
         name: format_distinguished_name(certificate.subject()),
         sha256: sha256(der),
         key_sha256: sha256(certificate.public_key().raw),
-        not_before: timestamp(certificate.validity().not_before)?,
-        not_after: timestamp(certificate.validity().not_after)?,
+        not_before: to_timestamp(certificate.validity().not_before)?,
+        not_after: to_timestamp(certificate.validity().not_after)?,
     })
 }
 
@@ -108,7 +108,7 @@ pub(super) fn parse<'a>(der: &'a CertificateDer<'_>) -> Result<X509Certificate<'
     X509Certificate::from_der(der).map(|(_, certificate)| certificate).map_err(invalid_certificate_error)
 }
 
-pub(super) fn timestamp(time: ASN1Time) -> Result<Timestamp, Error> {
+pub(super) fn to_timestamp(time: ASN1Time) -> Result<Timestamp, Error> {
     Timestamp::from_second(time.timestamp()).map_err(invalid_certificate_error)
 }
 

@@ -33,7 +33,7 @@ pub fn renew(authority: &Pair, request: &Request, now: Timestamp) -> Result<Pair
     let key = ca_signing_key(authority, &certificate)?;
     let requested_expiry = requested_expiry(request, now)?;
     let [not_before, not_after] =
-        [certificate.validity().not_before, certificate.validity().not_after].map(facts::timestamp);
+        [certificate.validity().not_before, certificate.validity().not_after].map(facts::to_timestamp);
     if not_before? <= now && not_after? > requested_expiry - MIN_EXTENSION {
         return Ok(authority.clone());
     }
@@ -140,7 +140,7 @@ fn certificates_with_same_key(
     for der in CertificateDer::pem_slice_iter(bundle_pem.as_bytes()).filter_map(Result::ok) {
         let certificate = facts::parse(&der)?;
         let [not_before, not_after] =
-            [certificate.validity().not_before, certificate.validity().not_after].map(facts::timestamp);
+            [certificate.validity().not_before, certificate.validity().not_after].map(facts::to_timestamp);
         let encoded = to_pem(&der);
         if !all.contains(&encoded)
             && certificate.public_key().raw == key

@@ -160,7 +160,7 @@ pub fn relay_pod(stack: &Stack, backup: &Backup, number: usize, hash: &str) -> O
     disk::clear_disk_request(&mut pod.body["spec"]);
     let volumes = pod.body["spec"]["volumes"].as_array_mut()?;
     for claim in volumes.iter_mut().filter_map(|volume| volume.get_mut("persistentVolumeClaim")) {
-        claim["readOnly"] = json!(stack.is_read_only_pvc(&backup.bucket));
+        claim["readOnly"] = json!(stack.is_on_read_only_pvc(&backup.bucket));
     }
     Some(pod)
 }

@@ -88,7 +88,7 @@ pub fn copy(stack: &Stack, names: &Names, file: &str) -> RestoredCluster {
         arguments.extend(files.map(|(flag, file)| format!("--{flag}={SERVER_TLS}/{file}")));
         arguments.push("--client-cert-auth=true".to_owned());
         let provided = stack.tls.existing.client.as_ref();
-        // Secret and projected volumes need different names; see `stateful_set::volume_name`.
+        // Secret and projected volumes need different names; see `stateful_set::tls_volume_name`.
         let name = if provided.is_some() { "existing-tls" } else { "tls" };
         mounts.push(json!({ "name": name, "mountPath": SERVER_TLS, "readOnly": true }));
         volumes.push(stateful_set::certificate_volume(name, &names.server_secret().name, provided));

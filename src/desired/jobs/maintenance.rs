@@ -34,8 +34,8 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
                 check.extend(first_check_timeouts.iter().map(String::as_str));
             }
             [
-                etcdctl(stack, &format!("check-{ordinal}"), &check, &urls.join(",")),
-                etcdctl(stack, &format!("defragment-{ordinal}"), &["defrag", &timeout], url),
+                etcdctl_container(stack, &format!("check-{ordinal}"), &check, &urls.join(",")),
+                etcdctl_container(stack, &format!("defragment-{ordinal}"), &["defrag", &timeout], url),
             ]
         })
         .collect();
@@ -49,7 +49,7 @@ pub fn defragment(stack: &Stack, names: &Names, maintenance: &Maintenance) -> Ob
 }
 
 /// A container that runs one command of etcdctl, with the admin certificate.
-pub(super) fn etcdctl(stack: &Stack, name: &str, command: &[&str], endpoints: &str) -> Value {
+pub(super) fn etcdctl_container(stack: &Stack, name: &str, command: &[&str], endpoints: &str) -> Value {
     let mut arguments: Vec<String> = command.iter().map(|part| (*part).to_owned()).collect();
     arguments.push(format!("--endpoints={endpoints}"));
     if stack.tls.clients != ClientTls::Off {

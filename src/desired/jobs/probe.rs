@@ -163,7 +163,7 @@ pub fn pod(
         .map(|ordinal| (member_container_name(*ordinal), schedule::endpoint(stack, names, *ordinal)));
     let targets = [(TO_SERVICE.to_owned(), service)].into_iter().chain(members);
     let volume = match sender.user.and(sender.secret(desired)) {
-        Some(secret) => application_volume(&secret.name),
+        Some(secret) => application_certificate_volume(&secret.name),
         None => schedule::operator_volume(stack, names),
     };
     let mounts = Vec::from_iter(
@@ -172,7 +172,7 @@ pub fn pod(
             .then(|| json!({ "name": volume["name"], "mountPath": CLIENT_TLS, "readOnly": true })),
     );
     let containers: Vec<Value> =
-        targets.map(|(name, url)| container(desired, sender, &name, &url, &mounts)).collect();
+        targets.map(|(name, url)| read_key_container(desired, sender, &name, &url, &mounts)).collect();
     let pull_secrets: Value = pull_secrets.iter().map(|name| json!({ "name": name })).collect();
     let spec = json!({
         "restartPolicy": "Never",
@@ -202,7 +202,7 @@ pub fn pod(
 /// <https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#sidecar-containers-and-pod-lifecycle>
 fn delay_sidecar(desired: &Desired) -> Value {
     let [dial, command] = timeout_flags(DEADLINE);
-    let mut container = etcdctl(desired, DELAY, &[], "");
+    let mut container = etcdctl_container(desired, DELAY, &[], "");
     container["args"] = json!(["get", ANY_KEY, "--endpoints=unix:///nowhere", dial, command]);
     container["env"] = json!(Vec::from_iter(api_version_variable(desired)));
     container["volumeMounts"] = json!([]);
@@ -218,8 +218,8 @@ fn delay_sidecar(desired: &Desired) -> Value {
 
 /// Builds an etcdctl container with a CPU limit, in case a ResourceQuota in the application's namespace requires
 /// one.
-fn etcdctl(desired: &Desired, name: &str, command: &[&str], url: &str) -> Value {
-    let mut container = maintenance::etcdctl(&desired.stack, name, command, url);
+fn etcdctl_container(desired: &Desired, name: &str, command: &[&str], url: &str) -> Value {
+    let mut container = maintenance::etcdctl_container(&desired.stack, name, command, url);
     let limit = &mut container["resources"]["limits"]["cpu"];
     if limit.is_null() {
         *limit = json!(maintenance::CPU_LIMIT);
@@ -232,7 +232,7 @@ fn timeout_flags(limit: Duration) -> [String; 2] {
 }
 
 /// A volume with the certificate, its key and the CAs. The Secret may have other keys, which the pod must not see.
-fn application_volume(secret: &str) -> Value {
+fn application_certificate_volume(secret: &str) -> Value {
     let mut volume = stateful_set::certificate_volume("application", secret, None);
     volume["secret"]["items"] = json!(OF_CERTIFICATE.map(|key| json!({ "key": key, "path": key })));
     volume
@@ -243,10 +243,16 @@ pub fn image(desired: &Desired) -> String {
     stateful_set::image(&desired.stack)
 }
 
-fn container(desired: &Desired, sender: &Sender<'_>, name: &str, url: &str, mounts: &[Value]) -> Value {
+fn read_key_container(
+    desired: &Desired,
+    sender: &Sender<'_>,
+    name: &str,
+    url: &str,
+    mounts: &[Value],
+) -> Value {
     let [dial, command] = timeout_flags(REQUEST_TIMEOUT);
     let get = ["get", "--keys-only", "--write-out=json", &dial, &command];
-    let mut container = etcdctl(desired, name, &get, url);
+    let mut container = etcdctl_container(desired, name, &get, url);
     // The kubelet would expand `$(NAME)` in a key.
     let key = sender.readable_key(desired).unwrap_or_else(|| ANY_KEY.to_owned()).replace('$', "$$");
     append(&mut container["args"], [json!("--"), json!(key)]);

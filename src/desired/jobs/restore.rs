@@ -74,7 +74,7 @@ fn restore_pod_with_flags(stack: &Stack, names: &Names, flags: &[&str]) -> Objec
         json!([{ "name": "POD_UID", "valueFrom": { "fieldRef": { "fieldPath": "metadata.uid" } } }]);
     let claim = json!({ "claimName": names.claim(0).name });
     let mut pod = pod(stack, names, "restore");
-    let (receiver_resources, restore_requests) = split_resources(stack);
+    let (receiver_resources, restore_requests) = split_member_resources(stack);
     pod.body["spec"]["initContainers"][0]["resources"] = receiver_resources;
     restorer["resources"]["requests"] = restore_requests;
     pod.body["spec"]["containers"] = json!([restorer]);
@@ -94,7 +94,7 @@ pub fn move_in_restore_pod(stack: &Stack, names: &Names) -> Object {
 
 /// Returns the receiver's resources and the restore container's requests. Both containers run at the same time and
 /// must fit on the member's node, so they split the member's requests.
-fn split_resources(stack: &Stack) -> (Value, Value) {
+fn split_member_resources(stack: &Stack) -> (Value, Value) {
     let mut requests = json!({});
     let mut limits = json!({});
     let mut rest = stack.resources.requests.clone();

@@ -99,7 +99,7 @@ pub fn operator_volume(stack: &Stack, names: &Names) -> Value {
     stateful_set::certificate_volume(operator_volume_name(stack), &names.operator_secret().name, provided)
 }
 
-/// Secret and projected volumes need different names; see `stateful_set::volume_name`.
+/// Secret and projected volumes need different names; see `stateful_set::tls_volume_name`.
 fn operator_volume_name(stack: &Stack) -> &'static str {
     if stack.tls.existing.operator.is_some() { "existing-operator" } else { "operator" }
 }

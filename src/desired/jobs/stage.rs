@@ -93,11 +93,12 @@ pub fn with_staging(mut pod: Object, stack: &Stack, names: &Names, staging: &Sta
 /// Returns the PVC that Kubernetes would create for a holder pod. `None` if the pod has no ephemeral volume.
 pub fn holder_pvc(pod: &Object) -> Option<Object> {
     let spec = pod.body.pointer("/spec/volumes/0/ephemeral/volumeClaimTemplate/spec")?;
-    let key = ObjectKey { kind: Kind::PersistentVolumeClaim, name: claim_name(&pod.key), ..pod.key.clone() };
+    let key =
+        ObjectKey { kind: Kind::PersistentVolumeClaim, name: staging_pvc_name(&pod.key), ..pod.key.clone() };
     Some(labels::named(key.kind, key, json!({}), spec))
 }
 
-fn claim_name(holder: &ObjectKey) -> String {
+fn staging_pvc_name(holder: &ObjectKey) -> String {
     format!("{}-incoming", holder.name)
 }
 
@@ -105,8 +106,7 @@ fn claim_name(holder: &ObjectKey) -> String {
 pub fn with_snapshot_from_holder(mut pod: Object, holder: &Object) -> Object {
     let spec = &mut pod.body["spec"];
     spec.as_object_mut().map(|spec| spec.shift_remove("initContainers"));
-    spec["volumes"][0] =
-        json!({ "name": "incoming", "persistentVolumeClaim": { "claimName": claim_name(&holder.key) } });
+    spec["volumes"][0] = json!({ "name": "incoming", "persistentVolumeClaim": { "claimName": staging_pvc_name(&holder.key) } });
     colocate_with(
         spec,
         json!({ SNAPSHOT_LABEL: holder.label(SNAPSHOT_LABEL), INSTANCE: holder.label(INSTANCE) }),

@@ -55,7 +55,7 @@ fn listen_arguments(stack: &Stack, names: &Names) -> Vec<String> {
     // An adopted cluster's plaintext clients may follow the advertised URLs, so keep advertising HTTP.
     let advertised = if stack.tls.accept_plain && !names.inherited.is_nothing() { "http" } else { clients };
     let host = format!("$(POD_NAME).{}.$(POD_NAMESPACE).svc", names.peer_service().name);
-    let own = format!("{host}{}:{}", names.client_domain(), ports.client);
+    let own = format!("{host}{}:{}", names.client_domain_suffix(), ports.client);
     let for_clients = stack.service.advertised.as_ref().map_or(own, ToString::to_string);
     vec![
         "--name=$(POD_NAME)".to_owned(),
@@ -99,7 +99,7 @@ fn tls_arguments(stack: &Stack) -> Vec<String> {
 pub fn allowed_peers_argument(stack: &Stack, names: &Names) -> Option<String> {
     let is_shared = stack.tls.existing.peer.is_some() && stack.tls.peers != PeerTls::Off;
     let is_safe = stack.inherited.is_nothing() && !stack.version.is_before_3_5();
-    (is_shared && is_safe && !stack.etcd.has_extra_option(ALLOWED_PEERS))
+    (is_shared && is_safe && !stack.etcd.has_extra_option_with_prefix(ALLOWED_PEERS))
         .then(|| format!("--{ALLOWED_PEERS}hostname={}", names.host(0)))
 }
 

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{
     arguments::{self, PEER_TLS, SERVER_TLS},
-    volume_name,
+    tls_volume_name,
 };
 use crate::{
     desired::{DISK, Names},
@@ -39,9 +39,9 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
             { "name": "metrics", "containerPort": ports.metrics, "protocol": "TCP" },
         ],
         // Probe every second, because a member cannot become Ready until the startup probe passes.
-        "startupProbe": probe(live, 1, 1, stack.probes.startup_threshold),
+        "startupProbe": http_probe(live, 1, 1, stack.probes.startup_threshold),
         // Without a quorum, etcd takes 7 s to return 503. Timing out earlier gives the same result.
-        "readinessProbe": probe(ready, 5, 5, stack.probes.readiness_threshold),
+        "readinessProbe": http_probe(ready, 5, 5, stack.probes.readiness_threshold),
         "securityContext": data_security_context(stack),
         "resources": { "requests": requests, "limits": stack.resources.limits },
         // Puts the end of the log into the pod's status, which can be read
@@ -55,7 +55,7 @@ pub fn etcd(stack: &Stack, names: &Names) -> Value {
     }
     if stack.probes.liveness && !is_old {
         // `/livez` does a serializable read, which needs no quorum. Losing quorum therefore restarts no members.
-        container["livenessProbe"] = probe("/livez", 10, 15, stack.probes.liveness_threshold);
+        container["livenessProbe"] = http_probe("/livez", 10, 15, stack.probes.liveness_threshold);
     }
     container
 }
@@ -121,7 +121,7 @@ pub fn go_memory_limit(bytes: u64) -> Value {
     json!({ "name": GO_MEMORY_LIMIT, "value": format!("{}MiB", bytes >> 20) })
 }
 
-fn probe(path: &str, period: u32, timeout: u32, failures: u32) -> Value {
+fn http_probe(path: &str, period: u32, timeout: u32, failures: u32) -> Value {
     json!({
         "httpGet": { "path": path, "port": "metrics", "scheme": "HTTP" },
         "periodSeconds": period,
@@ -132,7 +132,7 @@ fn probe(path: &str, period: u32, timeout: u32, failures: u32) -> Value {
 
 fn mounts(stack: &Stack, names: &Names) -> Value {
     let existing = &stack.tls.existing;
-    let volume = |side, provided: &Option<Provided>| volume_name(side, provided.as_ref());
+    let volume = |side, provided: &Option<Provided>| tls_volume_name(side, provided.as_ref());
     let ours = [
         json!({ "name": names.inherited.claim, "mountPath": DATA_MOUNT }),
         json!({ "name": volume(Side::Client, &existing.client), "mountPath": SERVER_TLS, "readOnly": true }),

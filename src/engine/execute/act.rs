@@ -47,11 +47,13 @@ impl<W: World> Run<'_, W> {
                 })
                 .await
             }
-            Action::DisarmStopHook { ordinal, name: _ } => self.disarm_stop_hook(*ordinal).await,
+            Action::DisarmStopHook { ordinal, name: _ } => self.disarm_pre_stop_hook(*ordinal).await,
             Action::BeginFounding => self.begin_bootstrap().await,
-            Action::RecordCluster => self.record_cluster().await,
+            Action::RecordCluster => self.record_cluster_id().await,
             Action::AddLearner { ordinal: _, name, peer_url } => self.add_learner(name, peer_url).await,
-            Action::Promote { ordinal, name, peer_url } => self.promote(*ordinal, name, peer_url).await,
+            Action::Promote { ordinal, name, peer_url } => {
+                self.promote_learner(*ordinal, name, peer_url).await
+            }
             Action::RecordMember { ordinal, name, peer_url, claim } => {
                 self.record_member(*ordinal, name, peer_url, claim.as_ref()).await
             }
@@ -73,7 +75,7 @@ impl<W: World> Run<'_, W> {
             Action::StageSnapshot { snapshot, pod } => self.stage_snapshot(snapshot, pod).await,
             Action::Restore { snapshot, claim, pod } => self.restore(snapshot.as_ref(), claim, pod).await,
             Action::PutKeysBack { keys, max_request } => {
-                Box::pin(self.put_keys_back(keys, *max_request)).await
+                Box::pin(self.restore_keys(keys, *max_request)).await
             }
             Action::EndPods { ordinals } => self.delete_orphaned_pods(ordinals).await,
             Action::RestartTogether { ordinals } => self.restart_together(ordinals).await,
@@ -87,7 +89,7 @@ impl<W: World> Run<'_, W> {
             }
             Action::Orphan { key, uid, replicas } => self.delete_keeping_pods(key, uid, *replicas).await,
             Action::Grow { ordinal, claim: _, uid, size } => self.expand_pvc(*ordinal, uid, *size).await,
-            Action::ProtectClaim { ordinal, claim: _ } => self.protect_pvc(*ordinal).await,
+            Action::ProtectClaim { ordinal, claim: _ } => self.protect_pvc_from_pruning(*ordinal).await,
             Action::LabelClaim { key, uid, patch } => {
                 self.retry_transient_failures(SOON, async |run| {
                     Ok(run.world.patch_metadata(key, uid, patch).await)
@@ -115,7 +117,7 @@ impl<W: World> Run<'_, W> {
                 self.defragment(*ordinal, name, hand_over).await
             }
             Action::Disarm => self.clear_nospace_alarms().await,
-            Action::CreatePod { ordinal, claim, pod } => self.create_pod(*ordinal, claim, pod).await,
+            Action::CreatePod { ordinal, claim, pod } => self.ensure_pod_and_pvc(*ordinal, claim, pod).await,
             Action::StartAgain { ordinal, name, peer_url } => {
                 self.restart_joining_member(*ordinal, name, peer_url).await
             }
@@ -211,7 +213,7 @@ impl<W: World> Run<'_, W> {
         take: &[Conflict],
     ) -> Result<(), Halt> {
         if object.key == self.names.stateful_set() {
-            Box::pin(self.update_volume_record(self.record_update_for_stateful_set(object))).await?;
+            Box::pin(self.update_volume_record(self.volume_record_update_for(object))).await?;
         }
         self.retry_transient_failures(SOON, async |run| {
             let live = run.read_expected_object(object, expects).await?;

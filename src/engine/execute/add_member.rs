@@ -50,7 +50,12 @@ impl<W: World> Run<'_, W> {
 
     /// Promotes a learner once it has caught up and has shown that it is connected. etcd's own check is not enough:
     /// etcd would promote a learner that caught up and then died. Does nothing if the member is a voter already.
-    pub(super) async fn promote(&mut self, ordinal: usize, name: &str, peer_url: &str) -> Result<(), Halt> {
+    pub(super) async fn promote_learner(
+        &mut self,
+        ordinal: usize,
+        name: &str,
+        peer_url: &str,
+    ) -> Result<(), Halt> {
         let promoted = self.poll_until_done(Deadline::Step, SECOND, async |run| {
             let membership = run.wait_for_member_list().await?;
             let Some(member) = membership.at(peer_url) else {
@@ -195,7 +200,7 @@ mod tests {
     fn promote(fake: &Fake) -> Result<(), Halt> {
         let name = fake.names.member(2);
         let url = fake.names.peer_url(2);
-        fake.run(async |run| run.promote(2, &name, &url).await)
+        fake.run(async |run| run.promote_learner(2, &name, &url).await)
     }
 
     #[test]

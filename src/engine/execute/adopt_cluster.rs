@@ -29,7 +29,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// Disarming edits files in the container, and a container restart undoes those edits. A restart step
     /// therefore calls this again just before it deletes the pod.
-    pub(super) async fn disarm_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
+    pub(super) async fn disarm_pre_stop_hook(&mut self, ordinal: usize) -> Result<(), Halt> {
         let Some(pod) = self.pod(ordinal).await? else { return Ok(()) };
         match how_to_disarm_if_running(&pod) {
             None => Ok(()),
@@ -46,7 +46,7 @@ impl<W: World> Run<'_, W> {
 
     /// Creates a member's PVC and pod if they are missing. The StatefulSet controller will not create them, because it
     /// stops at the first pod that does not mount the PVC from the volume claim template.
-    pub(super) async fn create_pod(
+    pub(super) async fn ensure_pod_and_pvc(
         &mut self,
         ordinal: usize,
         claim: &Object,

@@ -129,12 +129,12 @@ impl<W: World> Run<'_, W> {
                 Ok(_) => {
                     return Ok(Retryable::TryAgain(format!("{} is a learner", self.names.member(ordinal))));
                 }
-                Err(failure) => return reason_or_halt(failure),
+                Err(failure) => return retry_unless_lock_lost_or_stale(failure),
             }
         }
         let membership = match self.world.members(ordinal).await {
             Ok(membership) => membership,
-            Err(failure) => return reason_or_halt(failure),
+            Err(failure) => return retry_unless_lock_lost_or_stale(failure),
         };
         Ok(match self.journal.cluster_id {
             Some(id) if id != membership.cluster_id => Retryable::TryAgain(format!(
@@ -172,7 +172,7 @@ impl<W: World> Run<'_, W> {
 
 /// Converts a failed request into an error message, so that the caller can try the next member. A lost lock or a stale
 /// object halts the run instead.
-fn reason_or_halt<T>(failure: Failure) -> Result<Retryable<T>, Halt> {
+fn retry_unless_lock_lost_or_stale<T>(failure: Failure) -> Result<Retryable<T>, Halt> {
     match failure {
         Failure::LockLost(_) | Failure::Stale(_) => Err(failure.into()),
         failure => Ok(Retryable::TryAgain(failure.to_string())),

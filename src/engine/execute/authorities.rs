@@ -30,7 +30,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns the first member that is unresponsive or presents a certificate signed by a CA other than `authority`.
-    pub(super) async fn first_with_other_issuer(
+    pub(super) async fn first_member_with_other_issuer(
         &mut self,
         side: Side,
         authority: &str,

@@ -43,7 +43,7 @@ impl<W: World> Run<'_, W> {
             Wait::Back { ordinals } => return self.first_unready_voter(ordinals).await,
             Wait::Adopted { replicas } => return self.why_pods_not_adopted(*replicas).await,
             Wait::Presents { side, authority } => {
-                return self.first_with_other_issuer(*side, authority).await;
+                return self.first_member_with_other_issuer(*side, authority).await;
             }
             Wait::DataOf { minor, settled } => {
                 return self.first_with_other_storage_version(minor, *settled).await;
@@ -66,7 +66,7 @@ impl<W: World> Run<'_, W> {
             Err(Failure::Refused(reason)) if reason.contains(NO_USER) => {
                 return self.handle_auth_rejection(ordinal).await;
             }
-            Err(failure) => return Ok(Some(unanswered::describe_wait(&name, &failure))),
+            Err(failure) => return Ok(Some(unanswered::describe_wait_for_response(&name, &failure))),
         };
         if status.repeats_alarms() && Box::pin(self.lift_inherited_fence()).await? {
             return Ok(Some(format!("{name} to accept writes")));
@@ -135,7 +135,9 @@ impl<W: World> Run<'_, W> {
         let status = match self.world.status(ordinal).await {
             Ok(status) => status,
             Err(failure) => {
-                return Ok(Contact::Failed { waiting_for: unanswered::describe_wait(&name, &failure) });
+                return Ok(Contact::Failed {
+                    waiting_for: unanswered::describe_wait_for_response(&name, &failure),
+                });
             }
         };
         if let Some(id) = self.journal.cluster_id
@@ -207,7 +209,7 @@ impl<W: World> Run<'_, W> {
             return Ok(Some(format!("{name} to start from the new template")));
         }
         if let Err(failure) = self.world.status(ordinal).await {
-            return Ok(Some(unanswered::describe_wait(&name, &failure)));
+            return Ok(Some(unanswered::describe_wait_for_response(&name, &failure)));
         }
         let membership = match self.try_read_member_list(None).await? {
             Retryable::Succeeded(membership) => membership,
@@ -278,7 +280,9 @@ impl<W: World> Run<'_, W> {
             let missing = |what: &str| Ok(Some((*ordinal, format!("{name} {what}"))));
             let status = match self.world.status(*ordinal).await {
                 Ok(status) => status,
-                Err(failure) => return Ok(Some((*ordinal, unanswered::describe_wait(&name, &failure)))),
+                Err(failure) => {
+                    return Ok(Some((*ordinal, unanswered::describe_wait_for_response(&name, &failure))));
+                }
             };
             if status.leader.0 == 0 || status.leader != *leader.get_or_insert(status.leader) {
                 return missing("to agree on a leader");
@@ -366,7 +370,7 @@ mod tests {
     fn recording_a_restored_cluster_clears_its_nospace_alarm() {
         let fake = Fake::of(1);
         fake.raise_alarm(2, "NOSPACE");
-        fake.run(async |run| run.record_cluster().await).unwrap();
+        fake.run(async |run| run.record_cluster_id().await).unwrap();
         assert_eq!(fake.state().alarms, []);
     }
 

@@ -67,7 +67,7 @@ impl<W: World> Run<'_, W> {
         precondition: &Precondition,
     ) -> Result<Option<Objection>, Halt> {
         if let Precondition::MayRestart { ordinal, .. } = precondition {
-            return self.check_restart(precondition, *ordinal).await;
+            return self.check_restart_is_safe(precondition, *ordinal).await;
         }
         let membership = self.wait_for_member_list().await?;
         Ok(self.check_voters_and_alarms(precondition, &membership).await)
@@ -105,7 +105,7 @@ impl<W: World> Run<'_, W> {
 
     /// Returns the reason why this member must not restart now, if any. A member without a pod can always restart.
     /// This does not wait for the member list, because the restart may be needed to restore the quorum.
-    async fn check_restart(
+    async fn check_restart_is_safe(
         &mut self,
         precondition: &Precondition,
         ordinal: usize,

@@ -456,7 +456,7 @@ impl World for LiveWorld {
     }
 
     async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String> {
-        self.reader.peers_logged_unreachable(&self.names.pod(ordinal)).await
+        self.reader.unreachable_peers_from_log(&self.names.pod(ordinal)).await
     }
 
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
@@ -535,7 +535,8 @@ impl World for LiveWorld {
 
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
         let folder = self.snapshot_folder()?;
-        self.download(via, async |client| snapshot::marked_removed(&client, folder, among).await).await
+        self.download_database(via, async |client| snapshot::marked_removed(&client, folder, among).await)
+            .await
     }
 
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure> {
@@ -547,7 +548,7 @@ impl World for LiveWorld {
     }
 
     async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
-        Box::pin(self.store_choice(via, source)).await
+        Box::pin(self.store_data_choice(via, source)).await
     }
 
     async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
@@ -556,16 +557,16 @@ impl World for LiveWorld {
     }
 
     async fn read_source(&self) -> Result<SourceReading, Failure> {
-        let read = self.move_source()?.read(&self.names.journal(), None, None).await;
+        let read = self.source_cluster()?.read(&self.names.journal(), None, None).await;
         read.map_err(|why| Failure::NotNow(format!("the source cannot be read: {why}")))
     }
 
     async fn source_position(&self, cluster_id: Id) -> Result<Position, Failure> {
-        self.while_renewing_lock(async { Ok(self.move_source()?.position(cluster_id).await?) }).await
+        self.while_renewing_lock(async { Ok(self.source_cluster()?.position(cluster_id).await?) }).await
     }
 
     async fn source_running(&self) -> Result<Vec<String>, Failure> {
-        Ok(self.move_source()?.responding_urls().await)
+        Ok(self.source_cluster()?.responding_urls().await)
     }
 
     async fn try_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
@@ -586,7 +587,7 @@ impl World for LiveWorld {
 
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
         self.with_keepalive(async || self.hold_lock().await, async {
-            Ok(self.move_source()?.set_fence(fence, is_raised).await?)
+            Ok(self.source_cluster()?.set_fence(fence, is_raised).await?)
         })
         .await
     }

@@ -18,7 +18,7 @@ use crate::{
 impl<W: World> Run<'_, W> {
     /// Fails if any voter's database marks a current member as removed. The error advises replacing the marked
     /// members or, in a single-member cluster, restoring a snapshot.
-    pub(super) async fn require_none_marked_removed(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_no_member_marked_removed(&mut self) -> Result<(), Halt> {
         let membership = self.wait_for_member_list().await?;
         let ids: Vec<Id> = membership.members.iter().map(|member| member.id).collect();
         let mut marked = BTreeSet::new();
@@ -66,7 +66,7 @@ mod tests {
         let check = |marks: Vec<Id>| {
             let fake = Fake::of(3);
             fake.state().marks.insert(2, marks);
-            fake.run(async |run| run.require_none_marked_removed().await)
+            fake.run(async |run| run.require_no_member_marked_removed().await)
         };
         assert!(check(vec![id(5)]).is_ok());
         let stopped = format!("{:?}", check(vec![id(5), id(1)]));

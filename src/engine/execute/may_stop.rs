@@ -34,7 +34,7 @@ impl<W: World> Run<'_, W> {
             Deadline::After(SETTLE.min(self.rejection_timeout())),
             SECOND,
             async |run| {
-                let Some((name, obstacle)) = run.first_obstacle(stops).await? else {
+                let Some((name, obstacle)) = run.first_obstacle_to_stopping(stops).await? else {
                     return Ok(Probe::Done(()));
                 };
                 has_waited = true;
@@ -56,7 +56,10 @@ impl<W: World> Run<'_, W> {
     /// Returns the first obstacle to stopping a member that is serving clients, together with that member's name.
     ///
     /// All members share a pod template, so only the first replacement pod is dry-run.
-    async fn first_obstacle<'s>(&mut self, stops: &'s [Stop]) -> Result<Option<(&'s str, Obstacle)>, Halt> {
+    async fn first_obstacle_to_stopping<'s>(
+        &mut self,
+        stops: &'s [Stop],
+    ) -> Result<Option<(&'s str, Obstacle)>, Halt> {
         let mut members = Vec::new();
         for stop in stops.iter().filter(|stop| stop.is_blocked_by_obstacles()) {
             let Some(pod) = self.pod(stop.ordinal).await? else { continue };

@@ -50,13 +50,13 @@ impl<W: World> Run<'_, W> {
             Precondition::StreamerStarted => self.wait_for_streamer().await,
             Precondition::StillDown { ordinal } => self.require_still_down(*ordinal).await,
             Precondition::NoQuorum => self.require_recovery_still_safe().await,
-            Precondition::SameData => self.require_same_data().await,
-            Precondition::NobodyMarkedRemoved => self.require_none_marked_removed().await,
+            Precondition::SameData => self.require_voters_have_same_data().await,
+            Precondition::NobodyMarkedRemoved => self.require_no_member_marked_removed().await,
             Precondition::NothingOfOthers => self.require_no_foreign_objects().await,
             Precondition::SetByNobodyElse { key } => self.require_no_other_manager(key).await,
             Precondition::SetByThese { key, these } => self.require_same_managers(key, these).await,
             Precondition::RecordedClaims { ordinals } => self.require_pvcs_hold_data(ordinals).await,
-            Precondition::Sealed => self.require_sealed().await,
+            Precondition::Sealed => self.require_bootstrap_list_sealed().await,
             Precondition::FirstListed { members } => self.require_planned_membership(*members).await,
             Precondition::NoOtherLearner { peer_url } => self.require_no_other_learner(peer_url).await,
         }
@@ -120,15 +120,17 @@ impl<W: World> Run<'_, W> {
         Ok(())
     }
 
-    async fn stateful_set(&mut self) -> Result<Option<Object>, Halt> {
+    async fn read_stateful_set(&mut self) -> Result<Option<Object>, Halt> {
         self.read_live_object(&self.names.stateful_set()).await
     }
 
     /// Fails if the journal or the StatefulSet records a cluster ID. Another bootstrap would create a second, empty
     /// cluster in place of the recorded one.
     async fn require_never_bootstrapped(&mut self) -> Result<(), Halt> {
-        let annotation =
-            self.stateful_set().await?.and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
+        let annotation = self
+            .read_stateful_set()
+            .await?
+            .and_then(|object| object.annotation(CLUSTER_ID).map(str::to_owned));
         // After a restore, the StatefulSet still has the previous cluster's ID. Ignore that ID.
         let annotation = annotation.filter(|id| !id.parse().is_ok_and(|id| self.journal.is_dormant(id)));
         let Some(id) = self.journal.cluster_id.map(|id| id.to_string()).or(annotation) else { return Ok(()) };
@@ -137,7 +139,7 @@ impl<W: World> Run<'_, W> {
 
     /// Fails unless the StatefulSet's replica count is in `one_of`. A missing StatefulSet counts as zero replicas.
     async fn require_replica_count(&mut self, one_of: &[usize]) -> Result<(), Halt> {
-        let live = self.stateful_set().await?;
+        let live = self.read_stateful_set().await?;
         match live.map_or(Some(0), |live| live.replicas()) {
             Some(replicas) if one_of.contains(&replicas) => Ok(()),
             actual => Err(Halt::because(format!(

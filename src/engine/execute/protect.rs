@@ -9,7 +9,7 @@ use crate::{desired::missing_protection, value::object::ObjectKey};
 
 impl<W: World> Run<'_, W> {
     /// Protects a member's PVC from Argo CD, unless the PVC is protected already.
-    pub(super) async fn protect_pvc(&mut self, ordinal: usize) -> Result<(), Halt> {
+    pub(super) async fn protect_pvc_from_pruning(&mut self, ordinal: usize) -> Result<(), Halt> {
         let key = self.names.claim(ordinal);
         self.retry_transient_failures(SOON, async |run| run.add_prune_protection(&key).await).await
     }
@@ -18,7 +18,7 @@ impl<W: World> Run<'_, W> {
     ///
     /// Rejected patches are ignored. The RBAC roles of earlier releases do not allow patching pods, and users with
     /// those roles must still be able to recreate a StatefulSet.
-    pub(super) async fn protect_pods(&mut self, replicas: usize) -> Result<(), Halt> {
+    pub(super) async fn protect_pods_from_pruning(&mut self, replicas: usize) -> Result<(), Halt> {
         for ordinal in 0..replicas {
             let key = self.names.pod(ordinal);
             let unless_refused = async |run: &mut Self| match run.add_prune_protection(&key).await? {

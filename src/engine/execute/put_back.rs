@@ -16,7 +16,7 @@ use crate::{
     plan::SnapshotFile,
     value::{
         key::Key,
-        put_back::{Origin, PutBack, REQUEST, size_in_a_request},
+        put_back::{Origin, PutBack, REQUEST, estimate_transaction_bytes},
         quantity::count,
     },
 };
@@ -53,13 +53,13 @@ impl<W: World> Run<'_, W> {
             run.intended.restore = None;
         }
 
-        self.journal = std::mem::take(&mut self.journal).without_cluster();
+        self.journal = std::mem::take(&mut self.journal).without_cluster_records();
         self.write_journal().await
     }
 
     /// Writes the planned keys, except those that have changed since the plan, and records completion in the journal.
     /// `max_request` is the largest request size that the members accept.
-    pub(super) async fn put_keys_back(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
+    pub(super) async fn restore_keys(&mut self, planned: &PutBack, max_request: u64) -> Result<(), Halt> {
         // A recovery is planned before its snapshot is saved, so the plan cannot name the snapshot. By now,
         // `forget_cluster` has recorded the snapshot in the journal.
         let lacks_snapshot = matches!(&planned.origin, Origin::Snapshot { sha256, .. } if sha256.is_empty());
@@ -84,7 +84,7 @@ impl<W: World> Run<'_, W> {
         })?;
         self.note(progress.describe(keys));
         if keys.prefix.0.is_empty() {
-            self.clear_missing_keys().await?;
+            self.clear_missing_keys_annotation().await?;
         }
         if let Some(run) = &mut self.journal.run {
             run.intended.keys_are_back = true;
@@ -154,7 +154,10 @@ impl<W: World> Run<'_, W> {
 fn next_batch_len(remaining: &[KeyWrite], max_request: u64) -> usize {
     let mut size = REQUEST;
     let fits = |write: &&KeyWrite| {
-        size += size_in_a_request(&write.key, write.value.as_ref().map_or(0, |value| value.len() as u64));
+        size += estimate_transaction_bytes(
+            &write.key,
+            write.value.as_ref().map_or(0, |value| value.len() as u64),
+        );
         size <= max_request.min(MAX_REQUEST_BYTES)
     };
     remaining.iter().rev().take(MAX_KEYS_PER_REQUEST).take_while(fits).count().max(1)

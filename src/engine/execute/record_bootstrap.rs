@@ -70,7 +70,7 @@ impl<W: World> Run<'_, W> {
     /// different ID.
     ///
     /// Waits for the first member to become leader, because a resumed run may get here during the initial election.
-    pub(super) async fn record_cluster(&mut self) -> Result<(), Halt> {
+    pub(super) async fn record_cluster_id(&mut self) -> Result<(), Halt> {
         self.wait(&Wait::Founded { ordinal: 0 }).await?;
         self.record_bootstrap_pvc().await?;
         let status = self.wait_for_status(0).await?;

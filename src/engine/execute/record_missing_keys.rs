@@ -13,7 +13,9 @@ impl<W: World> Run<'_, W> {
     /// Sets the `MISSING_KEYS` annotation if the unfinished run still has to write a whole snapshot into a new
     /// cluster.
     pub(super) async fn annotate_missing_keys(&mut self) -> Result<(), Halt> {
-        let Some(keys) = self.journal.keys_for_new_cluster().filter(|keys| keys.prefix.0.is_empty()) else {
+        let Some(keys) =
+            self.journal.keys_to_restore_into_new_cluster().filter(|keys| keys.prefix.0.is_empty())
+        else {
             return Ok(());
         };
         let path = match self.journal.unfinished_restore() {
@@ -24,15 +26,15 @@ impl<W: World> Run<'_, W> {
                 Err(_) => return Ok(()),
             },
         };
-        self.set_missing_keys(Some(&path)).await
+        self.set_missing_keys_annotation(Some(&path)).await
     }
 
     /// Removes the `MISSING_KEYS` annotation, once the keys are restored or the user has chosen to go without them.
-    pub(super) async fn clear_missing_keys(&mut self) -> Result<(), Halt> {
-        self.set_missing_keys(None).await
+    pub(super) async fn clear_missing_keys_annotation(&mut self) -> Result<(), Halt> {
+        self.set_missing_keys_annotation(None).await
     }
 
-    async fn set_missing_keys(&mut self, snapshot: Option<&str>) -> Result<(), Halt> {
+    async fn set_missing_keys_annotation(&mut self, snapshot: Option<&str>) -> Result<(), Halt> {
         if !self.names.data_in_pods || self.is_repair || !self.world.has_lock_and_journal() {
             return Ok(());
         }

@@ -109,7 +109,7 @@ impl<W: World> Run<'_, W> {
         if is_destroyed && self.journal.moving.is_some() {
             self.discard_unused_copy().await?;
         }
-        self.clear_missing_keys().await?;
+        self.clear_missing_keys_annotation().await?;
         let now = self.world.now();
         if let Some(run) = &mut self.journal.run {
             run.finished_at = Some(now);
@@ -161,7 +161,7 @@ impl<W: World> Run<'_, W> {
         self.write_journal().await?;
         let Some(mut claim) = claim.cloned() else { return Ok(()) };
         if live_claim.prunable {
-            self.protect_pvc(ordinal).await?;
+            self.protect_pvc_from_pruning(ordinal).await?;
         }
         let mut take = Vec::new();
         if let Some(folder) = &self.journal.folder {
@@ -179,13 +179,13 @@ impl<W: World> Run<'_, W> {
         if !self.world.has_lock_and_journal() {
             return Ok(());
         }
-        self.store_journal().await?;
+        self.write_journal_without_annotations().await?;
         self.annotate_missing_keys().await?;
         self.update_volume_record(RecordUpdate::Journal).await
     }
 
     /// Writes the journal without updating any annotations. Retries up to five times if the outcome is unknown.
-    async fn store_journal(&mut self) -> Result<(), Halt> {
+    async fn write_journal_without_annotations(&mut self) -> Result<(), Halt> {
         // Do not use `until` here. It gives up when the run is aborted, but completed work must still be recorded.
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {

@@ -100,7 +100,7 @@ impl<W: World> Run<'_, W> {
             }
             let stateful_set = self.read_live_object(&self.names.stateful_set()).await?;
             let update =
-                stateful_set.map_or(RecordUpdate::Journal, |live| self.record_update_for_stateful_set(&live));
+                stateful_set.map_or(RecordUpdate::Journal, |live| self.volume_record_update_for(&live));
             return self.update_volume_record(update).await;
         };
         // Members may have started on older data by themselves. Do not mistake that for the user's choice.
@@ -165,8 +165,8 @@ impl<W: World> Run<'_, W> {
 
     /// Returns `MayServe` if the StatefulSet may have started members. This includes a moved-in cluster whose writes
     /// are still blocked, because anyone can disarm the fence alarm.
-    pub(super) fn record_update_for_stateful_set(&self, stateful_set: &Object) -> RecordUpdate {
-        if self.journal.may_have_started(stateful_set) {
+    pub(super) fn volume_record_update_for(&self, stateful_set: &Object) -> RecordUpdate {
+        if self.journal.may_have_started_members(stateful_set) {
             RecordUpdate::MayServe
         } else {
             RecordUpdate::Journal
@@ -180,7 +180,7 @@ impl<W: World> Run<'_, W> {
         let has_switched_dirs = step.after.iter().any(proves_serving) && self.record_serving().await?;
         // Skip runs that explicitly choose the cluster's data, such as a restore. They record the user's choice
         // themselves.
-        let restores = self.journal.run.as_ref().is_some_and(|run| run.intended.chooses_data());
+        let restores = self.journal.run.as_ref().is_some_and(|run| run.intended.chooses_data_to_keep());
         if has_switched_dirs && !restores { self.record_choice().await } else { Ok(()) }
     }
 

@@ -25,7 +25,7 @@ impl<W: World> Run<'_, W> {
         uid: &str,
         replicas: usize,
     ) -> Result<(), Halt> {
-        self.protect_pods(replicas).await?;
+        self.protect_pods_from_pruning(replicas).await?;
         self.retry_transient_failures(SOON, async |run| {
             let Some(live) = run.read_live_object(key).await? else { return Ok(Ok(())) };
             let has = live.replicas();
@@ -87,7 +87,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails unless the bootstrap list is sealed, so that no member can start without data.
-    pub(super) async fn require_sealed(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_bootstrap_list_sealed(&mut self) -> Result<(), Halt> {
         let key = self.names.bootstrap();
         let live = self.read_live_object(&key).await?;
         match live.and_then(|live| Window::read(self.names, &live)) {
@@ -119,7 +119,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Fails if creating the StatefulSet with only `replicas` replicas would stop the pod of a current etcd member.
-    pub(super) async fn require_no_member_above(&mut self, replicas: usize) -> Result<(), Halt> {
+    pub(super) async fn require_no_member_beyond_replicas(&mut self, replicas: usize) -> Result<(), Halt> {
         let mut above = Vec::new();
         for ordinal in replicas..ORDINALS {
             if self.pod(ordinal).await?.is_some_and(|pod| !pod.terminating) {

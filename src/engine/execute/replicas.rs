@@ -37,7 +37,7 @@ impl<W: World> Run<'_, W> {
         if let (None, Some(wanted)) = (live, replicas(body))
             && self.journal.cluster_id.is_some()
         {
-            self.require_no_member_above(wanted).await?;
+            self.require_no_member_beyond_replicas(wanted).await?;
         }
         let current = live.and_then(replicas).unwrap_or(0);
         match replicas(body) {

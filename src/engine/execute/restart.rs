@@ -92,7 +92,7 @@ impl<W: World> Run<'_, W> {
         if why != RestartReason::NoVolume {
             self.require_data_survives(ordinal).await?;
         }
-        self.disarm_stop_hook(ordinal).await?;
+        self.disarm_pre_stop_hook(ordinal).await?;
         self.delete(&self.names.pod(ordinal), &pod_uid).await
     }
 
@@ -109,7 +109,7 @@ impl<W: World> Run<'_, W> {
         let running = || old.iter().filter(|(_, pod)| !pod.terminating);
         for (ordinal, _) in running() {
             self.require_data_survives(*ordinal).await?;
-            self.disarm_stop_hook(*ordinal).await?;
+            self.disarm_pre_stop_hook(*ordinal).await?;
         }
         for (ordinal, pod) in running() {
             self.delete(&self.names.pod(*ordinal), &pod.uid).await?;
@@ -251,9 +251,9 @@ impl<W: World> Run<'_, W> {
             // still shows the old process's exit. Deleting the pod would lose the entries that the process has
             // acknowledged.
             Some(pod) if self.names.data_in_pods && pod.restarts == 0 => Ok(()),
-            Some(pod) if has_exited(&pod) || self.lacks_its_volume(&pod) => {
+            Some(pod) if has_exited(&pod) || self.is_missing_pvc_mount(&pod) => {
                 self.report_waiting_for(format!("{name} to restart, now that it has been added to etcd"));
-                self.disarm_stop_hook(ordinal).await?;
+                self.disarm_pre_stop_hook(ordinal).await?;
                 self.delete(&self.names.pod(ordinal), &pod.uid).await
             }
             _ => Ok(()),
@@ -261,7 +261,7 @@ impl<W: World> Run<'_, W> {
     }
 
     /// Returns true if the pod should mount a PVC but does not. Terminating pods are ignored.
-    fn lacks_its_volume(&self, pod: &Pod) -> bool {
+    fn is_missing_pvc_mount(&self, pod: &Pod) -> bool {
         pod.mounts_no_claim && !pod.terminating && !self.names.data_in_pods
     }
 }

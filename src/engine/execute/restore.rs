@@ -41,7 +41,7 @@ impl<W: World> Run<'_, W> {
         take: &[Conflict],
     ) -> Result<(), Halt> {
         for ordinal in 0..ORDINALS {
-            self.disarm_stop_hook(ordinal).await?;
+            self.disarm_pre_stop_hook(ordinal).await?;
         }
         // The leader would spend seven seconds trying to transfer leadership to a member that is also stopping, so a
         // restore deletes the pods with a short grace period. This must happen before scaling down, because the
@@ -176,7 +176,7 @@ impl<W: World> Run<'_, W> {
                 self.delete_helper_pod(&holder(self.names)).await?;
             }
             let uid = restored?;
-            self.record_restored(restored_folder(&uid), &file.sha256, claim_uid).await?;
+            self.record_restored_data_dir(restored_folder(&uid), &file.sha256, claim_uid).await?;
         }
         // Neither pod writes to the restored data directory any more, so the first member need not wait until they
         // are gone.
@@ -231,7 +231,7 @@ impl<W: World> Run<'_, W> {
 
     /// Records a restored data directory in the journal as a new, unused cluster. Any earlier unused cluster is
     /// dropped from the journal. Fails if the first member's PVC no longer has `claim_uid`.
-    async fn record_restored(
+    async fn record_restored_data_dir(
         &mut self,
         folder: String,
         sha256: &str,
@@ -278,7 +278,7 @@ impl<W: World> Run<'_, W> {
     pub(super) fn switch_journal_data_dir(&mut self, bootstrap_folder: Option<String>) {
         let Some(folder) = bootstrap_folder else { return };
         self.journal.use_folder(&folder);
-        self.journal.point_previous_at_last_served(&self.volumes.record.served);
+        self.journal.set_previous_to_last_served_directory(&self.volumes.record.served);
         // A recreated journal has no record of an earlier restore that switched directories.
         if self.journal.folder.is_none() && folder != self.names.data_folder() {
             self.journal.folder = Some(folder);

@@ -13,7 +13,7 @@ use crate::value::member::DataHash;
 
 impl<W: World> Run<'_, W> {
     /// Fails if two voters are proven to hold different data. Voters that cannot be compared pass.
-    pub(super) async fn require_same_data(&mut self) -> Result<(), Halt> {
+    pub(super) async fn require_voters_have_same_data(&mut self) -> Result<(), Halt> {
         let membership = self.wait_for_member_list().await?;
         let voters = self.voter_ordinals(&membership);
         let statuses = join_all(voters.iter().map(async |voter| self.world.status(*voter).await)).await;
@@ -55,7 +55,7 @@ mod tests {
         let compare = |hash: DataHash| {
             let fake = Fake::of(3);
             fake.state().hashes.insert(2, hash);
-            fake.run(async |run| run.require_same_data().await)
+            fake.run(async |run| run.require_voters_have_same_data().await)
         };
         assert!(compare(DataHash::default()).is_ok());
         assert!(compare(DataHash { hash: 7, compacted: 3 }).is_ok());

@@ -7,7 +7,7 @@ use super::Failure;
 use crate::value::policy_delay::may_be_filtered;
 
 /// Returns the words that follow "waiting for".
-pub(super) fn describe_wait(member: &str, failure: &Failure) -> String {
+pub(super) fn describe_wait_for_response(member: &str, failure: &Failure) -> String {
     let error = failure.to_string();
     let hint = "if this tool is running in a pod, a NetworkPolicy may be the cause";
     match error.split_once("from the API server: ") {
@@ -28,8 +28,9 @@ mod tests {
 
     #[test]
     fn a_refusal_by_the_api_server_is_not_blamed_on_the_member() {
-        let line =
-            |cause: &str| describe_wait("a-0", &Failure::Unknown(format!("cannot be reached: {cause}")));
+        let line = |cause: &str| {
+            describe_wait_for_response("a-0", &Failure::Unknown(format!("cannot be reached: {cause}")))
+        };
         let refused = line("cannot get `Pod/b/a-0` from the API server: Connection refused (os error 111)");
         assert!(refused.starts_with("the API server to accept") && refused.contains("NetworkPolicy"));
         assert!(line("no connection within 5 s").contains("NetworkPolicy"));

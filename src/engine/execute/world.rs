@@ -217,25 +217,25 @@ pub trait World {
     }
     /// Reads the state of the source, the etcd cluster that `--move-in` copies.
     async fn read_source(&self) -> Result<SourceReading, Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Reads the `--move-in` source's position in its history, confirmed by a quorum of its members.
     async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Returns the endpoints of the `--move-in` source that still respond.
     async fn source_running(&self) -> Result<Vec<String>, Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Tests a snapshot of the `--move-in` source in a drill. Returns `pod` with enough disk space for the next
     /// snapshot.
     async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Saves a snapshot of the `--move-in` source, and returns it with the data hash that the source's members agree
     /// on.
     async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Like `save_source`, but also sends the snapshot to a waiting helper pod. The returned flag is `true` if the
     /// pod has received the snapshot, and `false` if it still has to be sent.
@@ -248,7 +248,7 @@ pub trait World {
     }
     /// Raises or disarms the fence, the CORRUPT alarm that blocks writes to the `--move-in` source.
     async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Asks the user to approve blocking writes to the `--move-in` source, or to stop the source. Fails if they
     /// decline.
@@ -256,7 +256,7 @@ pub trait World {
     /// Returns the source positions observed while waiting for the answer. If the source has changed, the positions
     /// are returned even if the user declined.
     async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
-        no_source()
+        no_source_cluster_error()
     }
     /// Returns `pod` with enough disk space for the snapshot.
     async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
@@ -299,6 +299,6 @@ pub trait World {
     async fn hold_lock(&self) -> Result<(), Failure>;
 }
 
-fn no_source<T>() -> Result<T, Failure> {
+fn no_source_cluster_error<T>() -> Result<T, Failure> {
     Err(Failure::Refused("there is no source cluster to move data from".to_owned()))
 }

@@ -50,7 +50,7 @@ impl BucketTest {
             let failure = match stack.as_ref().and_then(|stack| Some((stack, stack.backup.as_ref()?))) {
                 Some((Stack { namespace, name, .. }, backup)) => {
                     let name = format!("{namespace}_{name}.test-{}", handle.now().as_millisecond());
-                    let tested = write_sample(backup, &name, log).await;
+                    let tested = write_test_object(backup, &name, log).await;
                     // Strip the timestamped name from the error. Otherwise every retry would produce a new
                     // Event.
                     tested
@@ -72,7 +72,7 @@ impl BucketTest {
 }
 
 /// Writes a sample object the way a repair writes a snapshot. The write needs no read or list permission.
-async fn write_sample(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
+async fn write_test_object(backup: &Backup, name: &str, log: &dyn Fn(&str)) -> Result<(), String> {
     let bucket = open_bucket_directly(backup).map_err(|error| error.to_string())?;
     let address = backup.bucket.below(name);
     bucket.wait_until_reachable(&backup.bucket, log).await;

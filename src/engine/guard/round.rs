@@ -59,7 +59,7 @@ impl Guard<'_> {
 
     async fn try_round(&mut self) -> Result<Next, StoodDown> {
         let Some((desired, decision)) = self.observe_and_decide().await? else { return Ok(Next::Soon(None)) };
-        self.publish_changes(decision.notices, decision.is_calm).await;
+        self.publish_new_notices(decision.notices, decision.is_calm).await;
         let Some(task) = decision.task else {
             return Ok(match decision.inactive {
                 _ if !decision.is_calm => Next::Soon(decision.again_at),
@@ -90,7 +90,7 @@ impl Guard<'_> {
             }
             Err(error) => return Err(error.into()),
         };
-        world.set_route(Route::of(&desired.stack, Saver::Guard)).await;
+        world.set_snapshot_route(Route::of(&desired.stack, Saver::Guard)).await;
         let done = self.run_task_under_lock(&desired, &world).await;
         world.unlock().await;
         done
@@ -235,7 +235,7 @@ impl Guard<'_> {
     /// outlasts the grace period, or if the pod is shutting down.
     async fn stop_on_pause_or_shutdown(&self, stop: &Stop) -> std::convert::Infallible {
         let asked = async {
-            let pause = async || self.reader.lease_and_pause(&self.names).await.1;
+            let pause = async || self.reader.read_lease_state(&self.names).await.1;
             while pause().await.is_none_or(|pause| pause.until <= self.handle.now()) {
                 sleep(Duration::from_secs(1)).await;
             }

@@ -48,7 +48,11 @@ impl Published {
 
 impl Guard<'_> {
     /// Publishes the current notices, except those that were published recently.
-    pub(super) async fn publish_changes(&mut self, current: impl IntoIterator<Item = Notice>, is_calm: bool) {
+    pub(super) async fn publish_new_notices(
+        &mut self,
+        current: impl IntoIterator<Item = Notice>,
+        is_calm: bool,
+    ) {
         let now = self.handle.now();
         for notice in self.published.notices_to_publish(current.into_iter().collect(), is_calm, now) {
             if self.publish(&notice).await {
@@ -60,7 +64,7 @@ impl Guard<'_> {
     /// Publishes a notice about a problem, unless it was published recently.
     pub(super) async fn publish_problem(&mut self, notice: Notice) {
         let is_calm = false;
-        self.publish_changes([notice], is_calm).await;
+        self.publish_new_notices([notice], is_calm).await;
     }
 
     /// Logs a notice and writes its Event. Returns false if the API server did not respond, in which case the caller
@@ -68,7 +72,7 @@ impl Guard<'_> {
     pub(super) async fn publish(&self, notice: &Notice) -> bool {
         let reason = notice.reason.to_string();
         let set = self.names.stateful_set();
-        let message = self.names.replace_file_in_commands(&notice.message);
+        let message = self.names.fill_file_placeholder(&notice.message);
         (self.log)(&format!("{reason}: {message}"));
         let about = (&set, self.published.stateful_set_uid.as_deref());
         let published =

@@ -44,16 +44,18 @@ impl Handle {
     pub async fn resume_guard(&self, names: &Names) -> Result<(Vec<Repair>, Option<Pause>), Error> {
         let reader = self.reader();
         let journal = reader.journal(names).await?;
-        let paused = reader.lease_and_pause(names).await.1.filter(|pause| pause.until > self.now());
+        let paused = reader.read_lease_state(names).await.1.filter(|pause| pause.until > self.now());
         let closed = match journal.found() {
-            Some((journal, _)) if !journal.guard.breakers.is_empty() => self.close_breakers(names).await?,
+            Some((journal, _)) if !journal.guard.breakers.is_empty() => {
+                self.reset_repair_circuit_breakers(names).await?
+            }
             _ => Vec::new(),
         };
         self.writer().change_pause(names, |_| None).await?;
         Ok((closed, paused))
     }
 
-    async fn close_breakers(&self, names: &Names) -> Result<Vec<Repair>, Error> {
+    async fn reset_repair_circuit_breakers(&self, names: &Names) -> Result<Vec<Repair>, Error> {
         let writer = self.writer();
         let lock = async || writer.lock(names, &self.who, self.now(), LOCK_SECONDS, identity::is_dead).await;
         let lock =

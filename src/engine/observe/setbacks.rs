@@ -79,7 +79,7 @@ pub async fn evidence(
     };
     // If we cannot query any member, assume that Ready pods are serving unless there is evidence of a fault.
     by_member.retain(|name, evidence| {
-        let has_fault = evidence.log.iter().flatten().any(|line| crash_log::is_root_cause(&line.text));
+        let has_fault = evidence.log.iter().flatten().any(|line| crash_log::reports_root_cause(&line.text));
         roster.reading.is_some()
             || has_fault
             || evidence.is_unpublished
@@ -101,5 +101,5 @@ async fn has_leader(reader: &Reader, names: &Names, member: &str) -> Option<bool
     let dial = tunnel::dial(reader, names.pod(names.ordinal_named(member)?), names.ports.metrics);
     let page =
         tokio::time::timeout(METRICS_TIMEOUT, etcd::fetch_body(dial(), "/metrics")).await.ok()?.ok()?;
-    vitals::has_leader(&String::from_utf8_lossy(&page))
+    vitals::parse_has_leader(&String::from_utf8_lossy(&page))
 }

@@ -40,7 +40,7 @@ pub async fn read(
     for name in links::members_with_relevant_logs(&reading) {
         if let (Some(ordinal), Some(Ok(vitals))) = (names.ordinal_named(&name), reading.vitals.get_mut(&name))
         {
-            vitals.unreached = reader.peers_logged_unreachable(&names.pod(ordinal)).await;
+            vitals.unreached = reader.unreachable_peers_from_log(&names.pod(ordinal)).await;
         }
     }
     let answering: BTreeSet<Id> =
@@ -70,8 +70,10 @@ pub async fn add_recent_log_findings(reader: &Reader, names: &Names, reading: &m
         .vitals
         .iter_mut()
         .filter_map(|(name, vitals)| Some((names.ordinal_named(name)?, vitals.as_mut().ok()?)));
-    let requests = all.filter(|(_, vitals)| vitals.performance.needs_log()).map(async |(ordinal, vitals)| {
-        vitals.performance.recent = reader.summarize_recent_log(&names.pod(ordinal)).await;
-    });
+    let requests = all.filter(|(_, vitals)| vitals.performance.needs_log_to_confirm_problems()).map(
+        async |(ordinal, vitals)| {
+            vitals.performance.recent = reader.summarize_recent_log(&names.pod(ordinal)).await;
+        },
+    );
     join_all(requests).await;
 }

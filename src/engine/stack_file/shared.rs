@@ -19,7 +19,7 @@ use crate::{
 /// Reads the shared file at `path`, which `stack_file` extends.
 pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
     let (name, found) = resolve_path(stack_file, path)?;
-    let text = input::text(found, limit::STACK_FILE).map_err(|error| read_error(&name, &error))?;
+    let text = input::text(found, limit::STACK_FILE).map_err(|error| unreadable_file_error(&name, &error))?;
     let shared = Shared { name, text };
     // A failed shell redirect or a bad merge can leave an empty file. Accepting it would reset every stack to
     // the defaults.
@@ -33,7 +33,7 @@ pub(crate) fn read(stack_file: &Path, path: &str) -> Result<Shared, Unusable> {
 /// Returns the shared file's display name and absolute path.
 fn resolve_path(stack_file: &Path, path: &str) -> Result<(String, PathBuf), Unusable> {
     let name = normalized(&parent_directory(stack_file).join(path)).display().to_string();
-    let unreadable = |error: io::Error| read_error(&name, &error);
+    let unreadable = |error: io::Error| unreadable_file_error(&name, &error);
     let folder = fs::canonicalize(parent_directory(stack_file)).map_err(unreadable)?;
     let found = normalized(&folder.join(path));
     let (root, outside) = allowed_root(&folder);
@@ -63,7 +63,7 @@ fn allowed_root(folder: &Path) -> (PathBuf, Unusable) {
     (here.unwrap_or_else(|| folder.to_owned()), Unusable::new("it is outside the current folder", help))
 }
 
-fn read_error(name: &str, error: &io::Error) -> Unusable {
+fn unreadable_file_error(name: &str, error: &io::Error) -> Unusable {
     let (why, help) = match error.kind() {
         ErrorKind::NotFound => {
             ("does not exist".to_owned(), "the path is relative to the folder that contains this file")

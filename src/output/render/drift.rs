@@ -28,7 +28,7 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
         return text + "No drift: no objects or members have changed since the last apply.\n";
     }
     text.push('\n');
-    text.push_str(&drifted_objects(drift, style));
+    text.push_str(&render_drifted_objects(drift, style));
     for member in &drift.added {
         let line =
             format!("member {} at {}: added by another tool or user", member.id, member.peer_urls.join(", "));
@@ -56,7 +56,7 @@ pub fn drift(stack: &str, since: &LastApply, drift: &Drift, style: Style) -> Str
 }
 
 /// Lists the changed fields, grouped by object, and then the deleted objects.
-fn drifted_objects(drift: &Drift, style: Style) -> String {
+fn render_drifted_objects(drift: &Drift, style: Style) -> String {
     let mut text = String::new();
     let mut last: Option<&ObjectKey> = None;
     for drifted in &drift.fields {
@@ -64,7 +64,7 @@ fn drifted_objects(drift: &Drift, style: Style) -> String {
             text += &format!("  {} {}\n", style.mind("~"), drifted.object);
             last = Some(&drifted.object);
         }
-        text.push_str(&drifted_field(drifted, style));
+        text.push_str(&render_drifted_field(drifted, style));
     }
     for key in &drift.gone {
         text += &format!("  {} {key}  {}\n", style.bad("-"), style.bad("DELETED"));
@@ -72,7 +72,7 @@ fn drifted_objects(drift: &Drift, style: Style) -> String {
     text
 }
 
-fn drifted_field(drifted: &Drifted, style: Style) -> String {
+fn render_drifted_field(drifted: &Drifted, style: Style) -> String {
     let Drifted { object: _, path, applied, now, by } = drifted;
     let first = format!("      {} ", symbol(applied, now, style));
     let first = style.wrap(&first, 10, &format_change(path, applied, now));

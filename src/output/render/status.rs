@@ -56,7 +56,7 @@ pub(super) fn next_step(status: &ClusterStatus, target: &str, style: Style) -> O
         .remedy
         .clone()
         .map(|remedy| advice(&Advice { remedy, last_resort: status.last_resort.clone() }, target, style));
-    exact.or_else(|| Some(format!("{}\n", next_command(status.next?, target))))
+    exact.or_else(|| Some(format!("{}\n", format_next_command(status.next?, target))))
 }
 
 pub(super) fn health_label(status: &ClusterStatus, style: Style) -> String {
@@ -161,7 +161,7 @@ pub(super) fn collect_problems(status: &ClusterStatus) -> Vec<Problem> {
 }
 
 /// Formats the suggested command. It is never wrapped, so that it can be copied.
-fn next_command(next: Next, target: &str) -> String {
+fn format_next_command(next: Next, target: &str) -> String {
     let (command, purpose) = match next {
         Next::Apply => ("apply", "to create it"),
         Next::ApplyAgain => ("apply", "to resume"),

@@ -238,7 +238,7 @@ pub fn events_schema() -> Value {
 /// Returns the `version` line, which starts the stream.
 pub fn version_json(now: Timestamp) -> Value {
     let tool_version = env!("CARGO_PKG_VERSION");
-    line(
+    json_line(
         "info",
         &format!("etcdctl-stack {tool_version}"),
         now,
@@ -258,13 +258,13 @@ pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value>
         plan.foreign.iter().map(|field| foreign_field_line(json::convert_foreign_field(field), now));
     let conflicts = json::conflicts(plan).into_iter().map(|conflict| {
         let message = format!("{}: `{}` is set by {}", conflict.address, conflict.field, conflict.manager);
-        line("error", &message, now, Line::Conflict { conflict })
+        json_line("error", &message, now, Line::Conflict { conflict })
     });
     let errors = json::diagnostics(plan, &missing).into_iter();
     let warnings = plan.warnings.iter().map(|text| Diagnostic::warning("plan::warning", text.clone()));
     let diagnostics = errors.chain(warnings).map(|finding| diagnostic_line(finding, now));
     let summary = Line::ChangeSummary { changes: count_changes(plan, "plan"), digest: digest(plan) };
-    let summary = line("info", &format!("plan: {}", in_numbers(plan)), now, summary);
+    let summary = json_line("info", &format!("plan: {}", in_numbers(plan)), now, summary);
     changes.chain(foreign).chain(conflicts).chain(diagnostics).chain([summary]).collect()
 }
 
@@ -284,13 +284,13 @@ fn planned_change_line(key: &ObjectKey, action: &'static str, now: Timestamp) ->
     let resource_name = key.name.clone();
     let resource = Resource { resource: addr.clone(), addr, resource_type: key.kind, resource_name };
     let change = Planned { resource, action };
-    line("info", &format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
+    json_line("info", &format!("{key}: plan to {action}"), now, Line::PlannedChange { change })
 }
 
 fn foreign_field_line(foreign_field: ForeignField, now: Timestamp) -> Value {
     let ForeignField { address, field, manager, severity, .. } = &foreign_field;
     let message = format!("{address}: `{field}` is set by {manager}, not by this stack");
-    line(log_level(*severity), &message, now, Line::ForeignField { foreign_field })
+    json_line(log_level(*severity), &message, now, Line::ForeignField { foreign_field })
 }
 
 fn diagnostic_line(diagnostic: Diagnostic, now: Timestamp) -> Value {
@@ -298,7 +298,7 @@ fn diagnostic_line(diagnostic: Diagnostic, now: Timestamp) -> Value {
         Severity::Error => format!("error: {}", diagnostic.summary),
         Severity::Warning | Severity::Info => format!("warning: {}", diagnostic.summary),
     };
-    line(log_level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
+    json_line(log_level(diagnostic.severity), &message, now, Line::Diagnostic { diagnostic })
 }
 
 /// Returns an error `diagnostic` line, for example to explain why a run could not start.
@@ -337,7 +337,7 @@ pub fn lock_json(state: Lock, holder: &str, now: Timestamp) -> Value {
         Lock::Held => ("info", format!("lock held as {holder}")),
         Lock::Lost => ("error", format!("lost the lock: {holder}")),
     };
-    line(level, &message, now, Line::Lock { state, holder: holder.to_owned() })
+    json_line(level, &message, now, Line::Lock { state, holder: holder.to_owned() })
 }
 
 /// Converts a progress event to a JSON line. `elapsed` is the time since the current step started.
@@ -391,7 +391,7 @@ pub(crate) fn run_event_json(event: &Event, end: Option<Ending>, elapsed: Durati
             return stopped_json("apply::cluster_down", "the cluster is down", Some(&ways.join(". ")), now);
         }
     };
-    line("info", &message, now, rest)
+    json_line("info", &message, now, rest)
 }
 
 /// Returns the final lines of a run: the error or the final totals, if there are any, and then `apply_summary`.
@@ -409,12 +409,12 @@ pub fn report_json(report: &Report, plan: &Plan, now: Timestamp) -> Vec<Value> {
     let message = format!("{how}; {} done, {} left", count(done, "step"), left.len());
     let before =
         failure_line(&outcome, now).or_else(|| is_complete.then(|| final_totals_line(plan, end, now)));
-    let last = line(level, &message, now, Line::ApplySummary { outcome, done, left, address: None });
+    let last = json_line(level, &message, now, Line::ApplySummary { outcome, done, left, address: None });
     before.into_iter().chain([last]).collect()
 }
 
 /// Returns the value of the `operation` key. A release is reported as `forget`, which is Terraform's term.
-fn operation(end: Option<Ending>) -> &'static str {
+fn operation_name(end: Option<Ending>) -> &'static str {
     match end {
         Some(Ending::Release) => "forget",
         None | Some(Ending::Destroy) => command(end),
@@ -423,10 +423,10 @@ fn operation(end: Option<Ending>) -> &'static str {
 
 fn final_totals_line(plan: &Plan, end: Option<Ending>, now: Timestamp) -> Value {
     let command = command(end);
-    let changes = count_changes(plan, operation(end));
+    let changes = count_changes(plan, operation_name(end));
     let Changes { add, change, remove, forget, .. } = changes;
     let message = format!("{command}: {add} added, {change} changed, {remove} removed, {forget} released");
-    line("info", &message, now, Line::ChangeSummary { changes, digest: digest(plan) })
+    json_line("info", &message, now, Line::ChangeSummary { changes, digest: digest(plan) })
 }
 
 fn failure_line(outcome: &Outcome, now: Timestamp) -> Option<Value> {
@@ -440,11 +440,11 @@ fn failure_line(outcome: &Outcome, now: Timestamp) -> Option<Value> {
         }
     };
     let message = format!("step {number} failed: {reason}");
-    Some(line("error", &message, now, Line::StepErrored { number, title, reason, details }))
+    Some(json_line("error", &message, now, Line::StepErrored { number, title, reason, details }))
 }
 
 /// Builds a JSON line from the common `@` keys and the fields of `rest`.
-fn line(level: &str, message: &str, now: Timestamp, rest: Line) -> Value {
+fn json_line(level: &str, message: &str, now: Timestamp, rest: Line) -> Value {
     let mut line = json!({ "@level": level, "@message": message, "@timestamp": now });
     if let (Some(line), Value::Object(rest)) = (line.as_object_mut(), json!(rest)) {
         line.extend(rest);

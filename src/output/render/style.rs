@@ -6,7 +6,7 @@ use std::path::Path;
 use anstyle::{AnsiColor, Style as Ansi};
 use jiff::Timestamp;
 
-use crate::value::shell::is_command;
+use crate::value::shell::looks_like_suggested_command;
 pub use crate::value::{
     quantity::count,
     shell::{plain, quoted},
@@ -65,14 +65,14 @@ impl Style {
         for (number, line) in words.trim_end().lines().enumerate() {
             let mut is_first_word = true;
             if number > 0 {
-                column = new_line(&mut text, indent);
+                column = start_indented_line(&mut text, indent);
             }
             for word in split_words(line).into_iter().map(plain) {
                 let length = word.chars().count();
                 let space = usize::from(!is_first_word);
                 let would_fit_below = column > indent && indent + length <= self.width;
                 if column + space + length > self.width && (!is_first_word || would_fit_below) {
-                    column = new_line(&mut text, indent);
+                    column = start_indented_line(&mut text, indent);
                 } else if !is_first_word {
                     text.push(' ');
                     column += 1;
@@ -99,7 +99,7 @@ impl Style {
         for part in parts {
             let length = visible_width(part);
             if column > 0 && column + visible_width(SEPARATOR) + length > self.width {
-                column = new_line(&mut text, indent);
+                column = start_indented_line(&mut text, indent);
             } else if column > 0 {
                 text.push_str(SEPARATOR);
                 column += visible_width(SEPARATOR);
@@ -119,8 +119,9 @@ fn split_words(line: &str) -> Vec<&str> {
     for (at, mark) in line.match_indices([' ', '`']) {
         let rest = &line[at + 1..];
         if mark == "`" {
-            in_command =
-                !in_command && (is_command(rest) || rest.starts_with("--set-json ")) && rest.contains('`');
+            in_command = !in_command
+                && (looks_like_suggested_command(rest) || rest.starts_with("--set-json "))
+                && rest.contains('`');
         } else if !in_command {
             words.push(&line[start..at]);
             start = at + 1;
@@ -130,7 +131,7 @@ fn split_words(line: &str) -> Vec<&str> {
     words
 }
 
-fn new_line(text: &mut String, indent: usize) -> usize {
+fn start_indented_line(text: &mut String, indent: usize) -> usize {
     text.truncate(text.trim_end_matches(' ').len());
     text.push('\n');
     text.push_str(&" ".repeat(indent));

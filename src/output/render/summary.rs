@@ -15,7 +15,7 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
         return "No stack was planned.\n".to_owned();
     }
     let row = |(file, plan): &(&'_ str, Result<&Plan, String>)| {
-        (danger(plan, allowances), (*file).to_owned(), summarize_plan(plan, allowances))
+        (danger_level(plan, allowances), (*file).to_owned(), summarize_plan(plan, allowances))
     };
     let mut rows: Vec<(Danger, String, String)> = plans.iter().map(row).collect();
     rows.sort();
@@ -23,7 +23,7 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
     let column = longest.min(style.width / 2);
     let mut text = format!("{}\n", style.bold("Summary"));
     for (danger, file, line) in &rows {
-        let first = format!("  {} {}  ", symbol(*danger, style), padded(file, column));
+        let first = format!("  {} {}  ", danger_symbol(*danger, style), padded(file, column));
         text += &style.line(&first, 6, line);
     }
     let dangers: Vec<Danger> = rows.iter().map(|row| row.0).collect();
@@ -31,7 +31,7 @@ pub fn summary(plans: &[(&str, Result<&Plan, String>)], allowances: &Allowances,
     text + &style.line("", 0, &format!("{}: {}", count(rows.len(), "stack"), parts.join(", ")))
 }
 
-fn danger(plan: &Result<&Plan, String>, allowances: &Allowances) -> Danger {
+fn danger_level(plan: &Result<&Plan, String>, allowances: &Allowances) -> Danger {
     match plan {
         Err(_) => Danger::Error,
         Ok(plan) => match Danger::of(plan) {
@@ -42,7 +42,7 @@ fn danger(plan: &Result<&Plan, String>, allowances: &Allowances) -> Danger {
     }
 }
 
-fn symbol(danger: Danger, style: Style) -> String {
+fn danger_symbol(danger: Danger, style: Style) -> String {
     match danger {
         Danger::Stopped | Danger::Error | Danger::Blocked => style.bad("✗"),
         Danger::Loss => style.bad("-"),

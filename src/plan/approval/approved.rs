@@ -69,7 +69,7 @@ impl Approval {
 
     /// Checks that this approval covers `plan`, and returns the plan's full digest. If the approved run has already
     /// started, returns that run's digest instead.
-    pub(crate) fn require_covers(
+    pub(crate) fn require_plan_covered(
         &self,
         plan: &Plan,
         live: &Live,

@@ -48,7 +48,8 @@ pub struct Basis {
 pub fn basis(plan: &Plan, desired: &Desired, observed: &Observed) -> Basis {
     let imported = desired.names.imported();
     let keys = || observed.live.objects.keys();
-    let affected_identities = plan.steps.iter().flat_map(|step| &step.actions).filter_map(affected_identity);
+    let affected_identities =
+        plan.steps.iter().flat_map(|step| &step.actions).filter_map(deleted_or_adopted_identity);
     let foreign = |key: &ObjectKey| {
         let on_object = plan.foreign.iter().filter(|foreign| foreign.key == *key);
         let set: Vec<Value> = on_object.map(foreign_field_input).collect();
@@ -116,7 +117,7 @@ fn foreign_field_input(foreign: &Foreign) -> Value {
 
 /// Identifies what an action deletes or adopts, so that the approval does not cover a different object or member
 /// with the same name.
-fn affected_identity(action: &Action) -> Option<Value> {
+fn deleted_or_adopted_identity(action: &Action) -> Option<Value> {
     match action {
         Action::RemoveMember { id, peer_url, .. } => Some(json!([peer_url, id])),
         Action::DeleteClaim { claim, uid, .. } => Some(json!([claim, uid])),

@@ -50,7 +50,7 @@ impl Part {
         Part::Steps,
     ];
 
-    fn of(self, basis: &Basis) -> Value {
+    fn value_in(self, basis: &Basis) -> Value {
         match self {
             Part::Semantics => json!(basis.semantics),
             Part::Stack => json!(basis.stack),
@@ -87,7 +87,7 @@ const DIGITS_PER_PART: usize = 4;
 impl Digest {
     /// Computes the digest of a plan from its basis.
     pub fn of(basis: &Basis) -> Self {
-        let parts = Part::ALL.iter().map(|part| sha256(&part.of(basis))[..DIGITS_PER_PART].to_owned());
+        let parts = Part::ALL.iter().map(|part| sha256(&part.value_in(basis))[..DIGITS_PER_PART].to_owned());
         Digest(sha256(&json!(basis))[..BINDING_DIGITS].to_owned() + &parts.collect::<String>())
     }
 

@@ -213,7 +213,7 @@ fn resolve_member_to_replace(
     roster: &Roster<'_>,
     name: &str,
 ) -> Result<Replaced, Blocked> {
-    let highest = roster.highest_listed();
+    let highest = roster.highest_listed_ordinal();
     // A member that does not exist yet cannot be replaced. The plan adds it even without `--replace`.
     let is_there = |known: &&Known<'_>| known.name == name && Some(known.ordinal) <= highest;
     if highest.is_none() && roster.members().any(|known| known.name == name && known.record.is_some()) {

@@ -159,11 +159,11 @@ fn action_hash(action: &Action) -> String {
     }
     for object in ["object", "claim"] {
         let Some(body) = value.get_mut(object).and_then(|object| object.get_mut("body")) else { continue };
-        remove_key(body, "/metadata/annotations", CLUSTER_ID);
-        remove_key(body, "/data", "initial-cluster-token");
-        remove_key(body, "/data", "data-folder");
-        remove_key(body, "/data", LOG_FOLDER);
-        remove_key(body, "/spec", "minAvailable");
+        remove_key_and_empty_parent(body, "/metadata/annotations", CLUSTER_ID);
+        remove_key_and_empty_parent(body, "/data", "initial-cluster-token");
+        remove_key_and_empty_parent(body, "/data", "data-folder");
+        remove_key_and_empty_parent(body, "/data", LOG_FOLDER);
+        remove_key_and_empty_parent(body, "/spec", "minAvailable");
     }
     let hash = sha256(&value);
     match action {
@@ -240,7 +240,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
 }
 
 /// Removes `key` from the map at the JSON pointer `parent`, and removes the map too if it is then empty.
-fn remove_key(body: &mut Value, parent: &str, key: &str) {
+fn remove_key_and_empty_parent(body: &mut Value, parent: &str, key: &str) {
     let Some(fields) = body.pointer_mut(parent).and_then(Value::as_object_mut) else { return };
     fields.remove(key);
     if fields.is_empty()

@@ -51,7 +51,7 @@ enum Grant {
     NoFile,
 }
 
-fn granting_file(permission: &Permission, has_guard: bool) -> Grant {
+fn rbac_file_for(permission: &Permission, has_guard: bool) -> Grant {
     match (permission.verb.as_str(), permission.resource.as_str()) {
         ("create" | "delete", "namespaces") => Grant::NoFile,
         (_, "pods/exec") | ("list", "secrets" | "poddisruptionbudgets") => {
@@ -71,7 +71,7 @@ fn missing_permissions_help(missing: &[&Permission], has_guard: bool) -> String 
     let mut files = Vec::new();
     let mut plan_only_files = Vec::new();
     let mut rest = "";
-    for grant in distinct(missing.iter().map(|permission| granting_file(permission, has_guard))) {
+    for grant in distinct(missing.iter().map(|permission| rbac_file_for(permission, has_guard))) {
         match grant {
             Grant::Basic(file) => {
                 files.push("`deploy/apply.yaml`");

@@ -60,8 +60,8 @@ pub fn find_node_for_member<'a>(
     for node in nodes {
         let why = rejection_reason(desired, node)
             .or_else(|| anti_affinity_violation(desired, node, &occupied))
-            .or_else(|| violates_topology_spread(desired, node, nodes, &occupied))
-            .or_else(|| lacks_free_volume(desired, live, node, is_free));
+            .or_else(|| topology_spread_violation(desired, node, nodes, &occupied))
+            .or_else(|| no_free_volume_reason(desired, live, node, is_free));
         match why {
             None => return Ok(node),
             Some(why) => *reasons.entry(why).or_default() += 1,
@@ -141,7 +141,7 @@ fn anti_affinity_violation(desired: &Desired, node: &Node, occupied: &[&Node]) -
 }
 
 /// Checks the required topology spread constraints.
-fn violates_topology_spread(
+fn topology_spread_violation(
     desired: &Desired,
     node: &Node,
     all: &[Node],
@@ -171,7 +171,7 @@ fn violates_topology_spread(
     rules.any(exceeds_max_skew).then_some("excluded by a topology spread constraint")
 }
 
-fn lacks_free_volume(
+fn no_free_volume_reason(
     desired: &Desired,
     live: &Live,
     node: &Node,

@@ -29,7 +29,7 @@ use crate::{
 pub fn check_quotas(given: Given<'_>, moves: &[Moved]) -> Option<(Check, Vec<Blocked>)> {
     let mut demand = Demand { growth: expansion_storage(given, moves), ..Demand::of(given) };
     demand.growth.extend(replacement_storage(given));
-    if !demand.needs_more() {
+    if !demand.needs_more_resources() {
         return None;
     }
     let quotas = match &given.observed.live.quotas {
@@ -109,7 +109,7 @@ impl<'a> Demand<'a> {
         }
     }
 
-    fn needs_more(&self) -> bool {
+    fn needs_more_resources(&self) -> bool {
         let more = |kind: &str| {
             let names = ["cpu", "memory", "ephemeral-storage"];
             names.iter().any(|name| self.additional_compute(kind, name).is_positive())
@@ -201,8 +201,9 @@ impl<'a> Demand<'a> {
 
     /// Returns the total that all pods will need, minus what existing pods use. `kind` is `requests` or `limits`.
     fn additional_compute(&self, kind: &str, name: &str) -> Quantity {
-        let each = pod_total(self.pod, kind, name);
-        let now = self.live_template.map_or(Quantity::ZERO, |template| pod_total(template, kind, name));
+        let each = pod_resource_total(self.pod, kind, name);
+        let now =
+            self.live_template.map_or(Quantity::ZERO, |template| pod_resource_total(template, kind, name));
         // Assume that admission added the same amount to the existing pods as to the new pod.
         let now = if self.is_amount_unchanged(kind, name) { each } else { now };
         each * self.members - now * self.pods
@@ -211,16 +212,18 @@ impl<'a> Demand<'a> {
     /// Returns true if existing and new pods have the same amount of a resource. If neither template sets it, we
     /// assume that admission gives all pods the same default.
     fn is_amount_unchanged(&self, kind: &str, name: &str) -> bool {
-        let now = self.live_template.map(|template| pod_total(template, kind, name));
-        let is_added = !pod_total(self.wanted, kind, name).is_positive();
-        now.is_none_or(|now| now == pod_total(self.pod, kind, name) || is_added && !now.is_positive())
+        let now = self.live_template.map(|template| pod_resource_total(template, kind, name));
+        let is_added = !pod_resource_total(self.wanted, kind, name).is_positive();
+        now.is_none_or(|now| {
+            now == pod_resource_total(self.pod, kind, name) || is_added && !now.is_positive()
+        })
     }
 
     /// Returns true if a quota with this scope counts the members' pods.
     fn matches_scope(&self, Scope { name, operator, values }: &Scope) -> bool {
-        let best_effort = ["requests", "limits"]
-            .iter()
-            .all(|kind| ["cpu", "memory"].iter().all(|name| !pod_total(self.pod, kind, name).is_positive()));
+        let best_effort = ["requests", "limits"].iter().all(|kind| {
+            ["cpu", "memory"].iter().all(|name| !pod_resource_total(self.pod, kind, name).is_positive())
+        });
         let class = self.pod["spec"]["priorityClassName"].as_str();
         let listed = class.is_some_and(|class| values.iter().any(|value| value == class));
         match (name.as_str(), operator.as_str()) {
@@ -254,7 +257,7 @@ fn parse_quantity(value: Option<&Value>) -> Quantity {
 }
 
 /// Sums a request or limit over a pod's containers. As in Kubernetes, a missing request defaults to the limit.
-fn pod_total(pod: &Value, kind: &str, name: &str) -> Quantity {
+fn pod_resource_total(pod: &Value, kind: &str, name: &str) -> Quantity {
     let container_amount = |container: &Value| {
         let resources = &container["resources"];
         parse_quantity(resources[kind].get(name).or(resources["limits"].get(name)))

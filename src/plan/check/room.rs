@@ -4,9 +4,9 @@
 //! only a warning. The plan is still blocked if a new node could not reach the member's volume.
 
 use super::{
-    Checked, nodes_unchecked, passed,
+    Checked, passed,
     placement::{self, OldVolume},
-    unchecked,
+    skipped_node_check, unchecked,
 };
 use crate::{
     plan::{Blocked, Check, Code, Command, Outcome, model::given::Given},
@@ -28,7 +28,7 @@ pub fn check_node_for_replacement(
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let member = desired.names.member(ordinal);
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
-        return (nodes_unchecked(given), None);
+        return (skipped_node_check(given), None);
     };
     let reasons = match placement::find_node_for_member(desired, live, ordinal, replicas, OldVolume::Occupied)
     {
@@ -53,7 +53,7 @@ pub fn check_node_for_replacement(
         `members` by 2 (to no fewer than 3)";
     let new_node =
         if placement::new_node_has_a_volume(desired, live) { NewNode::Helps } else { NewNode::LacksVolume };
-    report_no_node(given, &member, &reasons, help, new_node, warnings)
+    block_or_warn_unschedulable(given, &member, &reasons, help, new_node, warnings)
 }
 
 /// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
@@ -64,7 +64,8 @@ pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<String>)
     }
     let help = "a restarted member could not be scheduled and would stay down. First check `[placement]`, \
         or bring a node back";
-    (!reasons.is_empty()).then(|| report_no_node(given, "a member", &reasons, help, NewNode::Helps, warnings))
+    (!reasons.is_empty())
+        .then(|| block_or_warn_unschedulable(given, "a member", &reasons, help, NewNode::Helps, warnings))
 }
 
 /// Reports if a restarted member's volume ties it to a node that no longer accepts the stack's pods.
@@ -88,7 +89,7 @@ pub fn check_stranded_volume(given: Given<'_>, ordinal: usize) -> Option<Checked
          member's data and lets it rejoin on another node",
         Command::replace(member)
     );
-    Some(blocking_result(member, reason, &help, new_node))
+    Some(failed_node_check(member, reason, &help, new_node))
 }
 
 /// Whether adding a node would let the member run.
@@ -99,7 +100,7 @@ enum NewNode {
 }
 
 /// Blocks the plan, unless an autoscaler is expected and a new node would help.
-fn report_no_node(
+fn block_or_warn_unschedulable(
     given: Given<'_>,
     subject: &str,
     reasons: &placement::Reasons,
@@ -116,14 +117,14 @@ fn report_no_node(
         ));
         return unchecked(Check::NODES, autoscaler_detail(subject));
     }
-    blocking_result(subject, format!("no node could run {subject} again: {why}"), help, new_node)
+    failed_node_check(subject, format!("no node could run {subject} again: {why}"), help, new_node)
 }
 
 fn autoscaler_detail(subject: &str) -> String {
     format!("the autoscaler has to add a node for {subject}")
 }
 
-fn blocking_result(subject: &str, reason: String, help: &str, new_node: NewNode) -> Checked {
+fn failed_node_check(subject: &str, reason: String, help: &str, new_node: NewNode) -> Checked {
     let help =
         if new_node == NewNode::Helps { format!("{help}. {AUTOSCALER_HELP}") } else { help.to_owned() };
     let check = Check::new(Check::NODES, Outcome::Fail, format!("no node can run {subject}"));

@@ -21,7 +21,7 @@ impl Comparison {
     /// Blocks a plan that would roll out a disk limit low enough to cause evictions. If the cluster exists and its
     /// pod template is unchanged, the low limit is only a warning, so that repairs can proceed.
     pub(super) fn check_disk_limit(&mut self, Given { desired, observed, bootstrapped, .. }: Given<'_>) {
-        if !desired.stack.storage.is_on_node() {
+        if !desired.stack.storage.is_on_node_disk() {
             return;
         }
         let is_member = |name: &str| desired.names.ordinal_named(name).is_some();
@@ -40,7 +40,7 @@ impl Comparison {
 
 fn low_limit_in_stack_file(desired: &Desired) -> Option<Blocked> {
     let key = format!("resources.limits.{DISK}");
-    let limit = desired.stack.too_low_disk_limit()?;
+    let limit = desired.stack.disk_limit_if_too_low()?;
     let help = format!("remove the limit, or raise it to {}", desired.stack.min_safe_disk_limit());
     let reason = eviction_reason(&format!("`{key}` limits each member's ephemeral storage to {limit}"), help);
     Some(reason.with_stack_key(&key))
@@ -63,7 +63,7 @@ fn low_limit_from_admission(desired: &Desired, response: &Proposal) -> Option<Bl
         }
         _ => return None,
     };
-    if let Some(limit) = pod_limit(spec).filter(|limit| *limit < lowest) {
+    if let Some(limit) = pod_ephemeral_storage_limit(spec).filter(|limit| *limit < lowest) {
         return Some(eviction_reason(
             &format!(
                 "a LimitRange or admission webhook sets each member's ephemeral-storage limit to {limit}"
@@ -86,7 +86,7 @@ fn eviction_reason(cause: &str, help: String) -> Blocked {
 
 /// Returns the pod's effective disk limit. This is the sum over its containers and sidecars, or the highest
 /// limit of an init container if that is larger.
-fn pod_limit(spec: &Value) -> Option<Quantity> {
+fn pod_ephemeral_storage_limit(spec: &Value) -> Option<Quantity> {
     let limit = |container: &Value| container["resources"]["limits"][DISK].as_str()?.parse::<Quantity>().ok();
     let (sidecars, init_containers): (Vec<&Value>, Vec<&Value>) =
         items(&spec["initContainers"]).partition(|container| container["restartPolicy"] == "Always");

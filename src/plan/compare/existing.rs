@@ -86,10 +86,10 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
         return unusable(format!("its CA {}", end(signer_left)), help);
     }
     require_suitable_usage(given, key, facts, sides)?;
-    require_member_names(given, facts, sides)?;
+    require_member_hostnames(given, facts, sides)?;
     let mut warnings = Vec::new();
     if sides.contains(&Side::Client)
-        && let Some(host) = uncovered_address(given, facts)
+        && let Some(host) = uncovered_advertised_host(given, facts)
     {
         warnings.push(format!(
             "the certificate in `{key}` is not valid for {host}, so clients that use \
@@ -140,8 +140,8 @@ fn require_suitable_usage(
     }
 }
 
-fn require_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
-    let missing = missing_member_names(given, facts, sides);
+fn require_member_hostnames(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Result<(), Unusable> {
+    let missing = missing_member_hostnames(given, facts, sides);
     if missing.is_empty() {
         return Ok(());
     }
@@ -206,7 +206,7 @@ fn uses_auth(given: Given<'_>) -> bool {
 
 /// Returns the members' host names that the certificate lacks. A wildcard is enough for clients. Peers would
 /// need reverse DNS to match a wildcard, so a peer certificate must list each name.
-fn missing_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
+fn missing_member_hostnames(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<String> {
     let names = &given.desired.names;
     let members = usize::from(given.desired.stack.members).min(ORDINALS);
     let is_named = |host: &String| {
@@ -220,7 +220,7 @@ fn missing_member_names(given: Given<'_>, facts: &Facts, sides: &[Side]) -> Vec<
 }
 
 /// Returns the advertised host if the certificate is not valid for it.
-fn uncovered_address<'a>(given: Given<'a>, facts: &Facts) -> Option<&'a str> {
+fn uncovered_advertised_host<'a>(given: Given<'a>, facts: &Facts) -> Option<&'a str> {
     let advertised = given.desired.stack.service.advertised.as_ref()?;
     let host = &advertised.host;
     let is_covered = match advertised.ip_address() {

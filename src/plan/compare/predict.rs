@@ -55,7 +55,7 @@ fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal 
     let mut body = merge.merge_into(&sent.body, &live.body);
     let mut gone: Vec<&Path> = ours.iter().flat_map(|owner| &owner.fields).collect();
     // A list item's path comes before the paths of its fields, so the whole item is removed first.
-    gone.retain(|path| path.get(&sent.body).is_none() && !is_foreign(&others, path));
+    gone.retain(|path| path.get(&sent.body).is_none() && !is_owned_by_others(&others, path));
     gone.iter().for_each(|path| merge.remove_unset_field(path, &mut body));
     let conflicts = conflicts(&others, &live.body, &body);
     // We do not predict `managedFields`. Without them, every difference is attributed to the stack.
@@ -68,7 +68,7 @@ fn simulate_apply(sent: &Object, live: &Object, defaults: Defaults) -> Proposal 
 }
 
 /// Returns true if another field manager owns the field or anything inside it.
-fn is_foreign(others: &[&Owner], field: &Path) -> bool {
+fn is_owned_by_others(others: &[&Owner], field: &Path) -> bool {
     others.iter().flat_map(|owner| &owner.fields).any(|path| path.is_within(field))
 }
 

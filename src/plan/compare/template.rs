@@ -77,14 +77,14 @@ fn template_after_removals(removals: &[Removal], live: &Object, mut stored: Valu
         let mut paths = owners.iter().flat_map(|owner| &owner.fields);
         let path = paths.find(|path| path.is_shown_as(&removal.field))?;
         let pointer = path.pointer(&stored)?;
-        remove_and_prune(&mut stored, &pointer)?;
+        simulate_json_patch_remove(&mut stored, &pointer)?;
     }
     stored.pointer_mut("/spec/template").map(Value::take)
 }
 
 /// Simulates a JSON Patch `remove`. Like the API server, it also drops a list or map that becomes empty, but
 /// keeps an empty struct such as `securityContext`.
-fn remove_and_prune(body: &mut Value, pointer: &str) -> Option<()> {
+fn simulate_json_patch_remove(body: &mut Value, pointer: &str) -> Option<()> {
     let (parent, name) = pointer.rsplit_once('/')?;
     let container = body.pointer_mut(parent)?;
     match container {
@@ -102,7 +102,7 @@ fn remove_and_prune(body: &mut Value, pointer: &str) -> Option<()> {
         Value::Array(items) => items.is_empty(),
         _ => false,
     };
-    if is_left_out { remove_and_prune(body, parent) } else { Some(()) }
+    if is_left_out { simulate_json_patch_remove(body, parent) } else { Some(()) }
 }
 
 #[cfg(test)]
@@ -110,7 +110,7 @@ mod tests {
     use super::*;
 
     fn after_removing(mut body: Value, pointer: &str) -> Value {
-        remove_and_prune(&mut body, pointer).unwrap();
+        simulate_json_patch_remove(&mut body, pointer).unwrap();
         body
     }
 
@@ -124,6 +124,6 @@ mod tests {
         let context = json!({ "spec": { "securityContext": { "fsGroup": 1 } } });
         let empty = json!({ "spec": { "securityContext": {} } });
         assert_eq!(after_removing(context, "/spec/securityContext/fsGroup"), empty);
-        assert_eq!(remove_and_prune(&mut json!({ "env": [] }), "/env/0"), None);
+        assert_eq!(simulate_json_patch_remove(&mut json!({ "env": [] }), "/env/0"), None);
     }
 }

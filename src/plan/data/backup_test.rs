@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{Desired, applied_stack},
+    desired::{Desired, parse_applied_stack},
     plan::{Command, Intent, Plan},
     value::{
         object::{Kind, Object, items},
@@ -29,7 +29,7 @@ use crate::{
 pub fn is_due(desired: &Desired, live: &Live, plan: &Plan) -> bool {
     let last_run = live.journal.found().and_then(|journal| journal.run.as_ref());
     let last_run = last_run.filter(|run| run.finished_at.is_some() && run.intended.end.is_none());
-    let applied = last_run.and_then(|run| applied_stack(&run.stack)?.backup);
+    let applied = last_run.and_then(|run| parse_applied_stack(&run.stack)?.backup);
     plan.intended.end.is_none()
         && (json!(applied) != json!(desired.stack.backup) || live.failed_backup_test.is_some())
 }
@@ -135,7 +135,7 @@ mod tests {
             "[stack]\nname = 'a'\nnamespace = 'b'\n[backup]\nbucket = 's3://c'\nimage = 'd:1'\nschedule = '@daily'\n\
              keep = 2\n{keys}"
         );
-        desired(&applied_stack(&file).unwrap())
+        desired(&parse_applied_stack(&file).unwrap())
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Warns when a plan turns backup encryption on or off, or changes the encryption keys.
 
-use crate::{desired::applied_stack, plan::model::given::Given, value::recipient::VARIABLE};
+use crate::{desired::parse_applied_stack, plan::model::given::Given, value::recipient::VARIABLE};
 
 /// Warns if `backup.encrypt_to` has changed since the last run, because a backup cannot be restored without its
 /// private key. Returns `None` if there is no `[backup]`, or if the last run's stack file is unknown.
@@ -8,7 +8,9 @@ pub fn warning(Given { desired, observed, .. }: Given<'_>) -> Option<String> {
     let wanted = &desired.stack.backup.as_ref()?.encrypt_to;
     let before = match observed.live.journal.found().and_then(|journal| journal.run.as_ref()) {
         // When planning against a recording, the last run's stack file is not available.
-        Some(run) => applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default(),
+        Some(run) => {
+            parse_applied_stack(&run.stack)?.backup.map(|backup| backup.encrypt_to).unwrap_or_default()
+        }
         None => Vec::new(),
     };
     let older = "Older backups are not changed, so keep the private keys that decrypt them";

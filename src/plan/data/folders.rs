@@ -22,7 +22,7 @@ pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
     if matches!(live.journal, Lookup::Failed(_)) {
         return live;
     }
-    let Reconciled { journal, record, unreadable } = reconciled(desired, &live);
+    let Reconciled { journal, record, unreadable } = reconcile_live_records(desired, &live);
     if let Lookup::Found(claims) = &mut live.claims
         && unreadable.is_none()
         && record.should_be_written(
@@ -40,7 +40,7 @@ pub fn in_its_folder(desired: &Desired, mut live: Live) -> Live {
     live
 }
 
-fn reconciled(desired: &Desired, live: &Live) -> Reconciled {
+fn reconcile_live_records(desired: &Desired, live: &Live) -> Reconciled {
     let sources = Sources {
         journal: live.journal.found().cloned().unwrap_or_default(),
         bootstrap_folder: live.object(&desired.names.bootstrap()).and_then(desired::data_folder),
@@ -56,9 +56,9 @@ fn first_member_pvc<'a>(desired: &Desired, live: &'a Live) -> Option<&'a Claim> 
 
 /// Returns the reconciled volume record, or an error if the record stored on the PVCs cannot be parsed.
 pub(super) fn reconciled_volume_record(desired: &Desired, live: &Live) -> Result<VolumeRecord, String> {
-    let Reconciled { journal, mut record, unreadable } = reconciled(desired, live);
+    let Reconciled { journal, mut record, unreadable } = reconcile_live_records(desired, live);
     // Someone may have started the members by hand.
-    if live.object(&desired.names.stateful_set()).is_some_and(|set| journal.may_have_started(set)) {
+    if live.object(&desired.names.stateful_set()).is_some_and(|set| journal.may_have_started_members(set)) {
         record.served.mark_possibly_served(&data_folder(desired, live));
     }
     unreadable.map_or(Ok(record), Err)
@@ -66,13 +66,16 @@ pub(super) fn reconciled_volume_record(desired: &Desired, live: &Live) -> Result
 
 /// Returns true if something other than a run switched the members away from the data directory that last served
 /// clients.
-pub(super) fn has_unapproved_switch(desired: &Desired, live: &Live) -> bool {
+pub(super) fn has_unapproved_directory_switch(desired: &Desired, live: &Live) -> bool {
     let can_switch_back = live
         .journal
         .found()
         .is_some_and(|journal| journal.previous().is_some() && journal.unfinished_restore().is_none());
     can_switch_back
-        && reconciled(desired, live).record.served.has_last_served_elsewhere(&data_folder(desired, live))
+        && reconcile_live_records(desired, live)
+            .record
+            .served
+            .has_last_served_elsewhere(&data_folder(desired, live))
 }
 
 /// Returns true if another data directory may have newer writes than the active one.

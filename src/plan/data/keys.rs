@@ -23,7 +23,7 @@ use crate::{
         limit,
         options::option,
         point::WATCHES_FROM,
-        put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, size_in_a_request},
+        put_back::{Fate, KeyChanges, NotCompared, Origin, PutBack, REQUEST, estimate_transaction_bytes},
         quantity::{Quantity, count},
     },
     world::{
@@ -418,7 +418,7 @@ fn check_size_limits(given: Given<'_>, changes: &KeyChanges) -> Option<Blocked> 
         );
     }
     let written = changes.listed.iter().filter(|(fate, ..)| *fate <= Fate::Delete);
-    let largest = written.map(|(_, key, size)| REQUEST + size_in_a_request(key, *size)).max()?;
+    let largest = written.map(|(_, key, size)| REQUEST + estimate_transaction_bytes(key, *size)).max()?;
     if largest > max_request {
         let reason =
             "a value is too large: the transaction that restores it would exceed etcd's request size limit";

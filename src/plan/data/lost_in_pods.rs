@@ -30,7 +30,7 @@ pub fn members_to_replace<'a>(
     roster: &'a Roster<'a>,
     wanted: usize,
 ) -> impl Iterator<Item = (&'a Known<'a>, Replaced)> {
-    let highest = roster.highest_listed();
+    let highest = roster.highest_listed_ordinal();
     roster.members().take(wanted).filter(move |member| Some(member.ordinal) <= highest).filter_map(|member| {
         let claim_uid = member.record.map(|record| record.claim_uid.clone());
         let is_gone = match member.listed {
@@ -124,7 +124,7 @@ pub fn check_quorum_recoverable(given: Given<'_>) -> Option<Blocked> {
         return None;
     }
     let names: Vec<&str> = lost.iter().map(|member| member.name.as_str()).collect();
-    let help = match roster.newest_voter() {
+    let help = match roster.most_up_to_date_voter() {
         Some(member)
             if let Some(newer_backup) =
                 way_back::block_if_backup_is_newer(given, member.answer()?.revision) =>

@@ -27,7 +27,7 @@ fn snapshot_from_annotation<'a>(desired: &Desired, live: &'a Live) -> Option<&'a
 }
 
 fn unfinished_key_restore(live: &Live) -> Option<&PutBack> {
-    live.journal.found().and_then(Journal::keys_for_new_cluster)
+    live.journal.found().and_then(Journal::keys_to_restore_into_new_cluster)
 }
 
 /// Returns the command that restores the missing keys, or `None` if none are missing or `intended` restores them.

@@ -46,7 +46,7 @@ pub(crate) struct Reconciled {
 pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     let Sources { mut journal, bootstrap_folder, claims } = sources;
     let annotations = PvcAnnotations::of(names, claims);
-    let (stored, unreadable) = match stored_record(claims) {
+    let (stored, unreadable) = match newest_volume_record(claims) {
         Ok(stored) => (stored.filter(|record| !is_record_outdated(record, &annotations)), None),
         Err(problem) => (None, Some(problem)),
     };
@@ -81,18 +81,18 @@ pub(crate) fn reconcile(names: &Names, sources: Sources<'_>) -> Reconciled {
     // annotations cannot be newer.
     if freshness != Freshness::Agree
         && let Some(folder) = annotations.cluster_id.and_then(|id| journal.data_directory_of(id))
-        && !is_returning_to(&journal, folder)
+        && !is_rolling_back_to(&journal, folder)
     {
         record.served.mark_possibly_served(folder);
     }
-    journal.point_previous_at_last_served(&record.served);
+    journal.set_previous_to_last_served_directory(&record.served);
     record.copy_from(&journal);
     Reconciled { journal, record, unreadable }
 }
 
 /// Parses the volume record of the first PVC that has one. Runs update the PVCs in order, so that record is the
 /// newest.
-fn stored_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
+fn newest_volume_record(claims: &[Claim]) -> Result<Option<VolumeRecord>, String> {
     let Some((name, text)) = claims.iter().find_map(|claim| Some((&claim.name, claim.record.as_ref()?)))
     else {
         return Ok(None);
@@ -221,7 +221,7 @@ fn add_unknown_folder(journal: &mut Journal, folder: &str, annotations: &PvcAnno
 /// members start on.
 fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder: &str) {
     let Some(target) = journal.set_aside.get(folder) else { return };
-    let is_switched_by_run = target.is_new || is_returning_to(journal, folder);
+    let is_switched_by_run = target.is_new || is_rolling_back_to(journal, folder);
     if !is_switched_by_run {
         if let Some(left) = &journal.folder {
             served.mark_possibly_served(left);
@@ -240,7 +240,7 @@ fn switch_to_configmap_folder(journal: &mut Journal, served: &mut Served, folder
 }
 
 /// Whether the unfinished run is a `--restore previous` to this directory.
-fn is_returning_to(journal: &Journal, folder: &str) -> bool {
+fn is_rolling_back_to(journal: &Journal, folder: &str) -> bool {
     journal
         .unfinished_restore()
         .is_some_and(|restore| matches!(&restore.source, Source::Folder(target) if target == folder))

@@ -63,7 +63,7 @@ pub fn find_missing_writes(desired: &Desired, observed: &Observed) -> Option<Gap
 /// happens if they restart after someone has restored an old bootstrap ConfigMap.
 fn unapproved_rollback(desired: &Desired, observed: &Observed) -> Option<Gap> {
     let live = &observed.live;
-    if !folders::has_unapproved_switch(desired, live) {
+    if !folders::has_unapproved_directory_switch(desired, live) {
         return None;
     }
     let roster = Roster::of(&desired.names, observed);

@@ -11,5 +11,5 @@ pub fn is_unused(member: &Known<'_>) -> bool {
     member.listed.is_none()
         && member.record.is_none()
         && member.claim.is_some_and(|claim| claim.cluster_id.is_none() && !claim.terminating)
-        && member.has_found_no_data()
+        && member.has_logged_empty_volume()
 }

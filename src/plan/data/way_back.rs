@@ -98,7 +98,7 @@ pub fn source(intended: &Intended) -> Option<&str> {
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
 pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
-    if !intended.chooses_data() {
+    if !intended.chooses_data_to_keep() {
         return Vec::new();
     }
     let judge = judge(desired, &observed.live);
@@ -154,6 +154,6 @@ pub fn steps_until_restored_data_is_served(plan: &Plan, names: &Names) -> Option
         _ => matches!(action, Action::RecordCluster | Action::PutKeysBack { .. }),
     };
     let last = plan.steps.iter().rposition(|step| step.actions.iter().any(serves));
-    (plan.intended.chooses_data() && plan.intended.end.is_none())
+    (plan.intended.chooses_data_to_keep() && plan.intended.end.is_none())
         .then(|| last.map_or(plan.steps.len(), |last| last + 1))
 }

@@ -159,7 +159,7 @@ fn resolve_delete_requests(plan: &mut Plan, desired: &Desired, live: &Live, inte
         match find_key_and_uid(desired, live, named) {
             Some((key, uid)) => drop(delete.record(&key, &uid)),
             // Already gone, perhaps deleted by an earlier run.
-            None if is_possible_name(desired, named) => {}
+            None if could_belong_to_stack(desired, named) => {}
             None => plan.blocked.push(Blocked::because(
                 Code::NoSuchObject,
                 format!("there is no `{named}` to delete"),
@@ -172,7 +172,7 @@ fn resolve_delete_requests(plan: &mut Plan, desired: &Desired, live: &Live, inte
 }
 
 /// Whether a stack could ever have an object with this name.
-fn is_possible_name(desired: &Desired, named: &Named) -> bool {
+fn could_belong_to_stack(desired: &Desired, named: &Named) -> bool {
     let claims = (0..ORDINALS).map(|ordinal| desired.names.claim(ordinal));
     let objects = desired.objects().into_iter().map(|object| object.key.clone());
     claims.chain(objects).any(|key| named.is(&key))
@@ -265,7 +265,7 @@ fn kept_pvcs<'a>(live: &'a Live, deletions: &'a Deletions) -> impl Iterator<Item
 }
 
 /// Lists the PVCs and CA Secrets that are kept, in the form that `--delete` accepts.
-fn kept_names(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
+fn kept_pvc_and_ca_names(desired: &Desired, live: &Live, deletions: &Deletions) -> Vec<String> {
     let claims = kept_pvcs(live, deletions).map(|claim| Named::from(&pvc_key(desired, claim)).to_string());
     let ca_secrets = desired.secrets.iter().map(|secret| &secret.object.key).filter(|key| {
         let exists = live.object(key).is_some();
@@ -283,7 +283,7 @@ fn warn_about_kept_objects(
 ) {
     let live = &observed.live;
     let is_moving_in = Unfinished::of(desired, observed).is_some_and(|moving| moving.stage != Stage::Serves);
-    let kept = kept_names(desired, live, deletions);
+    let kept = kept_pvc_and_ca_names(desired, live, deletions);
     if !kept.is_empty() {
         let apply = if kept_pvcs(live, deletions).next().is_none() {
             "`apply` would use them for a new, empty cluster"

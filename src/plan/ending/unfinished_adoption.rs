@@ -48,8 +48,9 @@ pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         );
     }
     let replicas = roster.members().filter(|member| member.listed.is_some()).count();
-    let commands =
-        Vec::from_iter(roster.members().filter_map(|member| rearm_command(names, member, replicas)));
+    let commands = Vec::from_iter(
+        roster.members().filter_map(|member| reenable_prestop_hook_command(names, member, replicas)),
+    );
     if !commands.is_empty() {
         plan.warnings.push(format!(
             "the `preStop` hooks stay disarmed. An armed hook removes the member from etcd when the pod stops, \
@@ -85,7 +86,7 @@ fn original_peer_urls(pod: &Pod, [plain, tls]: &[String; 2]) -> Vec<String> {
 /// Returns the command that re-arms a member's `preStop` hook once the chart has restarted the pods. The command does
 /// not wait with `kubectl rollout status`. If a new StatefulSet has taken over running pods, `rollout status` reports
 /// success before the first pod has restarted.
-fn rearm_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<String> {
+fn reenable_prestop_hook_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<String> {
     let hook = member.pod?.stop_hook.as_ref()?;
     let kubectl = format!("kubectl --namespace {}", names.namespace);
     Some(format!(
@@ -94,6 +95,6 @@ fn rearm_command(names: &Names, member: &Known<'_>, replicas: usize) -> Option<S
         quoted(&format!("jsonpath={{.status.updatedReplicas}}={replicas}")),
         member.name,
         quoted(&hook.container),
-        quoted(&hook.needs?.rearm_script(member.listed?.id))
+        quoted(&hook.needs?.script_to_rearm_hook(member.listed?.id))
     ))
 }

@@ -89,7 +89,7 @@ impl Notice {
     pub(super) fn for_need(context: GuardContext<'_>, need: &Need) -> Self {
         let may_repair = context.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(need.repair));
         let who = match (may_repair, need.wait.as_secs()) {
-            (false, _) if context.lists_repair(need.repair) => {
+            (false, _) if context.is_repair_configured(need.repair) => {
                 "The guard will not repair this fault, because `guard.mode` does not allow repairs".to_owned()
             }
             (false, _) => {
@@ -154,7 +154,7 @@ impl Notice {
     }
 
     /// Reports that the breaker of `repair` is open, and how to close it.
-    pub(super) fn for_open_breaker(repair: Repair, breaker: &Breaker) -> Self {
+    pub(super) fn for_suspended_repair(repair: Repair, breaker: &Breaker) -> Self {
         let message = format!(
             "stopped, because {}. Run `etcdctl-stack guard resume FILE` to re-enable this repair",
             breaker.reason

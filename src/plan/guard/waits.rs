@@ -56,7 +56,7 @@ impl Waits {
 
     /// Returns true if the member's volume also appeared to be lost in an earlier pod than the pod `uid`. The first
     /// call for a member stores `uid` and returns false.
-    pub(super) fn is_second_pod(&mut self, member: Id, uid: &str) -> bool {
+    pub(super) fn was_lost_in_earlier_pod(&mut self, member: Id, uid: &str) -> bool {
         self.first_pods.entry(member).or_insert_with(|| uid.to_owned()) != uid
     }
 

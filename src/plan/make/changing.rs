@@ -56,7 +56,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     comparison.warnings.extend(keys.warnings);
     let mut state = member_state::state(given, &comparison, snapshot_for_moves);
     if let MemberState::Known(state) = &mut state {
-        state.shrink.is_crowded = replacement_needs_full_shrink(given, state);
+        state.shrink.is_crowded = must_scale_down_before_replacing(given, state);
         comparison.blocked.extend(hibernate::block_if_changes_pending(given, state, &access));
     }
     access.gives.splice(..0, keys.steps);
@@ -75,7 +75,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
 
 /// Returns true if a replacement member can only be scheduled after the scale-down has removed every surplus
 /// member.
-fn replacement_needs_full_shrink(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
+fn must_scale_down_before_replacing(Given { desired, observed, .. }: Given<'_>, state: &State) -> bool {
     let has_room = |ordinal: usize, replicas| {
         placement::find_node_for_member(desired, &observed.live, ordinal, replicas, OldVolume::Reusable)
             .is_ok()

@@ -47,12 +47,12 @@ pub fn plan(mut request: Request<'_>, scope: &Scope, snapshot: Snapshot) -> Plan
     if let Some(ordinal) = scope.recreate {
         plan.steps.push(recreate_pod_step(&inputs, ordinal));
     } else if scope.involves_members() {
-        plan_members(&mut plan, given, scope, &inputs, &mut comparison);
+        plan_member_repair(&mut plan, given, scope, &inputs, &mut comparison);
     } else {
         plan.steps = order::steps_for_repair(&inputs, &budget::Schedule::default(), &[]);
     }
     if scope.involves_members() {
-        require_expected_replicas(given, &mut plan.steps);
+        add_replica_count_preconditions(given, &mut plan.steps);
     }
     bindings::add_to_repair(&mut plan, desired, &observed.live);
     let journal = observed.live.journal.found();
@@ -152,7 +152,7 @@ fn block_if_removed_by_others(change: &Change) -> Option<Blocked> {
 
 /// Fills in the steps and checks for a repair that involves members. The usual procedures choose the steps, while
 /// `RepairBounds` limits whether the cluster may be resized and which members may join.
-fn plan_members(
+fn plan_member_repair(
     plan: &mut Plan,
     given: Given<'_>,
     scope: &Scope,
@@ -199,7 +199,7 @@ fn plan_members(
         steps.insert(index, Step::snapshot());
     }
     for step in &mut steps {
-        require_still_down(given, step);
+        add_still_down_precondition(given, step);
         annotate_learner_pvc(inputs, scope, step);
     }
     plan.steps = steps;
@@ -240,7 +240,7 @@ fn members_awaiting_pods(given @ Given { desired, observed, intended, .. }: Give
 
 /// Adds a `StillDown` precondition if `step` removes a member in order to replace it. The member may have recovered
 /// while the preceding snapshot was being saved.
-fn require_still_down(given: Given<'_>, step: &mut Step) {
+fn add_still_down_precondition(given: Given<'_>, step: &mut Step) {
     let replaced = step.actions.iter().filter_map(|action| match action {
         Action::RemoveMember { name, .. } if given.intended.replace.contains_key(name) => {
             given.desired.names.ordinal_named(name)
@@ -276,7 +276,7 @@ fn annotate_learner_pvc(inputs: &Inputs<'_>, scope: &Scope, step: &mut Step) {
 
 /// Adds a precondition on the StatefulSet's replica count to every step. A user's scaling takes priority over the
 /// guard, so an unexpected count must stop the run. The counts that the step itself sets are also accepted.
-fn require_expected_replicas(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
+fn add_replica_count_preconditions(Given { desired, observed, .. }: Given<'_>, steps: &mut [Step]) {
     let key = desired.names.stateful_set();
     let Some(mut expected) = observed.live.object(&key).map(replicas) else { return };
     for step in steps {

@@ -140,7 +140,8 @@ fn state_without_old_cluster(desired: &Desired, observed: &Observed) -> Observed
     live.snapshots = Default::default();
     // Skip the quota check for the new pods, because the observed quota usage still includes the old pods.
     live.quotas = Lookup::Found(Vec::new());
-    live.journal = live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster() });
+    live.journal =
+        live.journal.clone().map(|journal| Journal { run: None, ..journal.without_cluster_records() });
     emptied
 }
 
@@ -193,7 +194,7 @@ fn block_if_survivors_unsuitable(
     if let Some(reason) = way_back::block_if_backup_is_newer(given, newest_revision) {
         return Some(reason);
     }
-    let known = roster.newest_voter()?;
+    let known = roster.most_up_to_date_voter()?;
     limit::OLD_KEYS.admit(known.answer()?.db_size_in_use.unsigned_abs()).err().map(|exceeded| {
         let reason = format!(
             "the database of {} may not fit into a new cluster without volumes: {exceeded}",

@@ -57,8 +57,8 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
     };
     let live_value = live.and_then(min_available);
     let now = min_available_now(given);
-    let needs: Vec<usize> = moves.iter().map(|moved| min_available_during(given, moved)).collect();
-    let last = wanted.max(moves.last().map_or(now, |moved| min_available_in(given, &moved.after)));
+    let needs: Vec<usize> = moves.iter().map(|moved| min_available_during_move(given, moved)).collect();
+    let last = wanted.max(moves.last().map_or(now, |moved| min_available_for_state(given, &moved.after)));
     let peak = needs.iter().copied().fold(last, usize::max);
     let first = if peak.max(now) > wanted { wanted.max(now).max(live_value.unwrap_or(0)) } else { wanted };
     let raise = needs
@@ -73,7 +73,7 @@ pub fn schedule(given: Given<'_>, moves: &[Moved], comparison: &mut Comparison) 
         None
     };
     let final_value = lower.map_or(highest_value, |lower| lower.min_available);
-    let has_other_changes = changes_other_fields(comparison, budget);
+    let has_other_changes = has_changes_besides_min_available(comparison, budget);
     if Some(final_value) == live_value && final_value != wanted {
         postpone_min_available(comparison, budget);
     }
@@ -141,7 +141,7 @@ fn min_available(budget: &Object) -> Option<usize> {
 
 /// Returns true if the budget has changes besides `minAvailable`. Removing foreign fields does not count, because
 /// it needs no apply.
-fn changes_other_fields(comparison: &Comparison, budget: &Object) -> bool {
+fn has_changes_besides_min_available(comparison: &Comparison, budget: &Object) -> bool {
     let mut changes = comparison.changes.iter().filter(|change| change.key == budget.key);
     changes.any(|change| {
         change.verb != Verb::Update || change.fields.iter().any(|field| field.path != MIN_AVAILABLE_PATH)
@@ -166,7 +166,7 @@ fn min_available_now(Given { desired, observed, roster, .. }: Given<'_>) -> usiz
     if has_pods { must_stay_up(&desired.names, voters) } else { 0 }
 }
 
-fn min_available_in(given: Given<'_>, state: &State) -> usize {
+fn min_available_for_state(given: Given<'_>, state: &State) -> usize {
     if state.replicas == 0 && state.recreate.gone.is_none() {
         return 0;
     }
@@ -180,8 +180,8 @@ fn min_available_in(given: Given<'_>, state: &State) -> usize {
     must_stay_up(&given.desired.names, state.tally().voters) + (0..state.replicas).filter(has_left).count()
 }
 
-fn min_available_during(given: Given<'_>, Moved { before, after, .. }: &Moved) -> usize {
+fn min_available_during_move(given: Given<'_>, Moved { before, after, .. }: &Moved) -> usize {
     // Scaling down removes the voter before its pod, so there is briefly one extra Ready pod.
     let retires = after.voters() < before.voters() && after.replicas < before.replicas;
-    min_available_in(given, before).max(min_available_in(given, after) + usize::from(retires))
+    min_available_for_state(given, before).max(min_available_for_state(given, after) + usize::from(retires))
 }

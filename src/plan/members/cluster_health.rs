@@ -137,7 +137,7 @@ pub fn health_blockers(given: Given<'_>, moves: &[Moved]) -> Vec<Blocked> {
         .iter()
         .filter(|moved| moved.before.recorded && moved.before.quorum)
         .flat_map(|moved| moved.step.before.iter().map(|precondition| (&moved.before, precondition)))
-        .filter(|(state, precondition)| needs_health(state, precondition))
+        .filter(|(state, precondition)| needs_healthy_voters(state, precondition))
         .collect();
     let health_checks =
         || guarded.iter().map(|(state, precondition)| (predict_health(given, state), *precondition));
@@ -216,7 +216,7 @@ fn lowers_quota(Given { desired, observed, .. }: Given<'_>) -> bool {
 }
 
 /// Returns true if a precondition requires healthy voters. Restarting a member that is already down does not.
-fn needs_health(state: &State, precondition: &Precondition) -> bool {
+fn needs_healthy_voters(state: &State, precondition: &Precondition) -> bool {
     match precondition {
         Precondition::VotersHealthy | Precondition::Removable { .. } | Precondition::MayPause { .. } => true,
         Precondition::MayRestart { ordinal, .. } => !state.silent.contains(ordinal),

@@ -151,7 +151,7 @@ pub fn objects(given: Given<'_>) -> State {
         window: found(names.bootstrap()).and_then(|object| Window::read(names, object)),
         in_pods: names.data_in_pods,
         has_data: observed.live.is_restored(),
-        claims: pvcs_with_dormant_data(given).collect(),
+        claims: pvcs_with_only_pre_restore_data(given).collect(),
         has_pods: given.roster.members().any(|known| known.pod.is_some()),
         hibernates: desired.stack.hibernate,
         shrink: Shrinking {
@@ -408,7 +408,7 @@ fn unrecorded_voters(given: Given<'_>, ids: &BTreeMap<usize, (Id, Listed)>) -> B
 }
 
 /// Returns the PVCs that only hold data from before a restore, in inactive data directories.
-fn pvcs_with_dormant_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
+fn pvcs_with_only_pre_restore_data(given: Given<'_>) -> impl Iterator<Item = (usize, Volume)> {
     let Given { observed: Observed { live, .. }, roster, .. } = given;
     let is_elsewhere =
         |known: &&Known<'_>| known.claim.is_some_and(|claim| restore::lacks_active_data(live, claim));
@@ -450,8 +450,8 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
         let uid = roster.at(ordinal).and_then(|known| known.claim).map(|claim| &claim.uid);
         intended.replace.values().any(|old| old.claim_uid.as_ref() == uid)
     };
-    let elsewhere =
-        pvcs_with_dormant_data(given).filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
+    let elsewhere = pvcs_with_only_pre_restore_data(given)
+        .filter(|(ordinal, _)| !started(ordinal) && !is_replaced(*ordinal));
     let all = roster.members().filter_map(|known| Some((known.ordinal, classify(known)?)));
     all.chain(elsewhere).collect()
 }

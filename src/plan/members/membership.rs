@@ -128,7 +128,8 @@ impl<'a> DraftMoves<'a> {
             findings.warnings.extend(self.remaining_problem_warnings(state));
             findings.changes = volumes::expansion_changes(given, &state.rollout.small);
         }
-        let mut complete = state.map_or(!self.found.cut_off, |state| is_complete(state, &self.moves));
+        let mut complete =
+            state.map_or(!self.found.cut_off, |state| needs_no_further_plan(state, &self.moves));
         if self.may_regain_quorum() {
             complete = false;
             findings.warnings.extend(self.state.reasons().iter().cloned().map(Blocked::into_warning));
@@ -229,7 +230,7 @@ fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Opt
 
 /// Returns true if no further plan is needed after these moves. Orphaned pods always need another plan, because we
 /// cannot tell whether they are outdated until the new StatefulSet has adopted them.
-fn is_complete(state: &State, moves: &[Moved]) -> bool {
+fn needs_no_further_plan(state: &State, moves: &[Moved]) -> bool {
     let last = moves.last().map_or(state, |last| &last.after);
     !state.has_orphans()
         && !last.needs_another_plan()

@@ -60,11 +60,11 @@ pub fn plan_peer_url_updates(given: Given<'_>, moves: &[Moved], comparison: &mut
     let first = set_peer_urls_step(given, title.to_owned(), both, |member, urls| member.peer_urls != urls);
     let without_preconditions = |step: Step| Step { before: Vec::new(), ..step };
     let first =
-        if is_sick && is_adopting_self_signed(given) { first.map(without_preconditions) } else { first };
+        if is_sick && is_adopting_peer_auto_tls(given) { first.map(without_preconditions) } else { first };
     let is_listed = roster.members().any(|known| known.listed.is_some());
     let can_register_urls = is_confirmed || is_listed && first.is_none();
     let readiness = Readiness { can_register_urls, begins_unhealthy: first.is_some() && is_sick };
-    if let Some(reason) = mode_change_blocker(given, readiness, moves) {
+    if let Some(reason) = peer_tls_change_blocker(given, readiness, moves) {
         comparison.blocked.push(reason);
         return PeerUrls::default();
     }
@@ -101,13 +101,13 @@ pub fn is_mode_changing(given: Given<'_>) -> bool {
 /// time: each peer has two URLs, and a new member would only be given one of them.
 pub fn is_switch_in_progress(given: Given<'_>) -> bool {
     let mut listed = given.roster.members().filter_map(|known| known.listed);
-    let has_begun = is_adopting_self_signed(given) || listed.all(|member| member.peer_urls.len() > 1);
+    let has_begun = is_adopting_peer_auto_tls(given) || listed.all(|member| member.peer_urls.len() > 1);
     given.roster.has_quorum() && is_mode_changing(given) && has_begun
 }
 
 /// Returns true while adopting a cluster with self-signed peer certificates. A stack file cannot express that mode, so
 /// the peer TLS switch cannot be reverted. A lost member can only be replaced after the switch.
-fn is_adopting_self_signed(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
+fn is_adopting_peer_auto_tls(Given { desired, observed, intended, .. }: Given<'_>) -> bool {
     let live = &observed.live;
     let theirs = adopt_cluster::stateful_set_to_adopt(desired, live, &intended.adopt);
     theirs.is_some_and(|set| adopt_cluster::uses_peer_auto_tls(set, live))
@@ -153,7 +153,7 @@ struct Readiness {
 }
 
 /// Returns the reason why the peer TLS mode cannot change now, if any.
-fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) -> Option<Blocked> {
+fn peer_tls_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) -> Option<Blocked> {
     let Readiness { can_register_urls, begins_unhealthy } = readiness;
     let bootstrapped = given.bootstrapped;
     let names = &given.desired.names;
@@ -183,7 +183,7 @@ fn mode_change_blocker(given: Given<'_>, readiness: Readiness, moves: &[Moved]) 
                 "first apply with the old mode, then change the mode in a second apply"
             },
         ),
-        () if begins_unhealthy && !is_adopting_self_signed(given) => (
+        () if begins_unhealthy && !is_adopting_peer_auto_tls(given) => (
             "a member is unhealthy",
             "first apply with the old mode, and wait until every member is healthy. Run `status` to see \
              what is wrong, and use `--replace` to rebuild a member that has lost its data",

@@ -87,13 +87,13 @@ pub fn next(state: &State) -> Option<Box<dyn Move>> {
         .or_else(|| resize::for_crashing_member(state))
         .or_else(|| restart::for_unresponsive_members(state));
     if state.quorum {
-        urgent.or_else(|| next_with_quorum(state))
+        urgent.or_else(|| next_move_with_quorum(state))
     } else {
-        urgent.or_else(|| grow::start_unstarted_voter(state)).or_else(|| seal_if_open(state))
+        urgent.or_else(|| grow::start_unstarted_voter(state)).or_else(|| seal_bootstrap_list_if_open(state))
     }
 }
 
-fn seal_if_open(state: &State) -> Option<Box<dyn Move>> {
+fn seal_bootstrap_list_if_open(state: &State) -> Option<Box<dyn Move>> {
     (state.window != Some(Window::Sealed)).then(grow::seal)
 }
 
@@ -103,7 +103,7 @@ type Procedure = fn(&State) -> Option<Box<dyn Move>>;
 /// The procedures for a cluster that has a quorum, in order of priority. Each comment explains the position.
 const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     // A full database blocks most other moves, and maintenance frees space.
-    maintain_after_removing_dead,
+    remove_dead_members_then_maintain,
     // The NOSPACE alarm blocks client writes and joins, so it is cleared as early as possible.
     disarm::next,
     // Another tool's StatefulSet cannot start a new member, so it is recreated before any join.
@@ -116,7 +116,7 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
     // Only one learner may exist at a time, so a join in progress finishes before another change begins.
     grow::continue_join,
     // No member is joining at this point. Sealing ensures that no pod recreated below can start without data.
-    seal_if_open,
+    seal_bootstrap_list_if_open,
     // The journal must identify each member and its PVC before the moves below stop any pod.
     grow::record,
     // The replacement that joins next may need the node of a departing member.
@@ -147,12 +147,12 @@ const PROCEDURES_WITH_QUORUM: &[Procedure] = &[
 ];
 
 /// Returns the next move for a cluster that has a quorum.
-fn next_with_quorum(state: &State) -> Option<Box<dyn Move>> {
+fn next_move_with_quorum(state: &State) -> Option<Box<dyn Move>> {
     PROCEDURES_WITH_QUORUM.iter().find_map(|procedure| procedure(state))
 }
 
 /// Defragmentation pauses a member, so dead members that are due to leave are removed before maintenance.
-fn maintain_after_removing_dead(state: &State) -> Option<Box<dyn Move>> {
+fn remove_dead_members_then_maintain(state: &State) -> Option<Box<dyn Move>> {
     let maintenance = maintain::next(state)?;
     Some(replace::remove_dead(state).unwrap_or(maintenance))
 }

@@ -58,13 +58,15 @@ enum Preparation {
 
 /// Whether the plan saves a snapshot because the minor version changes.
 pub fn needs_snapshot_first(given: Given<'_>) -> bool {
-    RunningVersions::of(given).is_some_and(|running| running.begins_change(given.desired.stack.version))
+    RunningVersions::of(given)
+        .is_some_and(|running| running.is_starting_version_change(given.desired.stack.version))
 }
 
 /// Whether members have yet to change to the wanted minor version.
 pub fn is_version_change_pending(given: Given<'_>) -> bool {
-    RunningVersions::of(given)
-        .is_some_and(|running| !running.is_at(given.desired.stack.version) || running.downgrade.is_some())
+    RunningVersions::of(given).is_some_and(|running| {
+        !running.all_run_minor_version(given.desired.stack.version) || running.downgrade.is_some()
+    })
 }
 
 /// Returns true if a downgrade is in progress or about to begin. New members refuse to start until the downgrade
@@ -72,8 +74,8 @@ pub fn is_version_change_pending(given: Given<'_>) -> bool {
 pub fn is_downgrade(given: Given<'_>) -> bool {
     let wanted = given.desired.stack.version;
     RunningVersions::of(given).is_some_and(|running| {
-        let enables =
-            !running.has_format_of(wanted) || (running.begins_change(wanted) && !running.is_anybody_silent);
+        let enables = !running.has_data_format_of(wanted)
+            || (running.is_starting_version_change(wanted) && !running.is_anybody_silent);
         let continues = running.downgrade == Some(major_minor(wanted)) && !running.is_deadlocked(wanted);
         continues || (!running.is_at_or_below(wanted) && enables)
     })
@@ -94,7 +96,7 @@ pub fn plan_version_change(
         comparison.blocked.push(reason);
         return Upgrade::default();
     }
-    let begins_change = running.begins_change(wanted);
+    let begins_change = running.is_starting_version_change(wanted);
     let snapshot = (begins_change && snapshot.is_owed()).then(Step::snapshot);
     if begins_change && wanted < running.oldest && !wanted.supported() && running.oldest.supported() {
         comparison.warnings.push(rollback_warning(running.oldest, wanted));
@@ -137,7 +139,7 @@ pub fn plan_version_change(
 /// Returns the preparation that the data needs, if this plan begins an upgrade.
 fn required_preparation(given: Given<'_>, running: &RunningVersions) -> Option<Preparation> {
     let wanted = given.desired.stack.version;
-    if running.begins_change(wanted) && running.is_at_or_below(wanted) {
+    if running.is_starting_version_change(wanted) && running.is_at_or_below(wanted) {
         preparation_for(given, wanted)
     } else {
         None
@@ -167,13 +169,13 @@ fn data_format_steps(
         false if !wanted.supported() => Vec::new(),
         // All members run the newer version, so etcd is about to migrate the format. Wait for that, then downgrade.
         false
-            if running.begins_change(wanted)
+            if running.is_starting_version_change(wanted)
                 && running.can_roll_back_by_restart(wanted)
                 && !running.is_anybody_silent =>
         {
             vec![wait_for_data_format(running.oldest, Direction::Up), downgrade_data_format_step(wanted)]
         }
-        false if !running.has_format_of(wanted) => vec![downgrade_data_format_step(wanted)],
+        false if !running.has_data_format_of(wanted) => vec![downgrade_data_format_step(wanted)],
         _ => Vec::new(),
     }
 }
@@ -258,24 +260,27 @@ impl RunningVersions {
     }
 
     /// Whether every member that answers runs the wanted minor version.
-    fn is_at(&self, wanted: Version) -> bool {
+    fn all_run_minor_version(&self, wanted: Version) -> bool {
         self.minors == BTreeSet::from([wanted.minor])
     }
 
     /// Returns true if etcd has finished changing to `wanted`. Always true before 3.5, which cannot report this.
     fn has_finished_change_to(&self, wanted: Version) -> bool {
-        !wanted.supported() || (self.is_at(wanted) && self.downgrade.is_none() && self.has_format_of(wanted))
+        !wanted.supported()
+            || (self.all_run_minor_version(wanted)
+                && self.downgrade.is_none()
+                && self.has_data_format_of(wanted))
     }
 
     /// Whether a downgrade is waiting only for a learner, which cannot join until the downgrade ends.
     fn is_deadlocked(&self, wanted: Version) -> bool {
-        self.is_at(wanted)
+        self.all_run_minor_version(wanted)
             && self.downgrade == Some(major_minor(wanted))
             && self.silent_roles == [Role::Learner]
     }
 
     /// Returns true if this plan starts a new version change, as opposed to resuming or abandoning one.
-    fn begins_change(&self, wanted: Version) -> bool {
+    fn is_starting_version_change(&self, wanted: Version) -> bool {
         self.is_change_unstarted(wanted) && !self.abandons_downgrade(wanted)
     }
 
@@ -296,12 +301,12 @@ impl RunningVersions {
 
     /// Returns true if restarts alone can roll back to `wanted`, because etcd has not migrated the data format yet.
     fn can_roll_back_by_restart(&self, wanted: Version) -> bool {
-        wanted < self.oldest && self.downgrade.is_none() && self.has_format_of(wanted)
+        wanted < self.oldest && self.downgrade.is_none() && self.has_data_format_of(wanted)
     }
 
     /// Returns true if the members have the data format of `version`. Members before 3.6 do not report their format,
     /// and count as a match.
-    fn has_format_of(&self, version: Version) -> bool {
+    fn has_data_format_of(&self, version: Version) -> bool {
         self.formats.iter().all(|format| format.is_empty() || *format == major_minor(version))
     }
 }
@@ -342,7 +347,8 @@ fn block_if_version_unreachable(given: Given<'_>, running: &RunningVersions) -> 
     // If an upgrade got stuck at its last voter, the data still has the older format, so rolling back is allowed.
     let before = given.observed.live.version_before();
     let is_stuck = running.silent_roles.contains(&Role::Voter)
-        && (!running.begins_change(wanted) || before.is_some_and(|before| before.minor <= wanted.minor));
+        && (!running.is_starting_version_change(wanted)
+            || before.is_some_and(|before| before.minor <= wanted.minor));
     (wanted.minor < running.oldest.minor && !wanted.supported() && !is_stuck)
         .then(|| unsupported_downgrade(running.oldest, wanted))
 }

@@ -77,7 +77,8 @@ pub fn value_at(body: &Value, path: &str) -> Option<Value> {
     let mut part = Part { pointer: String::new(), value: body.clone() };
     let mut at = String::new();
     while at != path {
-        (at, part) = child_parts(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
+        (at, part) =
+            child_values_with_pointers(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
     }
     Some(part.value)
 }
@@ -89,7 +90,8 @@ pub fn keys(body: &Value, path: &str) -> Option<Vec<Value>> {
     let mut at = String::new();
     let mut keys = Vec::new();
     while at != path {
-        let (name, inner) = child_parts(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
+        let (name, inner) =
+            child_values_with_pointers(&at, &part)?.into_iter().find(|(name, _)| is_in(path, name))?;
         let last = inner.pointer.rsplit('/').next()?.replace("~1", "/").replace("~0", "~");
         keys.push(match &part.value {
             Value::Array(items) => item_selector(items.get(last.parse::<usize>().ok()?)?)?,
@@ -116,7 +118,7 @@ fn first_mismatch(path: &str, owned: &Value, stored: &Value) -> Option<String> {
     if owned == stored {
         return None;
     }
-    match (children(path, owned), children(path, stored)) {
+    match (child_values_by_path(path, owned), child_values_by_path(path, stored)) {
         (Some(owned), Some(stored)) => owned.iter().find_map(|(name, (_, value))| {
             first_mismatch(name, value, stored.get(name).map_or(&Value::Null, |(_, stored)| stored))
         }),
@@ -142,7 +144,7 @@ fn collect_differences(path: &str, before: Option<Part>, after: Option<Part>, fo
     if before.as_ref().map(|part| &part.value) == after.as_ref().map(|part| &part.value) {
         return;
     }
-    let parts = |part: &Option<Part>| child_parts(path, part.as_ref()?);
+    let parts = |part: &Option<Part>| child_values_with_pointers(path, part.as_ref()?);
     match (parts(&before), parts(&after)) {
         (Some(mut before), Some(mut after)) => {
             let names: BTreeSet<String> = before.keys().chain(after.keys()).cloned().collect();
@@ -154,12 +156,12 @@ fn collect_differences(path: &str, before: Option<Part>, after: Option<Part>, fo
     }
 }
 
-/// Like `children`, but returns owned values with their JSON pointers.
-fn child_parts(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
+/// Like `child_values_by_path`, but returns owned values with their JSON pointers.
+fn child_values_with_pointers(path: &str, whole: &Part) -> Option<BTreeMap<String, Part>> {
     let part = |(name, (at, value)): (String, Child<'_>)| {
         (name, Part { pointer: format!("{}/{}", whole.pointer, token(&at)), value: value.into_owned() })
     };
-    Some(children(path, &whole.value)?.into_iter().map(part).collect())
+    Some(child_values_by_path(path, &whole.value)?.into_iter().map(part).collect())
 }
 
 /// A child's map key or list index, and its value.
@@ -167,7 +169,7 @@ type Child<'a> = (Cow<'a, str>, Cow<'a, Value>);
 
 /// Returns the entries of a map or list, keyed by their full paths. Returns `None` for scalars, empty collections,
 /// and lists whose items have no unique names.
-fn children<'a>(path: &str, whole: &'a Value) -> Option<BTreeMap<String, Child<'a>>> {
+fn child_values_by_path<'a>(path: &str, whole: &'a Value) -> Option<BTreeMap<String, Child<'a>>> {
     match whole {
         Value::Object(fields) if !fields.is_empty() => Some(
             fields

@@ -51,7 +51,7 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: false,
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.restart),
-        recorded: |run| text_if(!run.restart.is_empty(), ""),
+        recorded: |run| description_if(!run.restart.is_empty(), ""),
         describe: |run| describe_with_names("restart", to_strings(run.restart.keys())),
     },
     Operation {
@@ -66,16 +66,16 @@ pub const OPERATIONS: &[Operation] = &[
         name: "retire_ca",
         is_for_one_stack: false,
         waits_for_restore: true,
-        typed: |intent| flags_with_values(text_if(intent.retire, "client")),
-        recorded: |run| text_if(run.retire.is_some(), "client"),
-        describe: |run| text_if(run.retire.is_some(), "retire the old client CA"),
+        typed: |intent| flags_with_values(description_if(intent.retire, "client")),
+        recorded: |run| description_if(run.retire.is_some(), "client"),
+        describe: |run| description_if(run.retire.is_some(), "retire the old client CA"),
     },
     Operation {
         name: "allow_new_certificates",
         is_for_one_stack: true,
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.allow_new_certificates),
-        recorded: |run| text_if(!run.reissue.is_empty(), ""),
+        recorded: |run| description_if(!run.reissue.is_empty(), ""),
         describe: |run| run.reissue.iter().map(|side| format!("give up the lost {side} CA")).collect(),
     },
     Operation {
@@ -119,7 +119,10 @@ pub const OPERATIONS: &[Operation] = &[
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.adopt_restored),
         recorded: |run| {
-            text_if(run.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim), "")
+            description_if(
+                run.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim),
+                "",
+            )
         },
         describe: |_| Vec::new(),
     },
@@ -128,8 +131,8 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: false,
         waits_for_restore: true,
         typed: |intent| boolean_flag(intent.maintain),
-        recorded: |run| text_if(run.maintain, ""),
-        describe: |run| text_if(run.maintain, "compact and defragment the databases"),
+        recorded: |run| description_if(run.maintain, ""),
+        describe: |run| description_if(run.maintain, "compact and defragment the databases"),
     },
     Operation {
         name: "restore",
@@ -142,12 +145,12 @@ pub const OPERATIONS: &[Operation] = &[
             .map(|origin| origin.argument_and_identity())
         {
             Some((value, identity)) => vec![Typed { value: Some(value), identity }],
-            None => flags_with_values(text_if(intent.restore == Some(Restore::Previous), "previous")),
+            None => flags_with_values(description_if(intent.restore == Some(Restore::Previous), "previous")),
         },
         recorded: |run| match restore_source(run) {
             Some(Source::Snapshot { sha256, .. }) => vec![sha256.clone()],
             None => to_strings(run.put_back.iter().map(|keys| keys.origin.argument_and_identity().1)),
-            other => text_if(matches!(other, Some(Source::Folder(_))), "previous"),
+            other => description_if(matches!(other, Some(Source::Folder(_))), "previous"),
         },
         describe: |run| match restore_source(run) {
             Some(Source::Snapshot { path, .. }) => vec![format!("restore {path}")],
@@ -179,8 +182,8 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: true,
         typed: |intent| boolean_flag(intent.overwrite),
-        recorded: |run| text_if(overwrites_keys(run), ""),
-        describe: |run| text_if(overwrites_keys(run), "overwrite newer keys"),
+        recorded: |run| description_if(overwrites_keys(run), ""),
+        describe: |run| description_if(overwrites_keys(run), "overwrite newer keys"),
     },
     Operation {
         name: "planned_at",
@@ -195,9 +198,12 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.restore == Some(Restore::Survivors)),
-        recorded: |run| text_if(restore_source(run) == Some(&Source::Survivors), ""),
+        recorded: |run| description_if(restore_source(run) == Some(&Source::Survivors), ""),
         describe: |run| {
-            text_if(restore_source(run) == Some(&Source::Survivors), "recover from the members that are left")
+            description_if(
+                restore_source(run) == Some(&Source::Survivors),
+                "recover from the members that are left",
+            )
         },
     },
     Operation {
@@ -205,7 +211,7 @@ pub const OPERATIONS: &[Operation] = &[
         is_for_one_stack: true,
         waits_for_restore: false,
         typed: |intent| boolean_flag(intent.restore == Some(Restore::Moved)),
-        recorded: |run| text_if(run.move_source_id().is_some(), ""),
+        recorded: |run| description_if(run.move_source_id().is_some(), ""),
         describe: |run| to_strings(run.move_source_id().map(|id| format!("move cluster {id} in"))),
     },
 ];
@@ -283,15 +289,15 @@ fn flags_with_values(all: impl IntoIterator<Item: ToString>) -> Vec<Typed> {
 }
 
 fn boolean_flag(is_set: bool) -> Vec<Typed> {
-    text_if(is_set, "").into_iter().map(|identity| Typed { value: None, identity }).collect()
+    description_if(is_set, "").into_iter().map(|identity| Typed { value: None, identity }).collect()
 }
 
-fn text_if(condition: bool, text: &str) -> Vec<String> {
+fn description_if(condition: bool, text: &str) -> Vec<String> {
     to_strings(condition.then_some(text))
 }
 
 fn describe_with_names(verb: &str, names: Vec<String>) -> Vec<String> {
-    text_if(!names.is_empty(), &format!("{verb} {}", names.join(", ")))
+    description_if(!names.is_empty(), &format!("{verb} {}", names.join(", ")))
 }
 
 #[cfg(test)]

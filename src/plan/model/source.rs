@@ -89,7 +89,7 @@ impl FieldOwnership {
 
 impl Sides<'_> {
     fn with_source(&self, difference: Difference, owners: &(FieldOwnership, FieldOwnership)) -> FieldChange {
-        let source = self.source(&difference, owners);
+        let source = self.classify_source(&difference, owners);
         let Difference { path, before, after } = difference;
         FieldChange {
             path,
@@ -99,7 +99,11 @@ impl Sides<'_> {
         }
     }
 
-    fn source(&self, difference: &Difference, (before, after): &(FieldOwnership, FieldOwnership)) -> Source {
+    fn classify_source(
+        &self,
+        difference: &Difference,
+        (before, after): &(FieldOwnership, FieldOwnership),
+    ) -> Source {
         // A dry-run result always lists us as a field manager. If we own no fields, there was no dry run, and `after`
         // is the apply body.
         if after.ours.is_empty() {

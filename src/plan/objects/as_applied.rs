@@ -57,12 +57,12 @@ fn predict_dry_run(wanted: &Object, live: &Live) -> Option<Proposal> {
     let owners = field::owners(&found.body);
     let mut ours = owners.iter().filter(|owner| owner.is_us());
     let (Some(applied), None) = (ours.next(), ours.next()) else { return None };
-    is_as_applied(wanted, found, applied)
+    is_unchanged_since_apply(wanted, found, applied)
         .then(|| Proposal::Accepted { object: found.clone(), warnings: Vec::new() })
 }
 
 /// Returns true if we own exactly the fields that we would send, and their live values match.
-fn is_as_applied(wanted: &Object, live: &Object, applied: &Owner) -> bool {
+fn is_unchanged_since_apply(wanted: &Object, live: &Object, applied: &Owner) -> bool {
     // A Secret's data is always sent back unchanged, so it needs no comparison.
     let data = Path::of(&["data"]);
     let is_compared = |path: &&Path| wanted.key.kind != Kind::Secret || !path.is_within(&data);
@@ -142,7 +142,7 @@ mod tests {
     fn is_unchanged(wanted: Value, live: Value) -> bool {
         let live = object(live);
         let owners = field::owners(&live.body);
-        is_as_applied(&object(wanted), &live, &owners[0])
+        is_unchanged_since_apply(&object(wanted), &live, &owners[0])
     }
 
     #[test]

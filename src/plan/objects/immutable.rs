@@ -70,7 +70,7 @@ pub fn immutable_differences(wanted: &Object, live: &Object) -> Vec<Unchangeable
             .iter()
             .flat_map(|row| stateful_set_field_changes(wanted, live, *row))
             .collect(),
-        Kind::Service => headless_change(wanted, live).into_iter().collect(),
+        Kind::Service => headless_service_change(wanted, live).into_iter().collect(),
         Kind::Secret => secret_type_change(wanted, live).into_iter().collect(),
         _ => Vec::new(),
     }
@@ -198,7 +198,7 @@ fn without_server_fields(mut value: Value) -> Value {
 
 /// Detects a Service that is headless but should not be, or the reverse. A dry run misses the first case,
 /// because omitting `clusterIP` from an apply leaves it unchanged.
-fn headless_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
+fn headless_service_change(wanted: &Object, live: &Object) -> Option<Unchangeable> {
     let address = |object: &Object| object.body.pointer("/spec/clusterIP").cloned();
     let is_headless = |object: &Object| address(object) == Some(json!("None"));
     let is_external_name = live.body.pointer("/spec/type") == Some(&json!("ExternalName"));
@@ -274,14 +274,14 @@ fn overlay_pvc_template(stored: &mut Value, wanted: &Value) {
         spec.remove("storageClassName");
     }
     ClaimMetadata::default().apply_to_pvc(stored);
-    overlay(stored, wanted);
+    deep_merge(stored, wanted);
 }
 
-fn overlay(stored: &mut Value, wanted: &Value) {
+fn deep_merge(stored: &mut Value, wanted: &Value) {
     match (stored, wanted) {
         (Value::Object(stored), Value::Object(wanted)) => {
             for (field, wanted) in wanted {
-                overlay(stored.entry(field.clone()).or_insert(Value::Null), wanted);
+                deep_merge(stored.entry(field.clone()).or_insert(Value::Null), wanted);
             }
         }
         (stored, wanted) => *stored = wanted.clone(),

@@ -9,24 +9,25 @@ pub fn is_still_wanted(path: &Path, wanted: &Object, live: &Object) -> bool {
     let name = path.last_word().unwrap_or_default();
     path.get(&wanted.body)
         .zip(path.get(&live.body))
-        .is_some_and(|(sent, stored)| is_stored_as(&name, sent, stored))
+        .is_some_and(|(sent, stored)| would_be_stored_as(&name, sent, stored))
 }
 
 /// Returns true if setting the field `name` to `sent` would make the API server store `stored`.
 ///
 /// Many lists and maps are atomic, so an extra entry in `stored` is either a default or left over from an
 /// earlier apply.
-fn is_stored_as(name: &str, sent: &Value, stored: &Value) -> bool {
+fn would_be_stored_as(name: &str, sent: &Value, stored: &Value) -> bool {
     match (sent, stored) {
         (Value::Object(sent), Value::Object(stored)) => {
-            sent.iter().all(|(key, value)| is_stored_as(key, value, stored.get(key).unwrap_or(&Value::Null)))
+            sent.iter()
+                .all(|(key, value)| would_be_stored_as(key, value, stored.get(key).unwrap_or(&Value::Null)))
                 && stored
                     .iter()
                     .all(|(key, value)| sent.contains_key(key) || is_server_default(name, key, value))
         }
         (Value::Array(sent), Value::Array(stored)) => {
             sent.len() == stored.len()
-                && sent.iter().zip(stored).all(|(sent, stored)| is_stored_as(name, sent, stored))
+                && sent.iter().zip(stored).all(|(sent, stored)| would_be_stored_as(name, sent, stored))
         }
         // The server omits an empty list. It keeps an empty selector, which selects everything.
         (_, Value::Null) => sent.is_null() || *sent == json!([]),
@@ -65,15 +66,21 @@ mod tests {
                 from(json!({ "podSelector": {}, "namespaceSelector": {} })),
             ),
         ] {
-            assert!(is_stored_as(name, &less, &less) && is_stored_as(name, &more, &more), "{more}");
-            assert!(!is_stored_as(name, &less, &more) && !is_stored_as(name, &more, &less), "{more}");
+            assert!(
+                would_be_stored_as(name, &less, &less) && would_be_stored_as(name, &more, &more),
+                "{more}"
+            );
+            assert!(
+                !would_be_stored_as(name, &less, &more) && !would_be_stored_as(name, &more, &less),
+                "{more}"
+            );
         }
     }
 
     #[test]
     fn a_server_default_is_not_a_change() {
         let port = |protocol: &str| json!([{ "port": 2379, "protocol": protocol }]);
-        assert!(is_stored_as("ports", &json!([{ "port": 2379 }]), &port("TCP")));
-        assert!(!is_stored_as("ports", &json!([{ "port": 2379 }]), &port("UDP")));
+        assert!(would_be_stored_as("ports", &json!([{ "port": 2379 }]), &port("TCP")));
+        assert!(!would_be_stored_as("ports", &json!([{ "port": 2379 }]), &port("UDP")));
     }
 }

@@ -77,7 +77,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
             remove_tolerated_fields(&tolerate, object, found);
-            respect_foreign_protection(object, found);
+            yield_to_foreign_argo_annotations(object, found);
             quantities::use_live_notation(&mut object.body, &found.body);
         }
     }
@@ -91,7 +91,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
 
 /// Omits an Argo CD protection annotation from `object` if another manager has set different options. If the stack file
 /// overrides our default value, the annotation is still applied.
-fn respect_foreign_protection(object: &mut Object, live: &Object) {
+fn yield_to_foreign_argo_annotations(object: &mut Object, live: &Object) {
     if live.label(STACK_LABEL).is_none() {
         return;
     }

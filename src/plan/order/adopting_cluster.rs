@@ -29,12 +29,12 @@ pub fn adopt_cluster(inputs: &Inputs<'_>) -> Vec<Step> {
     if theirs.is_some() {
         steps.extend(former_owners::detach_from_helm_step(live));
     }
-    steps.extend(disarm_stop_hooks_step(inputs));
+    steps.extend(disable_prestop_hooks_step(inputs));
     steps
 }
 
 /// Builds the step that disarms the other tool's stop hooks, which would remove a member when its pod stops.
-fn disarm_stop_hooks_step(inputs: &Inputs<'_>) -> Option<Step> {
+fn disable_prestop_hooks_step(inputs: &Inputs<'_>) -> Option<Step> {
     let armed =
         inputs.roster.members().filter(|member| member.pod.and_then(stop_hooks::how_to_disarm).is_some());
     let armed: Vec<(usize, String)> = armed.map(|member| (member.ordinal, member.name.clone())).collect();

@@ -92,8 +92,10 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
     let mut steps = Vec::new();
     steps.extend(find_target(&names.guard(Kind::Deployment)).and_then(|guard| stop_guard_step(&[guard])));
     let no_clients = ": new clients can no longer find the cluster";
-    steps.extend(find_target(&names.client_service()).and_then(|service| delete(&[service], no_clients)));
-    steps.extend(deletions.disconnect.as_ref().map(|how| disconnect_step(desired, deletions, how)));
+    steps.extend(
+        find_target(&names.client_service()).and_then(|service| delete_objects_step(&[service], no_clients)),
+    );
+    steps.extend(deletions.disconnect.as_ref().map(|how| disconnect_clients_step(desired, deletions, how)));
     if deletions.snapshot {
         steps.push(Step::snapshot());
     }
@@ -105,8 +107,8 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
     let authorities = [names.client_authority(), names.peer_authority()];
     let (authorities, leaves): (Vec<&Target>, Vec<&Target>) =
         secrets.into_iter().partition(|target| authorities.contains(&target.key));
-    steps.extend(delete(&others, ""));
-    steps.extend(delete(&leaves, ": `apply` can issue their certificates again"));
+    steps.extend(delete_objects_step(&others, ""));
+    steps.extend(delete_objects_step(&leaves, ": `apply` can issue their certificates again"));
     steps.extend(deletions.unique.iter().filter_map(|(target, why)| delete_permanently_step(target, why)));
     let trust = "no new member or client will trust the certificates it signed";
     steps.extend(authorities.into_iter().filter_map(|target| delete_permanently_step(target, trust)));
@@ -127,11 +129,11 @@ pub fn destroy(desired: &Desired, deletions: &Deletions) -> Vec<Step> {
 /// Builds the step that deletes the guard's objects. It must come first, or the guard would try to repair what
 /// later steps delete.
 pub fn stop_guard_step(targets: &[&Target]) -> Option<Step> {
-    delete(targets, ": the guard stops")
+    delete_objects_step(targets, ": the guard stops")
 }
 
 /// Builds the step that disconnects the clients. All members restart at once, since availability no longer matters.
-fn disconnect_step(desired: &Desired, deletions: &Deletions, how: &Disconnect) -> Step {
+fn disconnect_clients_step(desired: &Desired, deletions: &Deletions, how: &Disconnect) -> Step {
     let Disconnect { stateful_set, uid, all, back } = how;
     let together = if deletions.pods.len() > 1 { " together" } else { "" };
     let title = format!(
@@ -188,19 +190,19 @@ fn stop_members_step(
 }
 
 /// Builds a step that deletes `targets`, unless there are none. `why` is appended to the title.
-fn delete(targets: &[&Target], why: &str) -> Option<Step> {
+fn delete_objects_step(targets: &[&Target], why: &str) -> Option<Step> {
     let keys: Vec<String> = targets.iter().map(|target| target.key.to_string()).collect();
     let actions = targets.iter().map(|target| target.delete()).collect();
     (!targets.is_empty()).then(|| Step::new(format!("delete {}{why}", keys.join(", ")), actions))
 }
 
 fn delete_permanently_step(target: &Target, why: &str) -> Option<Step> {
-    Some(delete(&[target], &format!(": {why}"))?.costing(permanent_cost(&target.key)))
+    Some(delete_objects_step(&[target], &format!(": {why}"))?.costing(permanent_cost(&target.key)))
 }
 
 fn delete_pvc_step(target: &Target, why: &str) -> Option<Step> {
     let cost = Cost::DataLoss { claim: target.key.name.clone() };
-    Some(delete(&[target], &format!(": {why}"))?.costing([cost]))
+    Some(delete_objects_step(&[target], &format!(": {why}"))?.costing([cost]))
 }
 
 fn delete_namespace_step(target: &Target) -> Step {

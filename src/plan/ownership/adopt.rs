@@ -79,7 +79,7 @@ pub fn resolve(
             Err(NotAdoptable::ReportedLater) => {}
         }
     }
-    adopt.extend(adopted_with_members(desired, live, adopt));
+    adopt.extend(objects_adopted_with_stateful_set(desired, live, adopt));
     if intent.adopt_restored {
         let adopt_restored = |object: &Object| {
             Some(Adopted { uid: adoptable_uid(desired, live, object).ok()?, object: object.key.clone() })
@@ -94,7 +94,11 @@ pub fn resolve(
 }
 
 /// Returns the Services and the PodDisruptionBudget that are adopted along with another tool's StatefulSet.
-fn adopted_with_members(desired: &Desired, live: &Live, adopt: &BTreeSet<Adopted>) -> Vec<Adopted> {
+fn objects_adopted_with_stateful_set(
+    desired: &Desired,
+    live: &Live,
+    adopt: &BTreeSet<Adopted>,
+) -> Vec<Adopted> {
     let members = desired.names.stateful_set();
     if desired.names.inherited.is_nothing() || !adopt.iter().any(|adopted| adopted.object == members) {
         return Vec::new();
@@ -128,7 +132,7 @@ fn adoptable_uid(desired: &Desired, live: &Live, object: &Object) -> Result<Stri
         return nothing_to_adopt("is used as is, no matter who created it");
     }
     match live.objects.get(key) {
-        Some(Lookup::Found(found)) if is_foreign(desired, found) || !is_applied(found) => {
+        Some(Lookup::Found(found)) if is_foreign(desired, found) || !was_applied_by_us(found) => {
             match adoption_refusal(desired, live, object, found) {
                 None => found.uid().map(str::to_owned).ok_or(NotAdoptable::ReportedLater),
                 Some(_) if is_foreign(desired, found) => Err(NotAdoptable::ReportedLater),
@@ -147,7 +151,7 @@ fn is_foreign(desired: &Desired, found: &Object) -> bool {
 
 /// Returns true if this tool has applied the object. Labels do not prove that: an object restored from a backup has our
 /// labels, but the backup tool owns all its fields.
-fn is_applied(found: &Object) -> bool {
+fn was_applied_by_us(found: &Object) -> bool {
     field::owners_without_fields(&found.body).iter().any(Owner::is_us)
 }
 
@@ -165,7 +169,7 @@ pub fn is_pending(
     found: &Object,
 ) -> bool {
     is_adoption_requested(adopt, found)
-        && (is_foreign(desired, found) || !is_applied(found))
+        && (is_foreign(desired, found) || !was_applied_by_us(found))
         && adoption_refusal(desired, live, wanted, found).is_none()
 }
 
@@ -177,7 +181,7 @@ pub fn is_foreign_or_unadopted(
     key: &ObjectKey,
 ) -> bool {
     let Some(found) = live.object(key) else { return false };
-    is_foreign(desired, found) || (is_adoption_requested(adopt, found) && !is_applied(found))
+    is_foreign(desired, found) || (is_adoption_requested(adopt, found) && !was_applied_by_us(found))
 }
 
 /// Returns the field managers that give up their fields when the object is adopted.

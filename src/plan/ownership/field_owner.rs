@@ -110,7 +110,7 @@ pub fn conflict_reason(wanted: &Object, live: Option<&Object>, conflict: &Confli
         ("now", value(live)),
         ("set by", Some(set_by)),
         ("meaning", describe_effect_on_members(key.kind, field).map(str::to_owned)),
-        ("take it", Some(take.take_flag())),
+        ("take it", Some(take.to_take_flag())),
     ];
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let shown = |object| if may_hold_secret(field) { None } else { part(object) };

@@ -108,13 +108,13 @@ fn foreign_fields_of(desired: &Desired, sent: &Object, live: &Object) -> Vec<For
             .leaves()
             .filter(|path| !ours.contains(path))
             .map(|path| ours.outermost_addition(owner, path));
-        whole.filter(|path| is_foreign(path, sent, live)).collect::<BTreeSet<Path>>()
+        whole.filter(|path| is_foreign_field(path, sent, live)).collect::<BTreeSet<Path>>()
     };
     let all: Vec<(Path, &Owner)> =
         others.flat_map(|owner| added(owner).into_iter().map(move |path| (path, owner))).collect();
     let is_part = |path: &Path| all.iter().any(|(other, _)| other != path && path.is_within(other));
     let whole = all.iter().filter(|(path, _)| !is_part(path));
-    whole.map(|(path, owner)| describe_field(desired, path, owner, live)).collect()
+    whole.map(|(path, owner)| to_foreign_field(desired, path, owner, live)).collect()
 }
 
 /// The fields of an object that this tool owns.
@@ -156,7 +156,7 @@ pub const MAPS: [&str; 5] = ["annotations", "labels", "data", "binaryData", "mat
 const COLLECTIONS: [&str; 4] = ["annotations", "labels", "finalizers", "ownerReferences"];
 
 /// Whether a field exists, is not sent by us, and is not written by Kubernetes itself.
-fn is_foreign(path: &Path, sent: &Object, live: &Object) -> bool {
+fn is_foreign_field(path: &Path, sent: &Object, live: &Object) -> bool {
     let words = path.words();
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let is_exempt = match words.as_slice() {
@@ -173,7 +173,7 @@ fn is_foreign(path: &Path, sent: &Object, live: &Object) -> bool {
     !is_exempt && path.get(&sent.body).is_none() && (is_hidden || path.get(&live.body).is_some())
 }
 
-fn describe_field(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Foreign {
+fn to_foreign_field(desired: &Desired, path: &Path, owner: &Owner, live: &Object) -> Foreign {
     let value = path.get(&live.body);
     let words = path.words();
     let is_secret = live.key.kind == Kind::Secret || words.iter().any(|word| word == "env");
@@ -217,7 +217,7 @@ fn blocking_reason(foreign_field: &Foreign) -> Option<Blocked> {
         ("now", Some(sanitize_untrusted(&now))),
         ("set by", Some(field::who(manager, None, time.as_deref()))),
         ("meaning", danger.clone()),
-        ("remove", removable.then(|| owned.take_flag())),
+        ("remove", removable.then(|| owned.to_take_flag())),
     ];
     let facts = facts.into_iter().filter_map(|(label, text)| Some(Fact::new(label, text?)));
     let help = match owned.needed() {

@@ -18,7 +18,8 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     // An adopted stack has its own warning.
     let is_unexplained = |stack: &str| !live.neighbours.adopted.contains(stack) && !is_described(stack);
     let others = live.neighbours.stacks.iter().filter(|(stack, _)| is_unexplained(stack));
-    let others: Vec<String> = others.map(|(stack, claims)| describe(stack, *claims)).collect();
+    let others: Vec<String> =
+        others.map(|(stack, claims)| describe_stack_with_pvc_count(stack, *claims)).collect();
     (!others.is_empty()).then(|| {
         format!(
             "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
@@ -52,6 +53,6 @@ pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Optio
     })
 }
 
-fn describe(stack: &str, claims: usize) -> String {
+fn describe_stack_with_pvc_count(stack: &str, claims: usize) -> String {
     format!("stack `{stack}` ({})", count(claims, "PVC"))
 }

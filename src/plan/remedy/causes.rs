@@ -32,7 +32,8 @@ use crate::{
 /// Advises deleting the PVCs of stranded members, on the condition that no node will ever reach their data again.
 /// Returns `None` if no member is stranded.
 pub fn delete_stranded_pvcs(given: Given<'_>) -> Option<Advice> {
-    let stranded: Vec<&Known<'_>> = given.roster.members().filter(|known| known.is_stranded()).collect();
+    let stranded: Vec<&Known<'_>> =
+        given.roster.members().filter(|known| known.is_volume_unreachable()).collect();
     let step = delete(
         given,
         "pvc",
@@ -257,14 +258,14 @@ pub fn members_to_replace(given: Given<'_>) -> BTreeSet<String> {
     if desired.names.data_in_pods {
         return BTreeSet::new();
     }
-    let highest = roster.highest_listed();
+    let highest = roster.highest_listed_ordinal();
     let is_due = |known: &&Known<'_>| {
         let begun = intended.replace.get(&known.name);
         let Some(member) = known.listed else { return begun.is_none() && Some(known.ordinal) < highest };
         match (member.role, known.has_started()) {
             (_, started) if begun.is_some_and(|old| old.is_still(member.id, started)) => false,
             (Role::Learner, _) if roster.has_space_alarm() => true,
-            (Role::Learner, false) => known.is_stranded(),
+            (Role::Learner, false) => known.is_volume_unreachable(),
             (Role::Voter, false) => true,
             (_, true) => known.should_be_replaced(),
         }

@@ -24,8 +24,10 @@ pub fn restore_backup(given: Given<'_>) -> Option<Remedy> {
     let judge = way_back::judge(given.desired, &given.observed.live);
     let first = judge.choices.first()?;
     let volumes = caveats::unread_volumes(given);
-    let Some(why) = judge.why_user_must_choose() else { return Some(restore(given, first, &volumes)) };
-    let choices = judge.choices.iter().map(|backup| restore(given, backup, "")).collect();
+    let Some(why) = judge.why_user_must_choose() else {
+        return Some(advise_restoring_snapshot(given, first, &volumes));
+    };
+    let choices = judge.choices.iter().map(|backup| advise_restoring_snapshot(given, backup, "")).collect();
     Some(Remedy::Choose { what: why + &volumes, choices })
 }
 
@@ -38,8 +40,8 @@ pub fn choose_data_directory(given: Given<'_>, plain_plan: &Plan) -> Option<Reme
     let gap = served::find_missing_writes(given.desired, given.observed)?;
     let back = gap
         .way_back
-        .and_then(|intent| advise_if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
-    let onward = advise_if_applicable(
+        .and_then(|intent| advise_unless_blocked(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE));
+    let onward = advise_unless_blocked(
         given,
         plain_plan,
         Intent::default(),
@@ -57,7 +59,7 @@ const RESTORE_PREVIOUS_PURPOSE: &str = "switches the members back to their previ
 
 /// Advises this intent together with a `--take` for each foreign field that blocks the plain plan. Returns `None`
 /// if its plan is blocked anyway.
-fn advise_if_applicable(
+fn advise_unless_blocked(
     given: Given<'_>,
     plain_plan: &Plan,
     mut intent: Intent,
@@ -66,7 +68,7 @@ fn advise_if_applicable(
     intent.take.extend(edits::blocking_fields(plain_plan));
     let undoes = if intent.take.is_empty() { "" } else { ", and undoes the edits that `--take` names" };
     let planned = PlannedAdvice::plan_with_needed_flags(given, intent);
-    planned.plan.is_applicable().then(|| planned.advise(&format!("{purpose}{undoes}")))
+    planned.plan.is_applicable().then(|| planned.into_single_remedy(&format!("{purpose}{undoes}")))
 }
 
 /// Advises returning to the previous data if no cluster can start from the members' configured data directory.
@@ -74,7 +76,7 @@ pub fn return_to_previous_data(given: Given<'_>, plain_plan: &Plan) -> Option<Re
     let reason = nothing_to_start::check_startable_data(given)
         .filter(|reason| plain_plan.blocked.iter().any(|blocked| blocked.reason == reason.reason))?;
     let back = previous::switch_back_intent(given.desired, &given.observed.live);
-    back.and_then(|intent| advise_if_applicable(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
+    back.and_then(|intent| advise_unless_blocked(given, plain_plan, intent, RESTORE_PREVIOUS_PURPOSE))
         .or_else(|| Some(Remedy::ByHand { what: describe_blocker(&reason) }))
 }
 
@@ -90,7 +92,7 @@ pub(super) fn advise_with_backup_choices(given: Given<'_>, planned: PlannedAdvic
     }
     let unread = unread.map(|why| format!(", as {why}")).unwrap_or_default();
     let backups = beyond.iter().map(|backup| {
-        restore(
+        advise_restoring_snapshot(
             given,
             backup,
             ". The restored cluster will not have any writes that exist only on the \
@@ -103,7 +105,7 @@ pub(super) fn advise_with_backup_choices(given: Given<'_>, planned: PlannedAdvic
             caveats::unread_volumes(given)
         ),
         choices: backups
-            .chain([planned.advise(&format!("{purpose}{}", missing_writes_caveat(given)))])
+            .chain([planned.into_single_remedy(&format!("{purpose}{}", missing_writes_caveat(given)))])
             .collect(),
     }
     .into()
@@ -125,11 +127,14 @@ pub fn missing_writes_caveat(given: Given<'_>) -> String {
 }
 
 /// Advises restoring `backup`. `caveat` is appended to the description.
-fn restore(given: Given<'_>, backup: &KnownSnapshot, caveat: &str) -> Remedy {
+fn advise_restoring_snapshot(given: Given<'_>, backup: &KnownSnapshot, caveat: &str) -> Remedy {
     let KnownSnapshot { path, bytes, .. } = backup.clone();
     let restore = Restore::Snapshot { path, sha256: String::new(), bytes, contents: Contents::default() };
     let planned =
         PlannedAdvice::plan_with_needed_flags(given, Intent { restore: Some(restore), ..Intent::default() });
     let what = way_back::judge(given.desired, &given.observed.live).describe(backup);
-    planned.advise(&format!("goes back to {what}{}{caveat}", caveats::other_cluster_caveat(given, backup)))
+    planned.into_single_remedy(&format!(
+        "goes back to {what}{}{caveat}",
+        caveats::other_cluster_caveat(given, backup)
+    ))
 }

@@ -143,7 +143,7 @@ fn advise_taking_fields(
     // The API server can reject our field in combination with an added field, such as a second handler on a probe. We
     // report the rejected plan anyway, because no other advice can work until the user undoes the edit.
     let is_refused = matches!(planned.plan.blocked.as_slice(), [only] if only.is(Code::Refused));
-    (planned.plan.is_applicable() || is_refused).then(|| planned.advise(&purpose))
+    (planned.plan.is_applicable() || is_refused).then(|| planned.into_single_remedy(&purpose))
 }
 
 /// Returns the foreign fields that a plan has to take before it can be applied.

@@ -23,8 +23,8 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
     if mixed_up.is_empty() {
         return None;
     }
-    stop_mixed_up_pods(given, &mixed_up).map(Advice::from).or_else(|| {
-        let pods = names(&mixed_up);
+    advise_stopping_mixed_up_pods(given, &mixed_up).map(Advice::from).or_else(|| {
+        let pods = member_names(&mixed_up);
         let namespace = &given.desired.names.namespace;
         let whose = if mixed_up.len() == 1 { "its" } else { "each its" };
         let what = format!(
@@ -32,12 +32,12 @@ pub fn advise_on_mixups(given: Given<'_>) -> Option<Advice> {
             pods.join(" and "),
             pods.join(" "),
         );
-        let step = Remedy::ByHand { what: fallback_without_volumes(given, &mixed_up) };
+        let step = Remedy::ByHand { what: describe_fallback_for_lost_volumes(given, &mixed_up) };
         Some(Advice::with_manual_last_resort(what, "the right volume cannot be brought back", step))
     })
 }
 
-fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
+fn member_names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
     mixed_up.iter().map(|known| known.name.as_str()).collect()
 }
 
@@ -46,10 +46,13 @@ fn names<'a>(mixed_up: &[&'a Known<'_>]) -> Vec<&'a str> {
 ///
 /// The pods are stopped by giving them an image that does not exist. Removing a label would leave existing client
 /// connections open, and deleting a pod would make the StatefulSet recreate it.
-fn stop_mixed_up_pods(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Known<'_>]) -> Option<Remedy> {
+fn advise_stopping_mixed_up_pods(
+    Given { desired, roster, .. }: Given<'_>,
+    mixed_up: &[&Known<'_>],
+) -> Option<Remedy> {
     let running = mixed_up.iter().copied().filter(|known| known.mixup_that_caused_stop().is_none());
     let first = running.clone().next()?;
-    let pods = names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
+    let pods = member_names(&running.filter(|known| known.mixup() == first.mixup()).collect::<Vec<_>>());
     let image = format!("{CONTAINER}={}", first.mixup()?.image_to_stop_pod(first.pod?.image.as_deref()?)?);
     let command = ["-n", &desired.names.namespace, "set", "image", "pod"];
     let is_needed = !first.has_other_cluster_data() && roster.relies_on_unresponsive_voters();
@@ -69,7 +72,7 @@ fn stop_mixed_up_pods(Given { desired, roster, .. }: Given<'_>, mixed_up: &[&Kno
 /// Says what to do if the members cannot get their own volumes back: replace them if the cluster has a quorum, and
 /// recover otherwise. A replacement deletes the PVCs, so the text first says how to retain their volumes. If the
 /// plan is blocked, the text suggests an alternative.
-fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
+fn describe_fallback_for_lost_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String {
     let (intent, what) = if given.roster.has_quorum() {
         let replace = mixed_up
             .iter()
@@ -80,7 +83,7 @@ fn fallback_without_volumes(given: Given<'_>, mixed_up: &[&Known<'_>]) -> String
         let space = if maintain { ". To free space, it also deletes the old values of keys" } else { "" };
         let what = format!(
             "rebuilds {} from the other members, and deletes the PVC{space}",
-            names(mixed_up).join(" and ")
+            member_names(mixed_up).join(" and ")
         );
         (Intent { replace, maintain, ..Intent::default() }, what)
     } else {

@@ -24,15 +24,15 @@ pub fn preserve_data(given: Given<'_>) -> Option<Advice> {
     if given.roster.has_quorum() {
         return None;
     }
-    retain_terminating_volumes(given)
+    advise_retaining_volumes(given)
         .map(Advice::from)
-        .or_else(|| preserve_data_in_pods(given))
+        .or_else(|| advise_on_quorum_loss_without_pvcs(given))
         .or_else(|| advise_larger_volumes(given).map(Advice::from))
 }
 
 /// Advises retaining the volumes of terminating PVCs that might hold the data. A PVC counts if its pod is gone or
 /// terminating, because only a finalizer then protects the PVC. Returns `None` if there is no such PVC.
-fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
+fn advise_retaining_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy> {
     let going = roster.members().filter(|known| known.may_hold_data() && known.is_pvc_terminating());
     let stopped = going.filter(|known| known.pod.is_none_or(|pod| pod.terminating));
     let held: Vec<&Claim> =
@@ -60,7 +60,7 @@ fn retain_terminating_volumes(Given { roster, .. }: Given<'_>) -> Option<Remedy>
 /// An unresponsive member might have the newest data, so the first advice is to bring that member back. Next, the
 /// advice is to restore a backup if no voter responds or the backup is newer. Otherwise, it is to recover from the
 /// voter with the newest data. If that recovery is blocked, the advice is to save the voter's data.
-fn preserve_data_in_pods(given: Given<'_>) -> Option<Advice> {
+fn advise_on_quorum_loss_without_pvcs(given: Given<'_>) -> Option<Advice> {
     let reason = lost_in_pods::check_quorum_recoverable(given)?;
     let recover = PlannedAdvice::plan_with_needed_flags(
         given,
@@ -70,7 +70,7 @@ fn preserve_data_in_pods(given: Given<'_>) -> Option<Advice> {
         return Some(Remedy::ByHand { what: describe_blocker(&unsaved) }.into());
     }
     let refusal = recover.plan.blocked.first().cloned();
-    let remedy = match given.roster.newest_voter() {
+    let remedy = match given.roster.most_up_to_date_voter() {
         None => choices::restore_backup(given).or(Some(Remedy::ByHand { what: reason.help? })),
         Some(_) if recover.plan.blocked.iter().any(|reason| reason.is(Code::SnapshotIsNewer)) => {
             choices::restore_backup(given)
@@ -106,7 +106,7 @@ fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Op
     {
         return None;
     }
-    let size = desired.stack.storage.size.max(double_largest_pvc_size(roster.members()));
+    let size = desired.stack.storage.size.max(twice_largest_pvc_size(roster.members()));
     Some(Remedy::Edit {
         set: [("storage.size".to_owned(), size.to_string())].into(),
         purpose: format!(
@@ -117,7 +117,7 @@ fn advise_larger_volumes(given @ Given { desired, roster, .. }: Given<'_>) -> Op
     })
 }
 
-fn double_largest_pvc_size<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
+fn twice_largest_pvc_size<'a>(members: impl Iterator<Item = &'a Known<'a>>) -> Quantity {
     let largest = members.filter_map(|known| known.claim?.requested).map(|size| size.bytes()).max();
     Quantity::in_mebibytes(2 * largest.unwrap_or(0))
 }

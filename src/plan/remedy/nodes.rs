@@ -30,7 +30,8 @@ use crate::{
 /// bring the kubelet or the node back. `Advice::remedy` is `kubectl delete node` only if some member responds, and the
 /// unresponsive voters are neither a majority nor needed for the current quorum.
 pub fn advise_on_not_ready_nodes(Given { roster, .. }: Given<'_>) -> Option<Advice> {
-    let voting: Vec<&Known<'_>> = roster.members().filter(|known| known.votes_unseen()).collect();
+    let voting: Vec<&Known<'_>> =
+        roster.members().filter(|known| known.is_unresponsive_but_voting()).collect();
     let nodes = Vec::from_iter(
         roster.members().filter_map(Known::not_ready_node_if_unresponsive).collect::<BTreeSet<_>>(),
     );
@@ -80,7 +81,7 @@ pub fn advise_on_unschedulable_pods(given: Given<'_>) -> Option<Advice> {
     given
         .roster
         .members()
-        .filter(|known| known.is_stranded())
+        .filter(|known| known.is_volume_unreachable())
         .find_map(|known| advise_rescheduling_on_volume_node(given, known))
 }
 

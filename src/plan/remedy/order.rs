@@ -4,12 +4,12 @@
 //! discard data, and finally faults whose cause is less certain.
 //!
 //! For example, the node of `orders-1` is cordoned, so its pod is Pending and its volume is out of reach. Both
-//! `nodes::unschedulable` and `repair` have advice. The first says to uncordon the node. The second would delete the PVC.
+//! `nodes::unschedulable` and `advise_repair` have advice. The first says to uncordon the node. The second would delete the PVC.
 
 use self::Rule::{Conditional, Plain};
 use super::{
-    Advice, Remedy, adopt_restored_stack, advise_after_quorum_loss, causes, choices, edits, identity,
-    last_copy, nodes, path, repair, surroundings, template, unexplained,
+    Advice, Remedy, advise_adopting_restored_stack, advise_after_quorum_loss, advise_repair, causes, choices,
+    edits, identity, last_copy, nodes, path, surroundings, template, unexplained,
 };
 use crate::plan::{
     Code, Plan,
@@ -28,22 +28,22 @@ enum Rule {
 /// Each comment explains why the rule must come before those below it.
 const RULES: &[Rule] = &[
     // The migration's source is read-only or stopped, and all other plans are blocked until the migration finishes.
-    Plain(unfinished_move),
+    Plain(advise_on_unfinished_move),
     // Members that are pointed at the wrong data directory would appear to belong to another cluster, and would serve
     // different data after a restart.
-    Plain(correct_data_directory),
+    Plain(advise_correcting_data_directory),
     // A member that finds its data directory empty would appear to have lost its data.
     Plain(choices::return_to_previous_data),
     // The `apply` that a later rule advises would let clients into a cluster that is still missing keys.
-    Plain(restore_missing_keys),
+    Plain(advise_restoring_missing_keys),
     // A pod on the wrong data stays in the Service, and clients keep writing to it.
-    Conditional(mixed_up_volume),
+    Conditional(advise_on_mixed_up_volumes),
     // Any later advice that starts the members would serve the older data.
     Plain(|given, plan| unless_restoring(given, || choices::choose_data_directory(given, plan))),
     // The advice to remove a finalizer would delete the last copy of the data.
     Conditional(|given, _| unless_restoring(given, || last_copy::preserve_data(given))),
     // The later rules need a cluster, and the plain plan would create an empty one.
-    Plain(restore_vanished_stack),
+    Plain(advise_restoring_vanished_stack),
     // A stray endpoint receives clients' writes, and a member that is missing from the Services would appear
     // broken.
     Conditional(path::fix_service_routing),
@@ -51,28 +51,28 @@ const RULES: &[Rule] = &[
     Plain(surroundings::fix_trust_mismatch),
     // etcd may still be running on a NotReady node, so its member must not be replaced or treated as lost.
     Conditional(|given, _| nodes::advise_on_not_ready_nodes(given)),
-    // PVCs that Velero has restored have new UIDs, so `repair` would replace members that still have their data.
-    Conditional(|given, _| adopt_restored_stack(given)),
+    // PVCs that Velero has restored have new UIDs, so `advise_repair` would replace members that still have their data.
+    Conditional(|given, _| advise_adopting_restored_stack(given)),
     // A finalizer, or an API server that refuses the pod, would block a replacement member too.
     Conditional(|given, _| surroundings::remove_blocking_finalizer(given)),
     Plain(surroundings::fix_refused_pod),
     // The repairs would mistake a cordoned node for a lost one, and delete its PVC.
     Conditional(|given, _| nodes::advise_on_unschedulable_pods(given)),
-    // An alarm for an unlisted member prevents the member removal that `repair` would advise.
+    // An alarm for an unlisted member prevents the member removal that `advise_repair` would advise.
     Conditional(|given, _| causes::advise_on_inherited_alarm(given)),
     // A suspended backup fills the database, and a later rule would blame the stack file's quota.
     Plain(|given, _| causes::abort_stalled_snapshot(given)),
-    // `repair` would mistake a changed peer URL for a member that was removed.
+    // `advise_repair` would mistake a changed peer URL for a member that was removed.
     Plain(edits::restore_peer_url),
     // If someone has lowered a limit by hand, the next rule would blame the stack file.
     Plain(edits::revert_lowered_memory_limit),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Plain(causes::raise_limits),
-    // This abandons the current cluster, so all fixable causes come first. It precedes `repair` because replacing a
+    // This abandons the current cluster, so all fixable causes come first. It precedes `advise_repair` because replacing a
     // member needs a quorum.
     Conditional(advise_after_quorum_loss),
     // Replace a member that is known to be lost before the later rules guess why it is unresponsive.
-    Conditional(repair),
+    Conditional(advise_repair),
     // An edited NetworkPolicy or pod template looks like a network partition.
     Plain(edits::revert_suspect_edits),
     // The next rule matches the same fault, but cannot name the pod template fields that caused it.
@@ -98,16 +98,16 @@ fn unless_restoring<T>(given: Given<'_>, advice: impl FnOnce() -> Option<T>) -> 
     if given.intended.restore.is_none() { advice() } else { None }
 }
 
-fn unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+fn advise_on_unfinished_move(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     Some(Remedy::ByHand { what: Unfinished::of(given.desired, given.observed)?.finish_or_abandon_advice() })
 }
 
-fn correct_data_directory(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+fn advise_correcting_data_directory(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     let Misdirected { reason, patch } = Misdirected::find(given.desired, given.observed)?;
     Some(Remedy::Kubectl { arguments: patch, purpose: format!("corrects the ConfigMap, because {reason}") })
 }
 
-fn restore_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+fn advise_restoring_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
     let command = missing_keys::command(given.desired, &given.observed.live, given.intended)?;
     let what = format!(
         "{command} puts back any keys that are still missing from the new cluster, and then lets \
@@ -118,14 +118,14 @@ fn restore_missing_keys(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
 
 /// Advises on mixed-up volumes. Without a quorum, or during a replacement or restore, a mixup only counts if it
 /// blocks the plan. A volume that merely looks empty must not delay the repair of the other members.
-fn mixed_up_volume(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
+fn advise_on_mixed_up_volumes(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { roster, intended, .. } = given;
     let is_at_rest = roster.has_quorum() && intended.replace.is_empty() && intended.restore.is_none();
     let blocks = plain_plan.blocked.iter().any(|reason| reason.is(Code::OtherCluster));
     if is_at_rest || blocks { identity::advise_on_mixups(given) } else { None }
 }
 
-fn restore_vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {
+fn advise_restoring_vanished_stack(given: Given<'_>, _: &Plan) -> Option<Remedy> {
     unless_restoring(given, || {
         vanished::snapshot(given.desired, &given.observed.live)?;
         choices::restore_backup(given)

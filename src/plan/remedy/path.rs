@@ -21,7 +21,7 @@ use crate::{
 pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
     let Given { desired, observed, roster, now, .. } = given;
     let undo = |mismatch: Mismatch<'_>| match mismatch {
-        Mismatch::Stranger(endpoint) => remove_stray_endpoint(given, endpoint),
+        Mismatch::Stranger(endpoint) => advise_removing_stray_endpoint(given, endpoint),
         Mismatch::Unlabelled(pod) => kubectl_remedy(
             &["-n", &desired.names.namespace, "label", "pod", &pod.name, "--overwrite"],
             &Vec::from_iter(pod.missing_labels.iter().map(String::as_str)),
@@ -34,7 +34,7 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
         .map(Advice::from),
         Mismatch::Unready(_) | Mismatch::Unfit(_) | Mismatch::LeftOut(..) => None,
     };
-    let mismatches = roster.mismatches(&desired.names, &observed.live, now);
+    let mismatches = roster.endpoint_mismatches(&desired.names, &observed.live, now);
     let apply_helps = plain_plan.is_applicable()
         && plain_plan.changes.iter().any(|change| change.key.kind == Kind::Service);
     edits::revert_service_edits(given, plain_plan)
@@ -47,7 +47,7 @@ pub fn fix_service_routing(given: Given<'_>, plain_plan: &Plan) -> Option<Advice
 
 /// Advises deleting an EndpointSlice that someone has added, or taking a stray pod out of the selector. Returns
 /// `None` for an address that Kubernetes itself should have dropped.
-fn remove_stray_endpoint(
+fn advise_removing_stray_endpoint(
     Given { desired, observed, .. }: Given<'_>,
     endpoint: Endpoint<'_>,
 ) -> Option<Advice> {
@@ -104,7 +104,7 @@ pub fn advise_on_external_network_fault(given: Given<'_>, plain_plan: &Plan) -> 
                 .map(|command| format!(". `{command}` tests the connection from a new pod"))
                 .unwrap_or_default()
         )
-    } else if roster.mismatches(&desired.names, &observed.live, now).iter().any(is_outdated) {
+    } else if roster.endpoint_mismatches(&desired.names, &observed.live, now).iter().any(is_outdated) {
         "check kube-controller-manager, which should keep the EndpointSlices in sync with the Ready pods"
             .to_owned()
     } else {

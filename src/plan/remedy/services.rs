@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use super::{Remedy, causes::kubectl_remedy};
 use crate::{
-    desired::{self, STACK_LABEL, applied_stack},
+    desired::{self, STACK_LABEL, parse_applied_stack},
     plan::{model::given::Given, objects::settle::settle},
 };
 
@@ -18,10 +18,11 @@ use crate::{
 /// the stack file are left to `apply`, which updates the Service together with the pods' labels.
 pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<Remedy> {
     let run = observed.live.journal.found()?.run.as_ref()?;
-    let applied = settle(&desired::desired(&applied_stack(&run.stack)?), &observed.live);
+    let applied = settle(&desired::desired(&parse_applied_stack(&run.stack)?), &observed.live);
     [applied.peer_service, applied.client_service].iter().find_map(|wanted| {
         let live = observed.live.object(&wanted.key).filter(|live| live.label(STACK_LABEL).is_some())?;
-        let patch = json!({ "spec": patch(&live.body["spec"], &wanted.body["spec"])? }).to_string();
+        let patch =
+            json!({ "spec": pod_selection_patch(&live.body["spec"], &wanted.body["spec"])? }).to_string();
         let namespace = &desired.names.namespace;
         let name = &wanted.key.name;
         let purpose =
@@ -31,7 +32,7 @@ pub fn restore_selection(Given { desired, observed, .. }: Given<'_>) -> Option<R
 }
 
 /// Returns a merge patch that restores a Service's pod selection, or `None` if it is already correct.
-fn patch(live: &Value, wanted: &Value) -> Option<Map<String, Value>> {
+fn pod_selection_patch(live: &Value, wanted: &Value) -> Option<Map<String, Value>> {
     const UNREADY: &str = "publishNotReadyAddresses";
     let mut patch = Map::new();
     if live["selector"] != wanted["selector"] {

@@ -36,7 +36,9 @@ pub fn revert_if_dialing_fails(
         |known: &Known<'_>| cannot_dial(known) && stops.iter().all(|stop| stop.ordinal != known.ordinal);
     if !roster.members().any(stays) {
         let purpose = format!("restarts {names} with the pod template of the stack file");
-        return Some(PlannedAdvice::plan_with_needed_flags(given, Intent::default()).advise(&purpose));
+        return Some(
+            PlannedAdvice::plan_with_needed_flags(given, Intent::default()).into_single_remedy(&purpose),
+        );
     }
     Some(Remedy::ByHand {
         what: format!(

@@ -48,7 +48,7 @@ pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
         .min_by_key(|known| known.answer().is_some());
     let cure = explained.and_then(|known| Some(known.cause_from_evidence()?.suggest_fix(&known.name)));
     let waits_in_vain = explained.is_some_and(|known| has_waited(known) && known.answer().is_none())
-        && only_resumes(given, plain_plan);
+        && plan_only_resumes_run(given, plain_plan);
     if !given.bootstrapped || plain_plan.is_applicable() && !plain_plan.is_empty() && !waits_in_vain {
         return None;
     }
@@ -71,7 +71,7 @@ pub fn generic_advice(given: Given<'_>, plain_plan: &Plan) -> Option<Advice> {
 
 /// Returns true if the plain plan resumes a run, changes nothing that members need to reach each other, and has no
 /// action that stops the members.
-fn only_resumes(given: Given<'_>, plain_plan: &Plan) -> bool {
+fn plan_only_resumes_run(given: Given<'_>, plain_plan: &Plan) -> bool {
     let may_help = |kind: Kind| matches!(kind, Kind::Service | Kind::NetworkPolicy | Kind::Secret);
     Intent::default().unfinished_run(&given.observed.live).is_some()
         && !plain_plan.changes.iter().any(|change| may_help(change.key.kind))
@@ -152,7 +152,7 @@ fn advice_with_quorum(
     Some(Advice::with_manual_last_resort(
         what,
         "the volume or the data is at fault",
-        planned.advise(&purpose),
+        planned.into_single_remedy(&purpose),
     ))
 }
 
@@ -183,7 +183,7 @@ fn advice_without_quorum(given: Given<'_>, cure: Option<String>) -> Option<Advic
     };
     // Without a known cure, `Advice::remedy` is the recovery command itself, for programs that read that field.
     let combine = if cure.is_none() { Advice::conditional } else { Advice::with_manual_last_resort };
-    Some(with_recovery(given, from, fix + &suggest_recreating_pods(given), combine))
+    Some(advise_with_recovery_as_last_resort(given, from, fix + &suggest_recreating_pods(given), combine))
 }
 
 /// Returns the time of the latest attempt at a repair: an apply, or a write to one of the stack's Secrets. The attempt
@@ -205,7 +205,7 @@ fn recent_repair_time(Given { observed, roster, now, .. }: Given<'_>) -> Option<
 ///
 /// Before `from`, or while a recent repair may still work, the advice only says when a recovery will be offered. If
 /// the recovery would still be blocked at that time, it is not mentioned.
-fn with_recovery(
+fn advise_with_recovery_as_last_resort(
     given: Given<'_>,
     from: Timestamp,
     fix: String,
@@ -224,7 +224,7 @@ fn with_recovery(
             "starts a new cluster from the newest database that the members have{}",
             choices::missing_writes_caveat(given)
         );
-        return combine(fix, UNFIXABLE, recovery.advise(&purpose));
+        return combine(fix, UNFIXABLE, recovery.into_single_remedy(&purpose));
     }
     let from = from.max(repaired_by.unwrap_or(from));
     let plan = if from > given.now { plan_at(from).plan } else { recovery.plan };
@@ -250,7 +250,7 @@ pub fn offer_recovery_without_quorum(given: Given<'_>, remedy: Remedy) -> Advice
         (Advice { remedy: Remedy::ByHand { what }, last_resort: None }, Some(from))
             if !given.roster.has_quorum() =>
         {
-            with_recovery(given, from, what, Advice::with_manual_last_resort)
+            advise_with_recovery_as_last_resort(given, from, what, Advice::with_manual_last_resort)
         }
         (advice, _) => advice,
     }

@@ -119,7 +119,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
             changes.later = true;
         }
         Ok(Some(current)) => {
-            let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
+            let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
             let origin = if observed.live.is_restored() {
                 "restored from a snapshot or created by others"
             } else {
@@ -160,7 +160,7 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
 /// Predicts what will block the plan that follows a restore or move, given the users in the incoming data.
 pub(super) fn blockers_after_restore(desired: &Desired, live: &Live, current: &Auth) -> Vec<Blocked> {
     let made = live.journal.found().map(Journal::auth_after_restore).unwrap_or_default();
-    let wanted = with_root(desired.stack.auth.clone().unwrap_or_default());
+    let wanted = with_root_user_and_role(desired.stack.auth.clone().unwrap_or_default());
     let mut changes = Changes::default();
     let compared =
         AuthComparison { wanted: &wanted, current, made: &made, delete: &BTreeSet::new(), origin: "" };
@@ -270,7 +270,7 @@ fn all_members_request_certificates(observed: &Observed) -> bool {
 }
 
 /// Adds the `root` user and role where they are needed. etcd refuses to enable auth without them.
-fn with_root(mut wanted: Auth) -> Auth {
+fn with_root_user_and_role(mut wanted: Auth) -> Auth {
     let all = BTreeSet::from([ROOT.to_owned()]);
     if wanted.enabled {
         wanted.users.insert(ROOT.to_owned(), User { roles: all, password_secret: None });
@@ -451,7 +451,7 @@ fn compare_user(
     let had_password = recorded.is_some_and(Option::is_some);
     let may_stay = if had_password == secret.is_some() { existing } else { None };
     let version = secret.and_then(|secret| {
-        changes.password_version(name, secret, passwords.get(secret)?, may_stay.is_some())
+        changes.password_secret_version(name, secret, passwords.get(secret)?, may_stay.is_some())
     });
     // A restored user may have no password. etcd would then silently ignore a password change, so recreate the user.
     let is_restored = recorded == Some(&Some(SecretVersion::UNKNOWN));
@@ -511,7 +511,7 @@ impl Changes {
     ///
     /// Returns `None` if the Secret has no usable password. That adds a warning if the user already exists, and blocks
     /// the plan if the user is new.
-    fn password_version(
+    fn password_secret_version(
         &mut self,
         user: &str,
         name: &str,
@@ -571,9 +571,9 @@ impl Changes {
                 if finished.is_some_and(had_auth) {
                     self.warn_that_auth_was_disabled();
                 }
-                return Some(self.enable(is_serving));
+                return Some(self.plan_enabling_auth(is_serving));
             }
-            (true, false) if made.enabled => self.disable(),
+            (true, false) if made.enabled => self.plan_disabling_auth(),
             (true, false) => self.show_auth_change(None, "enabled by others: it stays enabled"),
             (true, true) | (false, false) => {}
         }
@@ -586,7 +586,7 @@ impl Changes {
         self.warnings.push(warning.to_owned());
     }
 
-    fn enable(&mut self, is_serving: bool) -> Step {
+    fn plan_enabling_auth(&mut self, is_serving: bool) -> Step {
         self.restarts = is_serving;
         let restarts =
             "; all members restart, because etcd does not enforce auth on watches that are already open";
@@ -598,7 +598,7 @@ impl Changes {
         Step::new(title, vec![auth_action(Change::Enable)])
     }
 
-    fn disable(&mut self) {
+    fn plan_disabling_auth(&mut self) {
         let warning = "the stack file no longer enables auth: every client with a certificate will be able to read \
                        and write everything";
         self.warnings.push(warning.to_owned());

@@ -13,7 +13,7 @@ use crate::{
     plan::{Action, Blocked, Change, Code, Cost, Plan, Step, Verb, model::facts::certificate_in},
     value::{
         access::ROOT,
-        binding::{Binding, Binds, Bound, COPY_OF, annotated_copy_key},
+        binding::{Binding, Binds, Bound, COPY_OF, secret_copy_key_from_annotation},
         object::{Kind, Named, ObjectKey},
     },
     world::observed::{Live, Lookup},
@@ -22,10 +22,12 @@ use crate::{
 /// Returns the bindings in the stack file, plus the copies left over from earlier versions of the file.
 pub fn all(desired: &Desired, live: &Live) -> Vec<Binding> {
     let wanted = desired.bindings().into_iter().map(|(_, binding)| binding);
-    wanted.chain(recorded_copies(desired, live).filter(|old| !is_wanted(desired, old))).collect()
+    wanted
+        .chain(bindings_from_secret_annotations(desired, live).filter(|old| !is_wanted(desired, old)))
+        .collect()
 }
 
-fn recorded_copies(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
+fn bindings_from_secret_annotations(desired: &Desired, live: &Live) -> impl Iterator<Item = Binding> {
     live.objects.values().filter_map(|found| binding_for_annotated_copy(&desired.names, found.found()?))
 }
 
@@ -34,7 +36,8 @@ fn is_wanted(desired: &Desired, old: &Binding) -> bool {
 }
 
 fn was_written(binding: &Binding, live: &Live) -> bool {
-    live.object(&binding.original).and_then(annotated_copy_key).as_ref() == Some(&binding.object.key)
+    live.object(&binding.original).and_then(secret_copy_key_from_annotation).as_ref()
+        == Some(&binding.object.key)
 }
 
 /// Returns the state of the binding's Secret, or the reason why the Secret cannot be written. A recording does not
@@ -47,7 +50,7 @@ fn require_writable(binding: &Binding, live: &Live) -> Result<Bound, String> {
             Ok(Bound { exists: is_written, is_ours: is_written, is_current: is_written, ..Bound::default() })
         }
         Some(Err(why)) => Err(format!("`{key}` cannot be read: {why}")),
-        Some(Ok(bound)) if bound.is_taken && binding.is_copy() => {
+        Some(Ok(bound)) if bound.is_taken && binding.targets_secret_copy() => {
             Err(format!("`{key}` has data that this stack has not written"))
         }
         Some(Ok(Bound { refusal: Some(why), .. })) => Err(format!("`{key}` cannot be written: {why}")),
@@ -89,9 +92,9 @@ pub fn can_recover_password(desired: &Desired, live: &Live, secret: &str) -> Opt
 
 /// Adds the actions that write or empty bindings. Call this after all other steps have been planned.
 pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
-    let mut first = steps_to_empty_copies(
+    let mut first = steps_to_empty_secret_copies(
         plan,
-        recorded_copies(desired, live).filter(|old| !is_wanted(desired, old)),
+        bindings_from_secret_annotations(desired, live).filter(|old| !is_wanted(desired, old)),
         live,
     );
     // During a move, updates to existing Secrets are delayed until the source cluster has stopped.
@@ -137,7 +140,7 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
             .flat_map(|step| &step.actions)
             .take_while(|action| !matches!(action, Action::ChangeAuth { .. }));
         let needs_separate_write = (generates || !bound.is_current)
-            && !before_auth.any(|action| issues_original(action, &binding))
+            && !before_auth.any(|action| issues_original_certificate(action, &binding))
             && certificate_in(live, &binding.original).is_some();
         if needs_separate_write {
             let actions = std::mem::replace(&mut due, vec![bind_action(&binding, Binds::Values)]);
@@ -189,7 +192,7 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     let deletes_secret =
         |action: &Action| matches!(action, Action::Delete { key, .. } if key.kind == Kind::Secret);
     let at = plan.steps.iter().position(|step| step.actions.iter().any(deletes_secret)).unwrap_or(0);
-    let mut steps = steps_to_empty_copies(plan, recorded_copies(desired, live), live);
+    let mut steps = steps_to_empty_secret_copies(plan, bindings_from_secret_annotations(desired, live), live);
     // Approving a `destroy` already allows deleting the originals, so the copies need no extra allowance.
     steps.iter_mut().for_each(|step| step.costs.clear());
     plan.steps.splice(at..at, steps);
@@ -204,7 +207,11 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     }
 }
 
-fn steps_to_empty_copies(plan: &mut Plan, old: impl Iterator<Item = Binding>, live: &Live) -> Vec<Step> {
+fn steps_to_empty_secret_copies(
+    plan: &mut Plan,
+    old: impl Iterator<Item = Binding>,
+    live: &Live,
+) -> Vec<Step> {
     let mut steps = Vec::new();
     for binding in old {
         match require_writable(&binding, live) {
@@ -262,7 +269,8 @@ fn lacks_password(binding: &Binding, bound: &Bound, live: &Live) -> bool {
 fn insert_after_issuing(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>) -> bool {
     let mut was_inserted = false;
     for step in &mut plan.steps {
-        if let Some(at) = step.actions.iter().position(|action| issues_original(action, binding)) {
+        if let Some(at) = step.actions.iter().position(|action| issues_original_certificate(action, binding))
+        {
             step.actions.splice(
                 at + 1..at + 1,
                 std::mem::replace(&mut due, vec![bind_action(binding, Binds::Values)]),
@@ -273,7 +281,7 @@ fn insert_after_issuing(plan: &mut Plan, binding: &Binding, mut due: Vec<Action>
     was_inserted
 }
 
-fn issues_original(action: &Action, binding: &Binding) -> bool {
+fn issues_original_certificate(action: &Action, binding: &Binding) -> bool {
     matches!(action, Action::Issue { object, .. } if object.key == binding.original)
 }
 
@@ -357,7 +365,7 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
 fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -> Option<String> {
     let is_new =
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
-    (desired.stack.guard.is_some() && binding.is_copy() && is_new).then(|| {
+    (desired.stack.guard.is_some() && binding.targets_secret_copy() && is_new).then(|| {
         format!(
             "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
             binding.object.key,
@@ -369,7 +377,7 @@ fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -
 /// Returns the commands that allow the guard to renew this Secret, or `None` if it is not in another namespace.
 pub fn guard_rbac_commands(desired: &Desired, key: &ObjectKey) -> Option<String> {
     let (_, binding) = desired.bindings().into_iter().find(|(_, binding)| binding.object.key == *key)?;
-    binding.is_copy().then(|| rbac_commands(desired, &binding, ""))
+    binding.targets_secret_copy().then(|| rbac_commands(desired, &binding, ""))
 }
 
 fn rbac_commands(Desired { names, .. }: &Desired, binding: &Binding, others: &str) -> String {

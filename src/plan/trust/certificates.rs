@@ -277,7 +277,8 @@ fn is_missing_or_empty(key: &ObjectKey, live: &Live) -> bool {
 /// Secret, issuing a certificate would delete those keys.
 pub fn describe_unrelated_keys(key: &ObjectKey, live: &Live) -> Option<String> {
     let keys = live.secrets.get(key)?.keys.iter();
-    let is_mounted = live.object(key).and_then(binding::annotated_copy_key).as_ref() == Some(key);
+    let is_mounted =
+        live.object(key).and_then(binding::secret_copy_key_from_annotation).as_ref() == Some(key);
     let others: Vec<String> = keys
         .filter(|name| !CERTIFICATE_KEYS.contains(&name.as_str()))
         .filter(|name| !is_mounted || !binding::KEYS.contains(&name.as_str()))

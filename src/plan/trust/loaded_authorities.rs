@@ -52,7 +52,7 @@ pub fn outlived(
             {
                 all.refusing.insert(ordinal);
             } else if loaded.is_some_and(|ca| ca.not_after < now + before)
-                || mounted.has_different_names(handshake)
+                || mounted.has_unexpected_ca_names(handshake)
                 || mounted.was_reissued(handshake, pod.and_then(|pod| pod.created), now)
             {
                 all.soon.insert(ordinal);
@@ -117,7 +117,7 @@ impl<'a> MountedCas<'a> {
     }
 
     /// Returns true if the CA names in a member's handshake differ from the expected names.
-    fn has_different_names(&self, handshake: &Handshake) -> bool {
+    fn has_unexpected_ca_names(&self, handshake: &Handshake) -> bool {
         let accepts = handshake.accepts.as_ref().map(|names| names.iter().cloned().collect());
         !self.names.is_empty() && accepts.is_some_and(|accepts: BTreeSet<String>| accepts != self.names)
     }

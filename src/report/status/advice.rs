@@ -40,7 +40,7 @@ pub fn remedy(
     }
     let unreached = if state == State::Unknown { unreachable_advice(desired, observed) } else { None };
     unreached
-        .or_else(|| resume_with_allowances(plan, &rollback_caveat, next))
+        .or_else(|| resume_advice_with_allowances(plan, &rollback_caveat, next))
         .or_else(|| needs_advice.then(|| plan::fallback_remedy(plan, &rollback_caveat, lock_holder, now)))
         .map(Advice::from)
 }
@@ -77,7 +77,7 @@ pub fn basic_next_step(plan: &Plan, state: State, run: RunState) -> Option<Next>
 }
 
 /// Returns the command that resumes an unfinished run, if that command needs `--allow` flags.
-fn resume_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
+fn resume_advice_with_allowances(plan: &Plan, rollback_caveat: &str, next: Option<Next>) -> Option<Remedy> {
     let flags = plan::needed(plan).flags();
     let purpose = format!("resumes the run that did not finish{rollback_caveat}");
     (next == Some(Next::ApplyAgain) && !flags.is_empty()).then_some(Remedy::Apply { flags, purpose })

@@ -24,12 +24,12 @@ const RENEW_ADVICE: &str = "run `apply`, or renew the certificate with the progr
 /// Returns the conditions that need attention, most urgent first.
 pub fn collect_warnings(status: &ClusterStatus) -> Vec<String> {
     let members = &status.members;
-    let space = Vec::from_iter(space_warning(members));
+    let space = Vec::from_iter(database_space_warning(members));
     [
         oom_warnings(members),
         shared_node_warnings(status),
         space,
-        expiry_warnings(status),
+        certificate_expiry_warnings(status),
         version_warnings(members),
     ]
     .concat()
@@ -82,7 +82,7 @@ fn shared_node_warnings(status: &ClusterStatus) -> Vec<String> {
         .collect()
 }
 
-fn space_warning(members: &[MemberStatus]) -> Option<String> {
+fn database_space_warning(members: &[MemberStatus]) -> Option<String> {
     let percent_of_quota = |member: &MemberStatus| {
         let quota = i64::try_from(member.quota?).ok().filter(|quota| *quota > 0)?;
         Some(member.db_size? * 100 / quota)
@@ -104,7 +104,7 @@ fn space_warning(members: &[MemberStatus]) -> Option<String> {
     })
 }
 
-fn expiry_warnings(status: &ClusterStatus) -> Vec<String> {
+fn certificate_expiry_warnings(status: &ClusterStatus) -> Vec<String> {
     let soon = status.certificates.iter().filter(|certificate| certificate.days_left < SOON);
     soon.map(|certificate| match certificate.days_left {
         days if days < 0 => format!("the certificate in {} has expired: {RENEW_ADVICE}", certificate.secret),

@@ -27,7 +27,7 @@ pub fn state(
         Some(reading) if !has_fault && healthy_voters == reading.membership.voters() => State::Healthy,
         Some(_) if !has_fault && roster.seems_healthy_but_unreachable() => State::Unknown,
         Some(_) => State::Unhealthy,
-        None if is_explained && is_absent(plan, desired, observed) => State::Absent,
+        None if is_explained && is_cluster_not_created(plan, desired, observed) => State::Absent,
         None if is_explained && is_hibernating => State::Hibernating,
         None if has_fault => State::Unhealthy,
         None => State::Unknown,
@@ -42,11 +42,11 @@ pub fn describe_unexplained_pvcs(desired: &Desired, observed: &Observed) -> Opti
 
 /// Whether the cluster has not been created yet. Returns false if any read failed. The caller must also check for
 /// unexplained PVCs.
-fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
+fn is_cluster_not_created(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let absent = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
     let has_no_members = observed.members == Members::NotRunning;
-    absent && has_no_members && plan.unread.is_empty() && !has_cluster(desired, live)
+    absent && has_no_members && plan.unread.is_empty() && !has_cluster_record_or_data(desired, live)
 }
 
 /// If there is neither a StatefulSet nor a known cluster, returns the PVCs that might still hold data. The first
@@ -54,7 +54,7 @@ fn is_absent(plan: &Plan, desired: &Desired, observed: &Observed) -> bool {
 pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'a str> {
     let live = &observed.live;
     let is_gone = live.objects.get(&desired.names.stateful_set()).is_none_or(Lookup::is_absent);
-    if !is_gone || observed.members != Members::NotRunning || has_cluster(desired, live) {
+    if !is_gone || observed.members != Members::NotRunning || has_cluster_record_or_data(desired, live) {
         return Vec::new();
     }
     let first = desired.names.claim(0).name;
@@ -63,7 +63,7 @@ pub fn unexplained_pvcs<'a>(desired: &Desired, observed: &'a Observed) -> Vec<&'
 }
 
 /// Whether a cluster is recorded, or its data is on the first member's volume.
-fn has_cluster(desired: &Desired, live: &Live) -> bool {
+fn has_cluster_record_or_data(desired: &Desired, live: &Live) -> bool {
     !matches!(recorded_cluster(desired, live), Ok(None))
         || plan::folders::has_unrecorded_cluster(desired, live)
 }
@@ -92,7 +92,7 @@ pub fn cluster_wide_problems(
         Members::NotRunning => {
             let stateful_set = observed.live.objects.get(&desired.names.stateful_set());
             let known = stateful_set.is_some_and(|lookup| lookup.found().is_some())
-                || has_cluster(desired, &observed.live);
+                || has_cluster_record_or_data(desired, &observed.live);
             let last = observed.live.journal.found().and_then(|journal| journal.run.as_ref());
             let destroyed =
                 last.filter(|run| run.finished_at.is_some() && run.intended.end == Some(Ending::Destroy));

@@ -61,7 +61,8 @@ fn member_status(
         id: listed.map(|member| member.id),
         listed: reading.map(|_| listed.is_some()),
         role: listed.map(|member| member.role),
-        leader: reading.map(|_| (answer.is_some() || known.votes_unseen()) && listed.is_some_and(leads)),
+        leader: reading
+            .map(|_| (answer.is_some() || known.is_unresponsive_but_voting()) && listed.is_some_and(leads)),
         // If no member responds, health is unknown unless Kubernetes shows a problem.
         healthy: if problem.is_none() && reading.is_none() { None } else { Some(problem.is_none()) },
         problem,
@@ -93,7 +94,7 @@ fn describe_problem(
     if known.is_ready_without_client_port() {
         return Some("is Ready, but does not answer".to_owned());
     }
-    if known.votes_unseen() {
+    if known.is_unresponsive_but_voting() {
         let node = known.silent_node().unwrap_or("its former node");
         return Some(format!(
             "still votes, but its status cannot be read: the kubelet of {node} is not responding"
@@ -146,7 +147,9 @@ fn describe_stopped_pod(known: &Known<'_>, will_be_recreated: bool) -> Option<St
         Some(trouble) if trouble.reason == "Completed" => {
             Some("has exited and is being restarted".to_owned())
         }
-        Some(trouble) if pod.mounts_no_claim && trouble.shows_data_loss() && known.has_found_no_data() => {
+        Some(trouble)
+            if pod.mounts_no_claim && trouble.shows_data_loss() && known.has_logged_empty_volume() =>
+        {
             Some(
                 "is not running: its data was lost when its previous pod was deleted, and the member cannot \
              start without data"

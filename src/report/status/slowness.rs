@@ -136,8 +136,8 @@ fn frequent_elections_warning(measured: &Measured<'_>) -> Option<String> {
 /// Reports a member's total number of leader changes since startup, if its log cannot show how many were recent.
 fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String> {
     let logs_elections = ["debug", "info"].contains(&stack.etcd.log_level.to_string().as_str());
-    let counts =
-        measured.iter().filter(|(_, figures)| figures.needs_log()).filter_map(|(member, figures)| {
+    let counts = measured.iter().filter(|(_, figures)| figures.needs_log_to_confirm_problems()).filter_map(
+        |(member, figures)| {
             let why = match figures.recent {
                 None => "cannot be read",
                 Some(recent) if recent.is_partial => "grows too fast to read the last 15 minutes",
@@ -145,7 +145,8 @@ fn incomplete_log_note(measured: &Measured<'_>, stack: &Stack) -> Option<String>
                 Some(_) => "does not record elections at this `etcd.log_level`",
             };
             Some((figures.leader_changes, &member.name, why))
-        });
+        },
+    );
     let (leaders, name, why) = counts.max()?;
     Some(format!(
         "recent elections and stalled writes may be missing from this report, because the log of {name} \

@@ -26,7 +26,9 @@ pub fn add_handshakes(
 ) {
     for member in members {
         member.tls = observed.handshakes.get(&member.name).cloned().unwrap_or_default();
-        let Some(known) = refusing_members(roster, outlived).find(|known| known.name == member.name) else {
+        let Some(known) =
+            members_refusing_certificate(roster, outlived).find(|known| known.name == member.name)
+        else {
             continue;
         };
         member.healthy = Some(false);
@@ -58,7 +60,7 @@ pub fn failures(
     missing_name.into_iter().chain(rejected_certificate_failure(observed, roster, outlived, now)).collect()
 }
 
-fn refusing_members<'a, 'r>(
+fn members_refusing_certificate<'a, 'r>(
     roster: &'a Roster<'r>,
     outlived: &'a Outlived,
 ) -> impl Iterator<Item = &'a Known<'r>> {
@@ -72,7 +74,7 @@ fn rejected_certificate_failure(
     outlived: &Outlived,
     now: Timestamp,
 ) -> Option<Failure> {
-    let refusals = refusing_members(roster, outlived).filter_map(|known| {
+    let refusals = members_refusing_certificate(roster, outlived).filter_map(|known| {
         let handshake = observed.handshakes.get(&known.name)?.get(&Side::Client)?;
         handshake.refused.map(|_| (known.name.as_str(), handshake))
     });

@@ -59,11 +59,16 @@ pub fn check_client_path(
         Verdict::not_checked(format!("{how_to_check}{unread}"))
     };
     let needs_probe = || needs_probe_with(None);
-    let policies =
-        if desired.application_namespaces().is_empty() { None } else { read_error(&live.network.policies) };
-    let logs = read_error(&live.network.rejections).map(|why| format!("rejected clients are unknown: {why}"));
-    let (of_peers, of_clients): (Vec<_>, Vec<_>) = (roster.mismatches(&desired.names, live, now).into_iter())
-        .partition(|mismatch| matches!(mismatch, Mismatch::LeftOut(_, Side::Peer)));
+    let policies = if desired.application_namespaces().is_empty() {
+        None
+    } else {
+        lookup_error_message(&live.network.policies)
+    };
+    let logs = lookup_error_message(&live.network.rejections)
+        .map(|why| format!("rejected clients are unknown: {why}"));
+    let (of_peers, of_clients): (Vec<_>, Vec<_>) =
+        (roster.endpoint_mismatches(&desired.names, live, now).into_iter())
+            .partition(|mismatch| matches!(mismatch, Mismatch::LeftOut(_, Side::Peer)));
     let to_failures = |all: Vec<Mismatch<'_>>| {
         all.iter().map(|mismatch| endpoint_failure(desired, mismatch, now)).collect()
     };
@@ -104,7 +109,7 @@ pub fn check_client_path(
     links
 }
 
-fn read_error<T>(lookup: &Lookup<T>) -> Option<String> {
+fn lookup_error_message<T>(lookup: &Lookup<T>) -> Option<String> {
     match lookup {
         Lookup::Failed(why) => Some(why.clone()),
         Lookup::Found(_) | Lookup::Absent => None,

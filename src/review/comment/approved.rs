@@ -55,7 +55,7 @@ pub fn approved(
 ) -> Result<Approval, Unapproved> {
     let unapproved = |reason: String, help: &'static str| Unapproved { reason, help };
     let (note, marker, mentioned) =
-        find_comment_about(file, notes, me).map_err(|reason| unapproved(reason, PLAN_AGAIN_HELP))?;
+        find_own_comment_for_file(file, notes, me).map_err(|reason| unapproved(reason, PLAN_AGAIN_HELP))?;
     if request.is_rejected {
         let reason = format!("request {} was closed without being merged", request.number);
         return Err(unapproved(reason, "do not apply its changes"));
@@ -86,7 +86,7 @@ pub fn approved(
 }
 
 /// Finds the visible comment by `me` that covers `file`. Fails unless there is exactly one.
-fn find_comment_about<'a>(
+fn find_own_comment_for_file<'a>(
     file: &str,
     notes: &'a [Note],
     me: &str,
@@ -109,7 +109,7 @@ fn find_comment_about<'a>(
 
 /// Returns the marker of our comment about `file`, if there is exactly one such comment.
 pub(crate) fn find_marker_for_file(file: &str, notes: &[Note], me: &str) -> Option<Marker> {
-    find_comment_about(file, notes, me).ok().map(|(_, marker, _)| marker)
+    find_own_comment_for_file(file, notes, me).ok().map(|(_, marker, _)| marker)
 }
 
 /// Compares two paths, ignoring a leading `./`: `./orders.toml` equals `orders.toml`.

@@ -32,7 +32,7 @@ pub(crate) fn body_with_snapshots(
 ) -> Body {
     let mut sections: Vec<Told<'_>> = Vec::new();
     for (part, snapshots) in parts {
-        let news = describe_state(part.state).map(|news| with_snapshots(news, snapshots));
+        let news = describe_state(part.state).map(|news| with_snapshot_locations(news, snapshots));
         sections.push(Told { saved: part.saved, news });
     }
     let Run { head, base, url, artifact, started_at, attempt } = run;
@@ -150,7 +150,7 @@ fn describe_state(state: &State) -> Option<News> {
 
 /// Adds the locations of a run's snapshots to `news`. Local files get a warning, because a file on a CI
 /// runner is gone by the time anyone reads the comment.
-fn with_snapshots(mut news: News, snapshots: &[String]) -> News {
+fn with_snapshot_locations(mut news: News, snapshots: &[String]) -> News {
     let local_paths = Vec::from_iter(snapshots.iter().filter(|path| !path.contains("://")).cloned());
     let quoted_list =
         |paths: &[String]| Vec::from_iter(paths.iter().map(|path| format!("`{path}`"))).join(", ");
@@ -180,7 +180,7 @@ mod tests {
     fn comment_shows_snapshot_locations_and_warns_about_local_files() {
         let detail = |paths: &[&str]| {
             let paths = Vec::from_iter(paths.iter().map(|path| (*path).to_owned()));
-            with_snapshots(describe_state(&State::Applied { steps: 6 }).unwrap(), &paths).detail
+            with_snapshot_locations(describe_state(&State::Applied { steps: 6 }).unwrap(), &paths).detail
         };
         assert_eq!(detail(&[]), None);
         assert_eq!(detail(&["s3://backups/a.db"]).unwrap(), "The snapshot is in `s3://backups/a.db`.");

@@ -49,7 +49,7 @@ pub enum Missing {
 
 /// Decides how to publish `body`, given the existing comments in `notes`. `me` is the token's user.
 pub fn decide(notes: &[Note], me: &str, marker: &Marker, body: &str, missing: Missing) -> Decision {
-    let ours = our_comments(notes, me, marker);
+    let ours = own_comments_matching_marker(notes, me, marker);
     let Some((oldest, _)) = ours.first() else {
         let what = if missing == Missing::Create { What::Create } else { What::None };
         return Decision { what, hide: Vec::new() };
@@ -73,7 +73,7 @@ pub fn decide(notes: &[Note], me: &str, marker: &Marker, body: &str, missing: Mi
 }
 
 /// Returns the visible comments by `me` that match `marker`, oldest first.
-fn our_comments<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a Note, Marker)> {
+fn own_comments_matching_marker<'a>(notes: &'a [Note], me: &str, marker: &Marker) -> Vec<(&'a Note, Marker)> {
     let is_mine = |note: &&Note| note.author == me && !note.is_hidden;
     let marked = notes.iter().filter(is_mine).filter_map(|note| Some((note, Marker::read(&note.body)?)));
     let mut ours: Vec<(&Note, Marker)> =

@@ -138,7 +138,7 @@ impl GitHub {
             ("accept", HeaderValue::from_static("application/vnd.github+json")),
             ("x-github-api-version", HeaderValue::from_static("2022-11-28")),
         ];
-        headers.extend(token.map(|token| ("authorization", token.bearer())));
+        headers.extend(token.map(|token| ("authorization", token.bearer_header_value())));
         let http = Http::new(api, &headers, patience)?;
         let repository = format!("{}/repos/{repository}", api.trim_end_matches('/'));
         Ok(GitHub { http, graphql: graphql.trim_end_matches('/').to_owned(), repository, number })
@@ -147,7 +147,7 @@ impl GitHub {
     /// <https://docs.github.com/en/graphql/reference/objects#user>
     pub(super) async fn fetch_token_user(&self) -> Result<String, Error> {
         let purpose = Purpose { what: "look up the user of the token", ..READ_COMMENTS };
-        let data = self.query("query { viewer { login } }", json!({}), purpose).await?;
+        let data = self.send_graphql_query("query { viewer { login } }", json!({}), purpose).await?;
         let user: User = self.http.parse_body(data["viewer"].clone())?;
         Ok(user.login)
     }
@@ -181,7 +181,7 @@ impl GitHub {
         let ids: Vec<&str> = notes.iter().filter_map(|note| note.node.as_deref()).collect();
         let query = "query($ids: [ID!]!) { nodes(ids: $ids) { ... on IssueComment \
                      { id isMinimized author { login } editor { login } } } }";
-        let data = self.query(query, json!({ "ids": ids }), READ_COMMENTS).await?;
+        let data = self.send_graphql_query(query, json!({ "ids": ids }), READ_COMMENTS).await?;
         let found: Vec<Option<Beyond>> = self.http.parse_body(data["nodes"].clone())?;
         let found: Vec<Beyond> = found.into_iter().flatten().collect();
         for note in notes {
@@ -222,7 +222,7 @@ impl GitHub {
     pub(super) async fn hide(&self, note: &Note) -> Result<(), Error> {
         let query = "mutation($id: ID!) { minimizeComment(input: { subjectId: $id, classifier: OUTDATED }) \
                      { minimizedComment { isMinimized } } }";
-        self.query(query, json!({ "id": note.node }), HIDE).await.map(|_| ())
+        self.send_graphql_query(query, json!({ "id": note.node }), HIDE).await.map(|_| ())
     }
 
     /// <https://docs.github.com/en/rest/pulls/pulls#get-a-pull-request>
@@ -306,7 +306,12 @@ impl GitHub {
     }
 
     /// Sends a GraphQL query and returns its `data`. GraphQL reports failures as HTTP 200 with an `errors` field.
-    async fn query(&self, query: &str, variables: Value, purpose: Purpose) -> Result<Value, Error> {
+    async fn send_graphql_query(
+        &self,
+        query: &str,
+        variables: Value,
+        purpose: Purpose,
+    ) -> Result<Value, Error> {
         let body = Some(json!({ "query": query, "variables": variables }));
         let sent = Sent { method: "POST", url: self.graphql.clone(), body };
         let mut response = self.http.send(&sent, purpose).await?.body;

@@ -64,7 +64,7 @@ impl Token {
     }
 
     /// Returns `Bearer TOKEN`, for the `Authorization` header.
-    pub(super) fn bearer(&self) -> HeaderValue {
+    pub(super) fn bearer_header_value(&self) -> HeaderValue {
         let text = [b"Bearer ", self.0.as_bytes()].concat();
         let mut value = HeaderValue::from_bytes(&text).expect("checked by `Token::new`");
         value.set_sensitive(true);

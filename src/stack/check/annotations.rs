@@ -7,7 +7,7 @@ use super::Texts;
 /// Kubernetes allows 256 KiB of annotation keys and values per object. We reserve 1 KiB for this tool's annotations.
 const MAX_BYTES: usize = 255 << 10;
 
-pub(super) fn check_sizes(f: &mut Finder, stack: &Stack) {
+pub(super) fn check_annotation_sizes(f: &mut Finder, stack: &Stack) {
     let empty = Texts::new();
     check_total_size(f, "stack.annotations", &stack.annotations, &empty);
     check_total_size(f, "pod.annotations", &stack.pod.annotations, &empty);

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{check_optional, check_syntax};
+use super::{check_optional_syntax, check_syntax};
 use crate::{
     stack::{
         self, ClientTls, Etcd, Tls,
@@ -41,14 +41,28 @@ fn parse_roles(f: &mut Finder, sections: Vec<RoleSection>) -> BTreeMap<String, B
         let grants = parse_permissions(f, &table, permissions.unwrap_or_default());
         let Some(name) = name else { continue };
         let reserved_message = "the role `root` is built into etcd and already has all permissions";
-        check_name(f, &format!("{table}.name"), "role", &name, reserved_message, roles.contains_key(&name));
+        check_user_or_role_name(
+            f,
+            &format!("{table}.name"),
+            "role",
+            &name,
+            reserved_message,
+            roles.contains_key(&name),
+        );
         roles.insert(name, grants);
     }
     roles
 }
 
 /// Reports a user or role name that is reserved, duplicated or invalid.
-fn check_name(f: &mut Finder, key: &str, what: &str, name: &str, reserved_message: &str, is_duplicate: bool) {
+fn check_user_or_role_name(
+    f: &mut Finder,
+    key: &str,
+    what: &str,
+    name: &str,
+    reserved_message: &str,
+    is_duplicate: bool,
+) {
     if name == ROOT {
         f.error("stack::reserved", key, reserved_message)
             .label("reserved")
@@ -133,11 +147,17 @@ fn parse_users(
             }
         }
         let key = format!("{table}.password_secret");
-        check_optional(f, &key, &password_secret, "a valid Secret name", syntax::validate_dns_subdomain);
+        check_optional_syntax(
+            f,
+            &key,
+            &password_secret,
+            "a valid Secret name",
+            syntax::validate_dns_subdomain,
+        );
         let Some(name) = name else { continue };
         let key = format!("{table}.name");
         let reserved_message = "the user `root` is reserved for the operator";
-        check_name(f, &key, "user", &name, reserved_message, users.contains_key(&name));
+        check_user_or_role_name(f, &key, "user", &name, reserved_message, users.contains_key(&name));
         let password_secret = password_secret.or_else(|| assign_password_secret(stack, tls, &name));
         // We cannot know which client certificates an external issuer has signed.
         let may_have_certificate =

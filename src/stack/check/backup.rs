@@ -10,7 +10,7 @@ use crate::{
     value::{point::WATCHES_FROM, recipient, version::Version},
 };
 
-use super::{check_each, check_optional, check_syntax, parse_bytes, parse_duration};
+use super::{check_item_syntax, check_optional_syntax, check_syntax, parse_bytes, parse_duration};
 
 /// Earlier releases can list at most one million objects. A change log of two weeks stays below that limit.
 const MAX_CONTINUOUS_HOURS: u64 = 336;
@@ -39,7 +39,7 @@ pub(super) fn validate_backup_section(
         service_account,
     } = section;
     let bucket = location_url(f, bucket, claim);
-    check_optional(f, "backup.endpoint", &endpoint, "the URL of a server", require_server_url);
+    check_optional_syntax(f, "backup.endpoint", &endpoint, "the URL of a server", require_server_url);
     let cloud = bucket.as_deref().and_then(Cloud::of);
     for (key, is_set, required_cloud) in
         [("region", region.is_some(), Cloud::S3), ("account", account.is_some(), Cloud::Azure)]
@@ -51,7 +51,7 @@ pub(super) fn validate_backup_section(
                 .help("remove it");
         }
     }
-    check_optional(
+    check_optional_syntax(
         f,
         "backup.account",
         &account,
@@ -71,7 +71,7 @@ pub(super) fn validate_backup_section(
             .help("set `backup.image` as well, or remove this");
     }
     let only_scheduled = [("keep", keep.is_some()), ("disk", disk.is_some())];
-    let continuous = parse_continuous(f, continuous.as_deref(), version, schedule.as_deref());
+    let continuous = parse_continuous_backup_seconds(f, continuous.as_deref(), version, schedule.as_deref());
     for (key, _) in only_scheduled.iter().filter(|(_, is_set)| *is_set && schedule.is_none()) {
         let key = format!("backup.{key}");
         f.report_disallowed_key(&key, format!("`{key}` has no effect without a schedule"))
@@ -95,8 +95,8 @@ pub(super) fn validate_backup_section(
                  belongs to",
             );
     }
-    check_optional(f, "backup.secret", &secret, "a valid object name", syntax::validate_dns_subdomain);
-    check_optional(
+    check_optional_syntax(f, "backup.secret", &secret, "a valid object name", syntax::validate_dns_subdomain);
+    check_optional_syntax(
         f,
         "backup.service_account",
         &service_account,
@@ -186,7 +186,7 @@ fn location_url(f: &mut Finder, bucket: Option<String>, claim: Option<String>) -
 }
 
 /// Validates `backup.continuous` and returns it in seconds.
-fn parse_continuous(
+fn parse_continuous_backup_seconds(
     f: &mut Finder,
     text: Option<&str>,
     version: Version,
@@ -219,7 +219,9 @@ fn check_public_keys(f: &mut Finder, keys: Vec<String>) -> Vec<String> {
             .label("nothing would be encrypted")
             .help("add a public key, or remove the line");
     }
-    check_each(f, key, &keys, "an age public key", |public_key| recipient::parse(public_key).map(drop));
+    check_item_syntax(f, key, &keys, "an age public key", |public_key| {
+        recipient::parse(public_key).map(drop)
+    });
     if keys
         .windows(2)
         .any(|pair| recipient::is_post_quantum(&pair[0]) != recipient::is_post_quantum(&pair[1]))

@@ -1,6 +1,6 @@
 //! Validates `[stack]` and `[cluster]`.
 
-use super::{Origin, Texts, check_annotations, check_labels, check_optional, check_syntax};
+use super::{Origin, Texts, check_annotations, check_labels, check_optional_syntax, check_syntax};
 use crate::{
     stack::{
         file::{ClusterSection, StackSection},
@@ -31,7 +31,7 @@ pub(super) fn check_stack_section(section: &StackSection, origin: Origin, f: &mu
     if let Some(name) = name {
         check_stack_name(f, name, if origin == Origin::Adopted { 52 } else { 40 });
     }
-    check_optional(f, "stack.namespace", namespace, "a valid namespace name", |name| {
+    check_optional_syntax(f, "stack.namespace", namespace, "a valid namespace name", |name| {
         syntax::validate_dns_label(name, 63)
     });
     if context.as_deref().is_some_and(str::is_empty) {
@@ -75,8 +75,8 @@ pub(super) fn validate_cluster_section(section: ClusterSection, f: &mut Finder) 
     let ClusterSection { members, hibernate, version: _, domain, token, data_folder: _ } = section;
     let members = members.unwrap_or(3);
     warn_about_fault_tolerance(f, members);
-    check_optional(f, "cluster.domain", &domain, "a valid DNS domain", syntax::validate_dns_subdomain);
-    check_optional(f, "cluster.token", &token, "a valid cluster token", require_valid_token);
+    check_optional_syntax(f, "cluster.domain", &domain, "a valid DNS domain", syntax::validate_dns_subdomain);
+    check_optional_syntax(f, "cluster.token", &token, "a valid cluster token", require_valid_cluster_token);
     let domain = domain.unwrap_or_else(|| "cluster.local".to_owned());
     ClusterSettings { members, hibernate: hibernate.unwrap_or(false), domain, token }
 }
@@ -104,7 +104,7 @@ fn warn_about_fault_tolerance(f: &mut Finder, members: u8) {
     };
 }
 
-fn require_valid_token(text: &str) -> Result<(), String> {
+fn require_valid_cluster_token(text: &str) -> Result<(), String> {
     match text.chars().find(|c| !c.is_ascii_graphic()) {
         Some(c) => Err(syntax::describe_forbidden_character(c)),
         None if text.is_empty() || text.len() > 128 => {

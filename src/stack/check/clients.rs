@@ -31,7 +31,7 @@ pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
     let Some(allowed) = stack.network.as_ref().and_then(|network| network.clients.as_ref()) else { return };
     for (index, user) in stack.tls.users.iter().enumerate() {
         let Some(namespace) = user.mounted.as_ref().and_then(|key| key.namespace.as_ref()) else { continue };
-        if !allowed.iter().any(|peer| may_admit(peer, namespace, &stack.namespace)) {
+        if !allowed.iter().any(|peer| may_admit_namespace(peer, namespace, &stack.namespace)) {
             f.warning(
                 "stack::client_kept_out",
                 &format!("tls.users[{index}].namespace"),
@@ -45,7 +45,7 @@ pub(super) fn warn_about_client_access(f: &mut Finder, stack: &Stack) {
 
 /// Returns true if a NetworkPolicy peer might admit pods from `namespace`. We only know the namespace's name,
 /// so selectors on other labels and IP blocks are assumed to match.
-fn may_admit(peer: &Value, namespace: &str, stack_namespace: &str) -> bool {
+fn may_admit_namespace(peer: &Value, namespace: &str, stack_namespace: &str) -> bool {
     match peer.get("namespaceSelector") {
         Some(selector) => {
             selector["matchLabels"].get("kubernetes.io/metadata.name").is_none_or(|name| name == namespace)

@@ -36,7 +36,7 @@ fn warn_about_large_wal(f: &mut Finder, stack: &Stack) {
 }
 
 fn warn_about_low_disk_limit(f: &mut Finder, stack: &Stack) {
-    if let Some(limit) = stack.too_low_disk_limit() {
+    if let Some(limit) = stack.disk_limit_if_too_low() {
         f.warning(
             "stack::small_disk_limit",
             DISK_LIMIT_KEY,

@@ -48,7 +48,7 @@ pub(super) fn validate_etcd_section(
         extra_args: section.extra_args.unwrap_or_default(),
         extra_env: section.extra_env.unwrap_or_default(),
     };
-    if etcd.has_default_snapshot_count && !etcd.has_extra_option("max-wals") {
+    if etcd.has_default_snapshot_count && !etcd.has_extra_option_with_prefix("max-wals") {
         etcd.log_files = log::max_wal_files(quota, size);
     }
     if f.has_no_errors_at(&["cluster.version", "image.tag"]) {

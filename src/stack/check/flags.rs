@@ -101,7 +101,7 @@ pub(super) fn check_extra_args(f: &mut Finder, version: Version, texts: &Texts) 
                 .label("must not start with a dash")
                 .help(format!("write `{} = ...`", name.trim_start_matches('-')));
         } else if let Some(instead) = reserved_flag_help(f, name) {
-            report_reserved(f, &key, &format!("the flag `--{name}`"), instead);
+            report_reserved_option(f, &key, &format!("the flag `--{name}`"), instead);
         } else {
             check_flag_exists(f, &key, name, name, version);
         }
@@ -131,14 +131,14 @@ pub(super) fn check_extra_env(f: &mut Finder, version: Version, texts: &Texts, a
             continue;
         }
         if RESERVED_VARIABLES.contains(&name.as_str()) {
-            report_reserved(f, &key, &format!("the variable `{name}`"), HELP_FIXED);
+            report_reserved_option(f, &key, &format!("the variable `{name}`"), HELP_FIXED);
             continue;
         }
         let Some(flag) = flag_of_variable(name) else { continue };
         if let Some(instead) = reserved_flag_help(f, &flag) {
-            report_reserved(f, &key, &format!("the variable `{name}`"), instead);
+            report_reserved_option(f, &key, &format!("the variable `{name}`"), instead);
         } else if flag == "feature-gates" {
-            report_reserved(
+            report_reserved_option(
                 f,
                 &key,
                 &format!("the variable `{name}`"),
@@ -176,7 +176,7 @@ fn check_execve_limits(f: &mut Finder, key: &str, assignment: &str) {
     }
 }
 
-fn report_reserved(f: &mut Finder, key: &str, what: &str, instead: &str) {
+fn report_reserved_option(f: &mut Finder, key: &str, what: &str, instead: &str) {
     f.key_error("stack::reserved", key, format!("{what} cannot be set here")).label("reserved").help(instead);
 }
 

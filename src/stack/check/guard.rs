@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use super::{check_annotations, check_optional, pod::parse_seconds};
+use super::{check_annotations, check_optional_syntax, pod::parse_seconds};
 use crate::{
     stack::{Guard, GuardMode, Stack, StorageKind, file::GuardSection, finding::Finder, syntax},
     value::{canonical::sha256, repair::Repair},
 };
 
 /// Returns the size of a new cluster, which is the smallest of `guard.sizes`. Returns `None` if no sizes are listed.
-pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
+pub(super) fn initial_cluster_size(f: &mut Finder, section: Option<&GuardSection>) -> Option<u8> {
     let key = "guard.sizes";
     let sizes = section?.sizes.as_ref()?;
     if sizes.is_empty() && f.has_no_errors_at(&[key]) {
@@ -30,7 +30,7 @@ pub(super) fn initial_size(f: &mut Finder, section: Option<&GuardSection>) -> Op
 
 /// Validates the guard and adds it to the stack. This function hashes the stack, so call it after all other sections
 /// have been added.
-pub(super) fn add_to_stack(
+pub(super) fn validate_and_add_guard(
     f: &mut Finder,
     stack: &mut Stack,
     section: GuardSection,
@@ -48,7 +48,7 @@ pub(super) fn add_to_stack(
     } = section;
     let service_account_annotations = service_account_annotations.unwrap_or_default();
     check_annotations(f, "guard.service_account_annotations", &service_account_annotations);
-    check_optional(f, "guard.image", &image, "a valid image name", syntax::validate_image_reference);
+    check_optional_syntax(f, "guard.image", &image, "a valid image name", syntax::validate_image_reference);
     let listed = repairs.unwrap_or_default();
     let sizes = BTreeSet::from_iter(sizes.unwrap_or_default());
     let implied_by_sizes = if sizes.is_empty() { Vec::new() } else { vec![Repair::Sizes, Repair::Replicas] };

@@ -1,6 +1,6 @@
 //! Validates `[image]` and `cluster.version`, which together determine the members' image and etcd version.
 
-use super::{check_each, check_optional, check_syntax};
+use super::{check_item_syntax, check_optional_syntax, check_syntax};
 use crate::{
     stack::{DEFAULT_REPOSITORY, Image, file::ImageSection, finding::Finder, syntax},
     value::version::Version,
@@ -37,7 +37,7 @@ pub(super) fn resolve_image(version: Option<&str>, section: ImageSection, f: &mu
 fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
     let key = "cluster.version";
     match text.parse::<Version>() {
-        Ok(version) => check_supported(f, key, version).then_some(version),
+        Ok(version) => check_version_supported(f, key, version).then_some(version),
         Err(reason) => {
             let label = Version::newest(text)
                 .map_or(reason.to_string(), |_| "the patch release is missing".to_owned());
@@ -50,7 +50,7 @@ fn parse_version(f: &mut Finder, text: &str) -> Option<Version> {
     }
 }
 
-fn check_supported(f: &mut Finder, key: &str, version: Version) -> bool {
+fn check_version_supported(f: &mut Finder, key: &str, version: Version) -> bool {
     let is_supported = version.supported() || version.is_on_the_way() && f.is_key_set("inherited");
     if !is_supported {
         let known = Version::MINORS.map(|minor| format!("3.{minor}")).join(", ");
@@ -83,8 +83,8 @@ fn check_image_syntax(f: &mut Finder, image: &Image) {
         syntax::validate_image_repository,
     );
     check_syntax(f, "image.tag", &image.tag, "a valid image tag", syntax::validate_image_tag);
-    check_optional(f, "image.digest", &image.digest, "a valid digest", syntax::validate_image_digest);
-    check_each(
+    check_optional_syntax(f, "image.digest", &image.digest, "a valid digest", syntax::validate_image_digest);
+    check_item_syntax(
         f,
         "image.pull_secrets",
         &image.pull_secrets,
@@ -134,7 +134,7 @@ fn check_tag_matches_version(
             .help(format!("remove `{tag_key}`: it follows `{version_key}` by default"));
         }
         (None, Some(tagged)) => {
-            check_supported(f, tag_key, tagged);
+            check_version_supported(f, tag_key, tagged);
         }
         (_, None) if f.is_key_set(tag_key) && image.digest.is_none() => {
             f.warning(

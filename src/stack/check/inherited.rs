@@ -5,7 +5,7 @@ use crate::{
     value::options::directory_contains,
 };
 
-use super::{check_optional, check_syntax};
+use super::{check_optional_syntax, check_syntax};
 
 pub(super) fn validate_inherited_section(
     f: &mut Finder,
@@ -19,9 +19,15 @@ pub(super) fn validate_inherited_section(
         ("inherited.client_service", &client_service),
         ("inherited.claim", &claim),
     ] {
-        check_optional(f, key, name, "a valid name", |value| syntax::validate_dns_label(value, 63));
+        check_optional_syntax(f, key, name, "a valid name", |value| syntax::validate_dns_label(value, 63));
     }
-    check_optional(f, "inherited.data_dir", &data_dir, "a folder on the volume", require_path_in_volume);
+    check_optional_syntax(
+        f,
+        "inherited.data_dir",
+        &data_dir,
+        "a folder on the volume",
+        require_path_in_volume,
+    );
     if let Some(folder) = &wal_dir {
         let require_separate_from_data = |value: &str| {
             let has_data = directory_contains(value, data_dir.as_deref().unwrap_or("data"));
@@ -35,7 +41,7 @@ pub(super) fn validate_inherited_section(
         check_syntax(f, "inherited.wal_dir", folder, "a folder on the volume", require_separate_from_data);
     }
     let what = "a reference to a key in a Secret";
-    check_optional(f, "inherited.root_password", &root_password, what, require_secret_key_ref);
+    check_optional_syntax(f, "inherited.root_password", &root_password, what, require_secret_key_ref);
     let labels = labels.unwrap_or_default();
     for (name, value) in &labels {
         let key = join_key_path("inherited.labels", name);

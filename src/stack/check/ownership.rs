@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::check_each;
+use super::check_item_syntax;
 use crate::{
     stack::{
         Ownership,
@@ -16,9 +16,15 @@ use crate::{
 pub(super) fn check_ownership_section(section: OwnershipSection, f: &mut Finder) -> Ownership {
     let OwnershipSection { take, tolerate, finalizers } = section;
     let finalizers = finalizers.unwrap_or_default();
-    check_each(f, "ownership.finalizers", &finalizers, "a valid finalizer", syntax::validate_label_key);
-    let take = parse_fields("ownership.take", take.unwrap_or_default(), f);
-    let tolerate = parse_fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
+    check_item_syntax(
+        f,
+        "ownership.finalizers",
+        &finalizers,
+        "a valid finalizer",
+        syntax::validate_label_key,
+    );
+    let take = parse_owned_fields("ownership.take", take.unwrap_or_default(), f);
+    let tolerate = parse_owned_fields("ownership.tolerate", tolerate.unwrap_or_default(), f);
     for (index, owned) in &tolerate {
         let key = format!("ownership.tolerate[{index}].field");
         if take.iter().any(|(_, other)| other == owned) {
@@ -48,7 +54,7 @@ pub(super) fn check_ownership_section(section: OwnershipSection, f: &mut Finder)
 }
 
 /// Returns the valid fields, each with its index in the list.
-fn parse_fields(table: &str, entries: Vec<FieldSection>, f: &mut Finder) -> Vec<(usize, Owned)> {
+fn parse_owned_fields(table: &str, entries: Vec<FieldSection>, f: &mut Finder) -> Vec<(usize, Owned)> {
     let mut found = Vec::new();
     for (index, FieldSection { object, field, manager }) in entries.into_iter().enumerate() {
         let (Some(object), Some(field), Some(manager)) = (object, field, manager) else { continue };

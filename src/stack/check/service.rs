@@ -7,7 +7,7 @@ use crate::stack::{
     syntax,
 };
 
-use super::{check_annotations, check_each, check_optional};
+use super::{check_annotations, check_item_syntax, check_optional_syntax};
 
 pub(super) fn check_ports_section(section: PortsSection, f: &mut Finder) -> Ports {
     let PortsSection { client, peer, metrics } = section;
@@ -51,14 +51,14 @@ pub(super) fn check_service_section(section: ServiceSection, ports: Ports, f: &m
     check_key_fits_service_type(f, &service.kind, "service.load_balancer_class", &["LoadBalancer"]);
     check_key_fits_service_type(f, &service.kind, "service.source_ranges", &["LoadBalancer"]);
     let class = &service.load_balancer_class;
-    check_optional(
+    check_optional_syntax(
         f,
         "service.load_balancer_class",
         class,
         "a valid load balancer class",
         syntax::validate_label_key,
     );
-    check_each(
+    check_item_syntax(
         f,
         "service.source_ranges",
         &service.source_ranges,

@@ -37,7 +37,7 @@ pub(super) fn check_kubernetes_fields(f: &mut Finder, stack: &Stack) {
 
 /// Checks a table recursively. `name` is the key of the table, or of the list that contains it.
 fn check_table(f: &mut Finder, path: &str, name: &str, fields: &Value) {
-    if let Some((key, reason)) = find_conflict(name, fields) {
+    if let Some((key, reason)) = find_conflicting_key(name, fields) {
         report_invalid_kubernetes_field(f, &join_key_path(path, key), reason);
     }
     for (key, value) in fields.as_object().into_iter().flatten() {
@@ -96,7 +96,7 @@ fn syntax_rule(table: &str, key: &str) -> Option<Rule> {
 }
 
 /// Finds a key that conflicts with the rest of its table, and returns it with the reason.
-fn find_conflict(table: &str, fields: &Value) -> Option<(&'static str, String)> {
+fn find_conflicting_key(table: &str, fields: &Value) -> Option<(&'static str, String)> {
     let list = |key: &str| fields[key].as_array().map_or(&[][..], Vec::as_slice);
     match table {
         "matchExpressions" | "matchFields" => {

@@ -48,7 +48,7 @@ pub(super) fn check_storage_section(
     if kind != StorageKind::Volume {
         reject_pvc_settings(f);
     }
-    let folder = check_data_folder(f, folder);
+    let folder = check_data_directory_name(f, folder);
     Storage {
         kind,
         size: given.unwrap_or(default),
@@ -61,9 +61,11 @@ pub(super) fn check_storage_section(
     }
 }
 
-fn check_data_folder(f: &mut Finder, folder: Option<String>) -> Option<String> {
+fn check_data_directory_name(f: &mut Finder, folder: Option<String>) -> Option<String> {
     let key = "cluster.data_folder";
-    super::check_optional(f, key, &folder, "a valid name", |name| syntax::validate_dns_label(name, 63));
+    super::check_optional_syntax(f, key, &folder, "a valid name", |name| {
+        syntax::validate_dns_label(name, 63)
+    });
     if folder.is_some() && f.is_key_set("inherited") {
         f.report_disallowed_key(key, format!("`{key}` is only for a new cluster"))
             .label("cannot be used with `[inherited]`")
@@ -110,7 +112,7 @@ pub(super) fn check_resources_section(
     let ResourcesSection { requests, limits } = section;
     let mut requests = requests.unwrap_or_default();
     let in_memory = storage.memory_backed_size();
-    let requests_disk = storage.is_on_node() && !requests.contains_key(DISK);
+    let requests_disk = storage.is_on_node_disk() && !requests.contains_key(DISK);
     requests.retain(|name, amount| name != DISK || amount != "none");
     let mut requests = parse_resource_amounts(f, "resources.requests", requests);
     let mut limits = limits.unwrap_or_default();
@@ -133,7 +135,7 @@ pub(super) fn check_resources_section(
     // request is never more than the limit.
     let former =
         (Quantity::mebi(2048) + in_memory).max(requests.get("memory").copied().unwrap_or(Quantity::ZERO));
-    limits.entry("memory".to_owned()).or_insert(memory::default_limit(quota, in_memory).max(former));
+    limits.entry("memory".to_owned()).or_insert(memory::default_memory_limit(quota, in_memory).max(former));
     for (name, default) in [("cpu", Quantity::milli(250)), ("memory", Quantity::mebi(512) + in_memory)] {
         let limit = limits.get(name).copied().unwrap_or(default);
         requests.entry(name.to_owned()).or_insert(default.min(limit));
@@ -153,7 +155,7 @@ pub(super) fn check_resources_section(
 /// Reports a memory limit that members would exceed before their database is full.
 fn check_memory_limit(f: &mut Finder, limit: Quantity, in_memory: Quantity, quota: u64) {
     let key = "resources.limits.memory";
-    let suggested = memory::rounded_up_limit(quota, in_memory);
+    let suggested = memory::min_memory_limit_rounded_up(quota, in_memory);
     if limit <= in_memory {
         f.report_conflicting_value(
             key,

@@ -114,9 +114,13 @@ fn parse_users(f: &mut Finder, stack: &str, stack_namespace: &str, sections: Vec
         let Some(name) = name else { continue };
         let table = format!("tls.users[{index}]");
         check_user_name(f, &format!("{table}.name"), &name, &mut names);
-        super::check_optional(f, &format!("{table}.namespace"), &namespace, "a valid namespace", |name| {
-            syntax::validate_dns_label(name, 63)
-        });
+        super::check_optional_syntax(
+            f,
+            &format!("{table}.namespace"),
+            &namespace,
+            "a valid namespace",
+            |name| syntax::validate_dns_label(name, 63),
+        );
         let labels = labels.unwrap_or_default();
         let annotations = annotations.unwrap_or_default();
         super::check_labels(f, &format!("{table}.labels"), &labels, syntax::validate_label_value);

@@ -74,7 +74,7 @@ impl Owned {
     }
 
     /// Returns the shell-quoted `--take` flag for this field.
-    pub(crate) fn take_flag(&self) -> String {
+    pub(crate) fn to_take_flag(&self) -> String {
         format!("--take {}", always_quoted(&self.to_string()))
     }
 

@@ -133,10 +133,10 @@ pub fn unseen(namespace: &str, starts: &Starts) -> Vec<Refusal> {
             None => kinds.push((why, vec![pod])),
         }
     }
-    kinds.into_iter().filter_map(|(why, pods)| refusal_for_pods(namespace, why, &pods)).collect()
+    kinds.into_iter().filter_map(|(why, pods)| unknown_options_refusal(namespace, why, &pods)).collect()
 }
 
-fn refusal_for_pods(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
+fn unknown_options_refusal(namespace: &str, why: &Unseen, pods: &[&str]) -> Option<Refusal> {
     let unknown = format!("the options of {} are unknown", pods.join(", "));
     match why {
         Unseen::NotRunning => None,

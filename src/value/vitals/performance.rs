@@ -72,9 +72,9 @@ impl Performance {
         let trips = || series(page, "etcd_network_peer_round_trip_time_seconds_bucket");
         let peers = trips()
             .filter(|(labels, _)| labels.contains("+Inf"))
-            .filter_map(|(labels, _)| label(labels, "To"));
+            .filter_map(|(labels, _)| label_value(labels, "To"));
         let round_trip_to = |peer: &str| {
-            let buckets = trips().filter(|(labels, _)| label(labels, "To") == Some(peer));
+            let buckets = trips().filter(|(labels, _)| label_value(labels, "To") == Some(peer));
             Some((peer.parse().ok()?, Latency::from_histogram(buckets)?))
         };
         let count = |name: &str| metric_value(page, name).map_or(0, |value| value as u64);
@@ -92,7 +92,7 @@ impl Performance {
 
     /// Returns true if the metrics show many elections or a stalled write. Only the log can tell whether they happened
     /// recently. The comparison uses `>` because `leader_changes` also counts the first leader.
-    pub(crate) fn needs_log(&self) -> bool {
+    pub(crate) fn needs_log_to_confirm_problems(&self) -> bool {
         self.leader_changes > MANY_ELECTIONS || self.wal_fsync.is_some_and(|latency| latency.has_stalled)
     }
 }
@@ -113,8 +113,9 @@ impl Recent {
 impl Latency {
     /// Finds the 99th percentile in a histogram's buckets, given in ascending order. Returns `None` without samples.
     fn from_histogram<'a>(buckets: impl Iterator<Item = (&'a str, f64)>) -> Option<Self> {
-        let bucket =
-            |(labels, count): (&str, f64)| Some((label(labels, "le")?.parse::<f64>().ok()?, count as u64));
+        let bucket = |(labels, count): (&str, f64)| {
+            Some((label_value(labels, "le")?.parse::<f64>().ok()?, count as u64))
+        };
         let buckets: Vec<(f64, u64)> = buckets.filter_map(bucket).collect();
         let samples = buckets.last().map(|(_, count)| *count).filter(|count| *count > 0)?;
         let at = buckets.iter().position(|(_, count)| *count as f64 >= samples as f64 * 0.99)?;
@@ -130,6 +131,6 @@ impl Latency {
     }
 }
 
-fn label<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
+fn label_value<'a>(labels: &'a str, name: &str) -> Option<&'a str> {
     Some(labels.split_once(&format!("{name}=\""))?.1.split_once('"')?.0)
 }

@@ -58,7 +58,7 @@ pub struct Claim {
 
 impl Claim {
     /// Whether the PVC with this UID is among `claims`, and its volume has not been deleted.
-    pub(crate) fn has_volume(claims: &[Claim], uid: &str) -> bool {
+    pub(crate) fn is_listed_with_volume(claims: &[Claim], uid: &str) -> bool {
         claims.iter().any(|claim| claim.uid == uid && claim.phase != "Lost")
     }
 

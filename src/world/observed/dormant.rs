@@ -41,7 +41,7 @@ impl Journal {
 
     /// Points `--restore previous` at the data directory that last served clients, if that directory is now
     /// dormant.
-    pub(crate) fn point_previous_at_last_served(&mut self, served: &Served) {
+    pub(crate) fn set_previous_to_last_served_directory(&mut self, served: &Served) {
         let active = self.folder.as_deref().unwrap_or_default();
         if let Some(folder) =
             served.directories_other_than(active).find(|folder| self.set_aside.contains_key(*folder))
@@ -56,7 +56,7 @@ impl Journal {
     }
 
     /// Drops everything recorded about clusters, as if the stack had never been bootstrapped.
-    pub(crate) fn without_cluster(self) -> Journal {
+    pub(crate) fn without_cluster_records(self) -> Journal {
         let Journal { run, history, version, place, inventory, guard, .. } = self;
         Journal { run, history, version, place, inventory, guard, ..Journal::default() }
     }
@@ -65,7 +65,7 @@ impl Journal {
     ///
     /// Normally that requires at least one replica. But a move does not create the StatefulSet until it starts the
     /// restored cluster. During a move, even a StatefulSet that has since been scaled to zero is therefore evidence.
-    pub(crate) fn may_have_started(&self, stateful_set: &Object) -> bool {
+    pub(crate) fn may_have_started_members(&self, stateful_set: &Object) -> bool {
         stateful_set.replicas() != Some(0) || self.moving.is_some() && self.is_restored()
     }
 
@@ -76,7 +76,7 @@ impl Journal {
             self.set_aside.values().flat_map(|cluster| &cluster.founding).chain(&self.founding);
         is_stopped
             && bootstraps.any(|bootstrap| {
-                bootstrap.claim_uid.as_ref().is_some_and(|uid| !Claim::has_volume(claims, uid))
+                bootstrap.claim_uid.as_ref().is_some_and(|uid| !Claim::is_listed_with_volume(claims, uid))
             })
     }
 
@@ -202,7 +202,7 @@ mod tests {
                 ..Journal::default()
             };
             journal.use_folder("second");
-            journal.point_previous_at_last_served(&Served::seen_serving_from(last_served));
+            journal.set_previous_to_last_served_directory(&Served::seen_serving_from(last_served));
             assert_eq!(journal.before.as_deref(), Some(expected));
         }
     }

@@ -38,7 +38,7 @@ impl Event {
     }
 
     /// Formats the time since the Event was last reported, such as `3 min ago`.
-    pub(crate) fn age(&self, now: Timestamp) -> Option<String> {
+    pub(crate) fn describe_age(&self, now: Timestamp) -> Option<String> {
         let seconds = now.duration_since(self.at?).as_secs().max(0);
         Some(if seconds < 120 { format!("{seconds} s ago") } else { format!("{} min ago", seconds / 60) })
     }

@@ -65,7 +65,7 @@ impl Evidence {
         let events = self.events.iter().filter(|event| pod.is_none_or(|pod| event.adds_information_to(pod)));
         let events = events.take(MAX_EVENTS).map(|event| {
             let mut clue = text_clue("event", event.to_string());
-            if let Some(age) = self.read_at.and_then(|now| event.age(now)) {
+            if let Some(age) = self.read_at.and_then(|now| event.describe_age(now)) {
                 clue.text += &format!(" ({age})");
             }
             clue

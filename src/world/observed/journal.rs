@@ -207,7 +207,7 @@ impl Journal {
 
     /// If the unfinished run creates a cluster and then restores keys into it, returns those keys. Returns `None` once
     /// they have been restored.
-    pub(crate) fn keys_for_new_cluster(&self) -> Option<&PutBack> {
+    pub(crate) fn keys_to_restore_into_new_cluster(&self) -> Option<&PutBack> {
         let intended = &self.unfinished()?.intended;
         intended.put_back.as_ref().filter(|keys| keys.cluster_id.is_none() && !intended.keys_are_back)
     }
@@ -419,7 +419,7 @@ impl Intended {
 
     /// Whether the user is choosing which data the stack continues with: through a full restore, a recovery, or
     /// the adoption of volumes that a backup tool has restored.
-    pub(crate) fn chooses_data(&self) -> bool {
+    pub(crate) fn chooses_data_to_keep(&self) -> bool {
         self.restore.is_some()
             || self.put_back.as_ref().is_some_and(|keys| keys.prefix.0.is_empty())
             || self.adopt.iter().any(|adopted| adopted.object.kind == Kind::PersistentVolumeClaim)

@@ -30,7 +30,7 @@ pub enum Needs {
 
 impl Needs {
     /// Returns the shell script that re-arms the hook of the member with this ID.
-    pub(crate) fn rearm_script(self, id: crate::value::member::Id) -> String {
+    pub(crate) fn script_to_rearm_hook(self, id: crate::value::member::Id) -> String {
         match self {
             Needs::Etcdctl => {
                 r#"at=$(command -v etcdctl); [ ! -e "$at.real" ] || mv "$at.real" "$at""#.to_owned()

@@ -75,7 +75,7 @@ impl VolumeRecord {
     /// Replaces the record's copy of the journal. Also drops any `snapshots` and `demands` that no longer apply.
     pub fn copy_from(&mut self, journal: &Journal) {
         self.format = FORMAT;
-        self.journal = subset_to_store(journal);
+        self.journal = journal_subset_to_store(journal);
         self.snapshots.extend(snapshot_being_restored(journal));
         self.snapshots.retain(|sha256, _| has_cluster_restored_from(&self.journal, sha256));
         if journal.moving.is_none() {
@@ -151,7 +151,7 @@ fn snapshot_being_restored(journal: &Journal) -> Option<(String, String)> {
 }
 
 /// Returns the part of the journal that goes into the record.
-fn subset_to_store(journal: &Journal) -> Journal {
+fn journal_subset_to_store(journal: &Journal) -> Journal {
     let trim_dormant = |(folder, cluster): (&String, &DormantCluster)| {
         // Only two kinds of dormant cluster can still be started: one that was just restored, and the one that
         // `--restore previous` goes back to. For the rest, the ID is all we keep.

@@ -10,7 +10,7 @@ use crate::value::{
 /// Returns the part of an object's body that goes into a recording.
 pub fn without_volatile_fields(object: &Object) -> Value {
     let mut body = object.body.clone();
-    let status = status_to_record(object.key.kind, &body["status"]);
+    let status = status_fields_to_record(object.key.kind, &body["status"]);
     let Some(fields) = body.as_object_mut() else { return body };
     fields.remove("status");
     fields.extend(status.map(|status| ("status".to_owned(), status)));
@@ -31,7 +31,7 @@ pub fn without_volatile_fields(object: &Object) -> Value {
 }
 
 /// Returns the status fields that a plan depends on.
-fn status_to_record(kind: Kind, status: &Value) -> Option<Value> {
+fn status_fields_to_record(kind: Kind, status: &Value) -> Option<Value> {
     let names: &[&str] = match kind {
         Kind::StatefulSet => &["observedGeneration", "updateRevision"],
         Kind::Namespace => &["phase"],

@@ -14,7 +14,7 @@
 //!
 //! For example, `orders-2` is unresponsive, and its pod is Pending because no node can reach its volume. If the
 //! other members no longer hear from it, `should_be_replaced` advises the user to replace it. But the node may come
-//! back, so `proof_of_loss` does not let the guard act until the volume's only node has been deleted.
+//! back, so `proof_of_data_loss` does not let the guard act until the volume's only node has been deleted.
 
 use super::Known;
 use crate::{
@@ -227,13 +227,13 @@ impl Known<'_> {
     ///
     /// Always returns `None` if the member might be running. Also returns `None` if the member has the wrong volume,
     /// because its own data might be intact on another volume.
-    pub(crate) fn proof_of_loss(&self) -> Option<Proof<'_>> {
-        let is_down = self.answer().is_none() && !self.votes_unseen() && self.mixup().is_none();
+    pub(crate) fn proof_of_data_loss(&self) -> Option<Proof<'_>> {
+        let is_down = self.answer().is_none() && !self.is_unresponsive_but_voting() && self.mixup().is_none();
         let pod = self.pod.filter(|pod| !pod.terminating && !pod.ready && is_down)?;
         if self.diagnosis.is_new_pod && pod.phase == "Running" {
             Some(Proof::NewPod)
         } else if self.trouble().is_some_and(Trouble::shows_data_loss) {
-            self.logged_loss().map(Proof::Exit)
+            self.describe_logged_data_loss().map(Proof::Exit)
         } else if pod.phase == "Pending" && pod.node.is_none() {
             self.diagnosis.volume_without_node.map(Proof::NodeDeleted)
         } else {
@@ -243,7 +243,7 @@ impl Known<'_> {
 
     /// If etcd's last crash message reports lost data, returns an explanation of that message. It does so even if the
     /// process was then killed or now responds again. Removal from the cluster does not count as lost data.
-    pub(crate) fn logged_loss(&self) -> Option<&'static str> {
+    pub(crate) fn describe_logged_data_loss(&self) -> Option<&'static str> {
         self.diagnosis.loss.filter(|loss| *loss != Loss::RemovedFromCluster)?;
         crash_log::meaning(self.crash_output()?)
     }
@@ -273,10 +273,10 @@ impl Known<'_> {
             || matches!(self.cause_from_evidence(), Some(Cause::LooksIn(_)))
     }
 
-    /// Whether to advise the user to replace the member. This needs less evidence than `proof_of_loss`, because the
+    /// Whether to advise the user to replace the member. This needs less evidence than `proof_of_data_loss`, because the
     /// user makes the final decision.
     pub(crate) fn should_be_replaced(&self) -> bool {
-        let is_stuck = self.is_stranded() || self.is_full_and_unexpandable();
+        let is_stuck = self.is_volume_unreachable() || self.is_full_and_unexpandable();
         self.cannot_start_again() || self.recorded_pvc_problem().is_some() || is_stuck || self.is_corrupt()
     }
 
@@ -297,7 +297,7 @@ impl Known<'_> {
     }
 
     /// Whether etcd's last crash message says that it found no data, even if the process was then killed.
-    pub(crate) fn has_found_no_data(&self) -> bool {
+    pub(crate) fn has_logged_empty_volume(&self) -> bool {
         self.diagnosis.loss == Some(Loss::VolumeEmpty)
     }
 
@@ -346,7 +346,7 @@ impl Known<'_> {
 /// Deciding whether the member is really down, and why.
 impl Known<'_> {
     fn sign_of_life(&self) -> SignOfLife {
-        let has_lost_contact = self.silent_node().is_some() || self.is_stranded();
+        let has_lost_contact = self.silent_node().is_some() || self.is_volume_unreachable();
         if self.answer().is_some() {
             SignOfLife::Answers
         } else if has_lost_contact && self.diagnosis.is_heard && self.mixup().is_none() {
@@ -371,7 +371,7 @@ impl Known<'_> {
     ///
     /// A pod that is not Ready does not count if we could read its log. A readable log proves that the kubelet is
     /// working, so the pod's status is up to date.
-    pub(crate) fn may_serve_unseen(&self) -> bool {
+    pub(crate) fn may_serve_while_unreachable(&self) -> bool {
         let has_sent_log = self.evidence().is_some_and(|evidence| evidence.log.is_some());
         let may_run_unseen = match self.sign_of_life() {
             SignOfLife::VotesUnseen | SignOfLife::PodIsReady | SignOfLife::NodeNotReady => true,
@@ -388,12 +388,12 @@ impl Known<'_> {
 
     /// Whether the member is unresponsive, but the other voters still hear from it. Only applies if the member's node
     /// is NotReady, or no node can reach its volume.
-    pub(crate) fn votes_unseen(&self) -> bool {
+    pub(crate) fn is_unresponsive_but_voting(&self) -> bool {
         self.sign_of_life() == SignOfLife::VotesUnseen
     }
 
     /// Whether no node can reach the member's volume. Only the user can know whether that is permanent.
-    pub(crate) fn is_stranded(&self) -> bool {
+    pub(crate) fn is_volume_unreachable(&self) -> bool {
         self.claim.is_some() && self.trouble().is_some_and(Trouble::is_volume_affinity_conflict)
     }
 
@@ -482,12 +482,12 @@ impl Known<'_> {
 
     /// Returns the cause of failure if it is only inferred from symptoms.
     pub(crate) fn likely_cause(&self) -> Option<&Cause> {
-        self.cause_from_evidence().filter(|cause| cause.is_only_likely())
+        self.cause_from_evidence().filter(|cause| cause.is_inferred_from_symptoms())
     }
 
     /// Returns the cause of failure if etcd or the kubelet reported it directly.
     pub(crate) fn certain_cause(&self) -> Option<&Cause> {
-        self.cause_from_evidence().filter(|cause| !cause.is_only_likely())
+        self.cause_from_evidence().filter(|cause| !cause.is_inferred_from_symptoms())
     }
 
     /// Returns the cause of failure to show to the user, if it is certain and not already part of the pod's

@@ -74,7 +74,12 @@ impl<'a> Roster<'a> {
     ///
     /// Returns nothing if the client Service is missing or pods could not be read. EndpointSlices lag behind, so a
     /// pod that changed recently is only checked for missing labels.
-    pub(crate) fn mismatches(&self, names: &Names, live: &'a Live, now: Timestamp) -> Vec<Mismatch<'a>> {
+    pub(crate) fn endpoint_mismatches(
+        &self,
+        names: &Names,
+        live: &'a Live,
+        now: Timestamp,
+    ) -> Vec<Mismatch<'a>> {
         let (Some(pods), Some(_)) = (live.pods.found(), live.object(&names.client_service())) else {
             return Vec::new();
         };

@@ -90,18 +90,18 @@ impl Cause {
     }
 
     /// Whether the cause is inferred from symptoms, rather than reported by etcd or the kubelet.
-    pub(crate) fn is_only_likely(&self) -> bool {
+    pub(crate) fn is_inferred_from_symptoms(&self) -> bool {
         self.is_network_failure() || *self == Cause::SlowDisk
     }
 
     /// Describes the cause, prefixed with "likely:" if it is uncertain.
     pub(crate) fn describe(&self) -> String {
-        if self.is_only_likely() { self.describe_with_prefix() } else { self.to_string() }
+        if self.is_inferred_from_symptoms() { self.describe_with_prefix() } else { self.to_string() }
     }
 
     /// Describes the cause, prefixed with "likely:" or "cause:".
     pub(crate) fn describe_with_prefix(&self) -> String {
-        format!("{}: {self}", if self.is_only_likely() { "likely" } else { "cause" })
+        format!("{}: {self}", if self.is_inferred_from_symptoms() { "likely" } else { "cause" })
     }
 
     /// Tells the user how to fix the member called `name`.
@@ -193,7 +193,7 @@ fn failed_connection_stage(Line { text, at, .. }: &Line, pods: &[&Pod]) -> Optio
         |pod: &&Pod| pod.created.is_none_or(|created| at.duration_since(created) >= NEW_POD_GRACE_PERIOD);
     let pods: &[&Pod] = &Vec::from_iter(pods.iter().copied().filter(is_established));
     // A persistent fault in the member can cause network errors as a side effect.
-    if text.contains("client endpoint") || crash_log::is_root_cause(text) {
+    if text.contains("client endpoint") || crash_log::reports_root_cause(text) {
         return None;
     }
     Link::failed_stage(text).filter(|link| match link {

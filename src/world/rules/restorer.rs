@@ -86,7 +86,8 @@ pub fn progress(pod: &Object) -> Progress {
     }
     let mut workers = ["verify", "restore", "store"].into_iter().filter_map(named).chain(main_container);
     if let Some(failed) = workers.find(|container| exit_code(container).is_some_and(|code| code != 0)) {
-        return full_volume::explain(pod, failed).map_or_else(|| classify_failure(failed), Progress::Evicted);
+        return full_volume::explain_full_volume(pod, failed)
+            .map_or_else(|| classify_failure(failed), Progress::Evicted);
     }
     if status["phase"] == "Failed" {
         let mut ended = container_statuses(pod).filter(|container| termination_message(container).is_some());
@@ -159,7 +160,7 @@ pub fn result(pod: &Object) -> Option<&str> {
 }
 
 /// Returns the termination message of the `fetch` container, if it has one yet.
-pub(crate) fn fetch_termination_message(pod: &Object) -> Option<&str> {
+pub(crate) fn termination_message_of_fetch(pod: &Object) -> Option<&str> {
     termination_message(container_statuses(pod).find(|container| container["name"] == "fetch")?)
 }
 
@@ -192,7 +193,7 @@ fn trimmed_text(value: &Value) -> &str {
     value.as_str().unwrap_or_default().trim().trim_end_matches('.')
 }
 
-fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value> {
+fn find_pod_condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value> {
     items(&pod.body["status"]["conditions"])
         .find(|condition| condition["type"] == kind && condition["status"] == status)
 }
@@ -201,7 +202,7 @@ fn condition<'a>(pod: &'a Object, kind: &str, status: &str) -> Option<&'a Value>
 /// `status.reason`, and it does so when a pod is evicted, is rejected or exceeds its deadline.
 fn describe_eviction(pod: &Object) -> Option<String> {
     let status = &pod.body["status"];
-    match (trimmed_text(&status["reason"]), condition(pod, "DisruptionTarget", "True")) {
+    match (trimmed_text(&status["reason"]), find_pod_condition(pod, "DisruptionTarget", "True")) {
         ("", None) => pod.body.pointer("/metadata/deletionTimestamp").map(|_| "was deleted".to_owned()),
         ("", Some(disruption)) => Some(format!("was evicted: {}", trimmed_text(&disruption["message"]))),
         ("Evicted", _) => Some(format!("was evicted: {}", trimmed_text(&status["message"]))),
@@ -265,7 +266,7 @@ fn pending_progress(pod: &Object) -> Progress {
     // Keep only the first sentence of the scheduler's message. The rest lists what else it tried.
     let first_sentence =
         |condition: &Value| trimmed_text(&condition["message"]).split(". ").next().map(str::to_owned);
-    let unscheduled = condition(pod, "PodScheduled", "False").and_then(first_sentence);
+    let unscheduled = find_pod_condition(pod, "PodScheduled", "False").and_then(first_sentence);
     // The backup PVC may be missing, or on a different node from the volume that we restore to.
     let has = |list: &str, name: &str| items(&pod.body["spec"][list]).any(|item| item["name"] == name);
     let is_pvc_problem = |why: &&String| {

@@ -99,7 +99,7 @@ impl<'a> Judge<'a> {
         });
         let abandoned = choice
             .as_ref()
-            .map_or(vec![false; copies.len()], |choice| mark_abandoned_copies(&lineage, choice));
+            .map_or(vec![false; copies.len()], |choice| abandoned_flag_per_copy(&lineage, choice));
         let mut judge = Judge {
             lineage,
             abandoned,
@@ -336,7 +336,7 @@ pub fn describe_writes_in(backups: &[&KnownSnapshot]) -> Option<String> {
 /// Returns, for each copy, whether `choice` abandoned it. A copy is abandoned if `choice.left` lists it, or if a listed
 /// copy contains it. The entry for a copy that has since grown is ignored, because the user made no decision about the
 /// later writes.
-fn mark_abandoned_copies(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
+fn abandoned_flag_per_copy(lineage: &Lineage<'_>, choice: &Choice) -> Vec<bool> {
     let named = lineage.heads(|_, copy| choice.left.get(copy.name) == Some(&copy.end.revision));
     let left: Vec<Vec<bool>> = named.into_iter().map(|index| lineage.copies_contained_in(index)).collect();
     let is_abandoned = lineage.copies.iter().enumerate().map(|(index, copy)| {

@@ -53,12 +53,12 @@ impl<'a> Writer<'a> {
     pub fn add(&mut self, key: Bytes, value: Bytes) -> io::Result<()> {
         let mut entry = (key, value);
         for level in 0.. {
-            let page = self.level(level);
+            let page = self.page_at_level(level);
             let is_full = page.entries.len() >= 2
                 && HEADER_SIZE + page.bytes + entry_size(level, &entry)
                     > (HEADER_SIZE + page.bytes).next_multiple_of(PAGE_SIZE);
             let parent_entry = if is_full { Some(self.write_page(level, 0)?) } else { None };
-            self.level(level).push(level, entry);
+            self.page_at_level(level).push(level, entry);
             let Some(parent_entry) = parent_entry else { break };
             entry = parent_entry;
         }
@@ -71,7 +71,7 @@ impl<'a> Writer<'a> {
         // which makes bbolt panic.
         for level in 1..self.levels.len() {
             let entry = self.write_page(level - 1, 0)?;
-            self.level(level).push(level, entry);
+            self.page_at_level(level).push(level, entry);
         }
         self.buckets.insert(name.to_owned(), self.next_page_id);
         self.write_page(self.levels.len() - 1, 0)?;
@@ -82,7 +82,7 @@ impl<'a> Writer<'a> {
     /// Writes the root bucket, the meta pages, and the SHA-256 trailer that makes the database a snapshot.
     pub fn finish(mut self) -> io::Result<()> {
         for (name, top) in mem::take(&mut self.buckets) {
-            self.level(0).push(0, (name.into(), [top.to_le_bytes(), [0; 8]].concat().into()));
+            self.page_at_level(0).push(0, (name.into(), [top.to_le_bytes(), [0; 8]].concat().into()));
         }
         let root = self.next_page_id;
         self.write_page(0, BUCKET)?;
@@ -103,14 +103,14 @@ impl<'a> Writer<'a> {
         file.sync_all()
     }
 
-    fn level(&mut self, level: usize) -> &mut Page {
+    fn page_at_level(&mut self, level: usize) -> &mut Page {
         self.levels.resize_with(self.levels.len().max(level + 1), Page::default);
         &mut self.levels[level]
     }
 
     /// Writes the open page of a level, and returns the entry that points to it.
     fn write_page(&mut self, level: usize, flags: u32) -> io::Result<(Bytes, Bytes)> {
-        let Page { entries, bytes } = mem::take(self.level(level));
+        let Page { entries, bytes } = mem::take(self.page_at_level(level));
         let id = self.next_page_id;
         let length = (HEADER_SIZE + bytes).next_multiple_of(PAGE_SIZE);
         let mut page = Vec::with_capacity(length);

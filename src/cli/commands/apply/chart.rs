@@ -4,7 +4,7 @@
 
 use std::path::Path;
 
-use super::apply_loaded;
+use super::apply_stack_file;
 use crate::{
     cli::{
         arguments::{Apply, Destroy, Global},
@@ -165,7 +165,7 @@ async fn explain_failure(
              for the cause in `etcdctl-stack history {IN_JOBS}`"
         ));
     }
-    reasons.join("; ").replace(IN_JOBS, &desired.names.as_arguments())
+    reasons.join("; ").replace(IN_JOBS, &desired.names.as_cli_arguments())
 }
 
 /// Destroys a stack, but only if the Helm release `name` created the stack and has since been uninstalled.
@@ -207,7 +207,7 @@ pub async fn uninstall(
             keep_stack("still has its objects")
         }
         Lookup::Found(_) | Lookup::Absent => {
-            apply_loaded(loaded, None, &arguments.into(), global, output).await
+            apply_stack_file(loaded, None, &arguments.into(), global, output).await
         }
     }
 }

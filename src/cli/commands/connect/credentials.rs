@@ -33,7 +33,7 @@ pub struct Files {
 impl Files {
     /// Creates private files for the key, the certificate and the CA.
     pub fn new(credentials: &Credentials) -> io::Result<Self> {
-        remove_abandoned(&std::env::temp_dir());
+        remove_abandoned_directories(&std::env::temp_dir());
         Files::in_memory(credentials).map_or_else(|| Files::in_folder(credentials), Ok)
     }
 
@@ -86,7 +86,7 @@ fn file_contents(credentials: &Credentials) -> [&str; 3] {
 
 /// Removes the directories left by killed `connect` processes. Ignores errors, since the next `connect`
 /// retries.
-fn remove_abandoned(folder: &Path) {
+fn remove_abandoned_directories(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let is_ours = entry.file_name().as_encoded_bytes().starts_with(DIRECTORY_PREFIX.as_bytes());
         let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
@@ -176,7 +176,7 @@ mod tests {
         lock.lock().unwrap();
         let just_made = folder("etcdctl-stack-c", "");
         let unrelated = folder("etcd", "key");
-        remove_abandoned(parent.path());
+        remove_abandoned_directories(parent.path());
         let left = [killed, in_use, just_made, unrelated].map(|path| path.exists());
         assert_eq!(left, [false, true, true, true]);
     }

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use super::{default_name, write};
+use super::{default_name, write_stack_file};
 use crate::{
     cli::{arguments::Init, exit::Exit, files::stacks::describe_read_error, terminal::output::Output},
     clients::input,
@@ -28,7 +28,7 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
         },
     )?;
     notes.iter().for_each(|note| output.say(note));
-    write(file, &text, "plan FILE", output)
+    write_stack_file(file, &text, "plan FILE", output)
 }
 
 /// Fails if `from` is a file with something other than Helm values. Suggesting `--chart` for such a file would mislead

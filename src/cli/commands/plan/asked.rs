@@ -159,14 +159,14 @@ impl<'a> PlanOptions<'a> {
         output: &Output,
     ) -> Result<PlanOfFile<'e>, PlanError> {
         let loaded = entry.loaded.as_ref().map_err(|findings| PlanError::File(findings.clone()))?;
-        let work = Box::pin(self.plan_loaded(entry, loaded, look, output));
+        let work = Box::pin(self.plan_stack_file(entry, loaded, look, output));
         if self.against.is_some() || self.intents.restore.is_none() {
             return work.await;
         }
         snapshots::with_reader_pod(loaded, self.global, snapshots::Reads::Data, work).await
     }
 
-    async fn plan_loaded<'e>(
+    async fn plan_stack_file<'e>(
         &self,
         entry: &'e Entry,
         loaded: &'e StackFile,
@@ -212,7 +212,8 @@ impl<'a> PlanOptions<'a> {
         let mut made = PlanOfFile {
             loaded,
             unfinished: unfinished(&planned.plan, live, now),
-            advice: advice.map(|advice| commands.complete_in_advice(advice, commands::Found(&planned, now))),
+            advice: advice
+                .map(|advice| commands.complete_advice_commands(advice, commands::Found(&planned, now))),
             last_run: live.journal.found().and_then(|journal| Some(journal.run.as_ref()?.started_at)),
             made_at: now,
             intent,
@@ -278,7 +279,7 @@ impl<'a> PlanOptions<'a> {
         let plan = made.full_plan();
         let mut text = render::plan(&plan, View { about, detail, made_namespace: false, hint }, style);
         if made.loaded.is_from_helm_template()
-            && let Some(flag) = helm::expect_flag(&made.loaded.text, &plan)
+            && let Some(flag) = helm::helm_approval_flag(&made.loaded.text, &plan)
         {
             text += &format!("{}\n  {flag}\n", helm::HOW_TO_EXPECT);
         }

@@ -37,7 +37,7 @@ pub async fn plan_many(
     }
     let names: Vec<String> = files.iter().map(Found::name).collect();
     let mut entries = fleet::open(files, output);
-    if let Err(refusal) = select(&mut entries, named, arguments, options, output) {
+    if let Err(refusal) = check_and_filter_entries(&mut entries, named, arguments, options, output) {
         return Err(report_refusal(&refusal, &names, options.format, output));
     }
     entries.sort_by_cached_key(|entry| entry.found.name());
@@ -50,7 +50,7 @@ pub async fn plan_many(
     }
     let printed = match options.format {
         Format::Json => print_json(&planned, options, output),
-        Format::Text => output.print_partial_result(&as_text(&planned, options, output.answer)),
+        Format::Text => output.print_partial_result(&format_plans(&planned, options, output.answer)),
         Format::Markdown | Format::Html => {
             let plans: Vec<Saved> = planned
                 .into_iter()
@@ -67,7 +67,7 @@ pub async fn plan_many(
 
 /// Filters `entries` by `--context` and `--changed-since`. Conflicts between stacks are checked first, so that the
 /// check includes the skipped stacks.
-fn select(
+fn check_and_filter_entries(
     entries: &mut Vec<Entry>,
     named: &[PathBuf],
     arguments: &Arguments,
@@ -139,9 +139,9 @@ pub async fn plan_together<'e>(
     let planned = plan_each(entries, &options, output).await.map_err(|why| why.print(output))?;
     if arguments.how.json {
         // Stdout is reserved for JSON, and each child process emits its own plan there.
-        output.say(&as_text(&planned, &options, output.progress));
+        output.say(&format_plans(&planned, &options, output.progress));
     } else {
-        output.print_partial_result(&as_text(&planned, &options, output.answer))?;
+        output.print_partial_result(&format_plans(&planned, &options, output.answer))?;
     }
     Ok(planned.into_iter().map(|(_, planned)| planned).collect())
 }
@@ -164,7 +164,7 @@ fn print_json(planned: &Plans<'_>, options: &PlanOptions<'_>, output: &Output) -
     output.print_partial_result(if planned.is_empty() { "[]\n" } else { "\n]\n" })
 }
 
-fn as_text(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) -> String {
+fn format_plans(planned: &Plans<'_>, options: &PlanOptions<'_>, style: Style) -> String {
     let plans = planned.iter().filter_map(|(entry, planned)| Some((&entry.found, planned.as_ref().ok()?)));
     let mut text: String =
         plans.map(|(file, planned)| format!("{}\n", options.render_text(file, planned, style))).collect();

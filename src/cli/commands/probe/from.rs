@@ -70,7 +70,7 @@ pub async fn probe_from_namespace(
         sender,
         &ordinals,
         &name_suffix,
-        &pull_secrets_in(namespace, desired, &cluster).await,
+        &existing_pull_secrets(namespace, desired, &cluster).await,
     );
     let member_targets = ordinals
         .iter()
@@ -97,7 +97,7 @@ pub async fn probe_from_namespace(
     let mut probed = diagnose_attempts(probing, &attempts, &policies, ended_at);
     probed.notes.extend(notes::refused_requests_note(observed, &planned.observed));
     if probed.has_passed() {
-        probed.notes.extend(match empty_prefixes(probing, loaded, global).await {
+        probed.notes.extend(match find_empty_readable_prefixes(probing, loaded, global).await {
             Ok(prefixes) => notes::empty_prefixes_note(&prefixes).map(|note| output.complete_commands(&note)),
             Err(why) => Some(format!("cannot check whether the user's keys exist: {why}")),
         });
@@ -123,7 +123,7 @@ pub async fn probe_from_namespace(
 
 /// Returns the stack's pull Secrets that are known to exist in `namespace`. Listing a missing Secret would keep the pod
 /// from inheriting the pull Secrets of its ServiceAccount.
-async fn pull_secrets_in<'a>(namespace: &str, desired: &'a Desired, cluster: &Handle) -> Vec<&'a str> {
+async fn existing_pull_secrets<'a>(namespace: &str, desired: &'a Desired, cluster: &Handle) -> Vec<&'a str> {
     let mut existing = Vec::new();
     for name in &desired.stack.image.pull_secrets {
         let key = ObjectKey::new(Kind::Secret, namespace, name);
@@ -136,7 +136,7 @@ async fn pull_secrets_in<'a>(namespace: &str, desired: &'a Desired, cluster: &Ha
 
 /// Returns the prefixes that the etcd user can read but that contain no keys. This check uses a port-forward, so that
 /// no keys appear in the probe pod's log.
-async fn empty_prefixes(
+async fn find_empty_readable_prefixes(
     Probing { desired, sender, .. }: Probing<'_>,
     loaded: &StackFile,
     global: &Global,
@@ -241,7 +241,7 @@ async fn run_pod(
             signal = signals.next() => Err(Exit::Signal(signal)),
         },
     };
-    if let Err(error) = writer.delete_if_created(&pod.key).await {
+    if let Err(error) = writer.delete_pod_if_exists(&pod.key).await {
         let namespace = pod.key.namespace.as_deref().unwrap_or_default();
         let name = &pod.key.name;
         let help = format!(

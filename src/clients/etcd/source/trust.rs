@@ -67,7 +67,7 @@ impl Trust {
         Some(format!("{why}. {SKIP_VERIFY_HINT}"))
     }
 
-    fn record_result<T>(
+    fn record_rejection_reason<T>(
         &self,
         checked: Result<T, rustls::Error>,
         why: fn(&rustls::Error) -> Option<&'static str>,
@@ -140,7 +140,7 @@ impl ServerCertVerifier for Trust {
         } else {
             self.chain_verifier.verify_server_cert(certificate, intermediates, name, ocsp, now)
         };
-        self.record_result(checked, explain_certificate_error)
+        self.record_rejection_reason(checked, explain_certificate_error)
     }
 
     fn verify_tls12_signature(
@@ -149,9 +149,10 @@ impl ServerCertVerifier for Trust {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        self.record_result(self.chain_verifier.verify_tls12_signature(message, certificate, signed), |_| {
-            Some(KEY_TYPE_HINT)
-        })
+        self.record_rejection_reason(
+            self.chain_verifier.verify_tls12_signature(message, certificate, signed),
+            |_| Some(KEY_TYPE_HINT),
+        )
     }
 
     fn verify_tls13_signature(
@@ -160,9 +161,10 @@ impl ServerCertVerifier for Trust {
         certificate: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        self.record_result(self.chain_verifier.verify_tls13_signature(message, certificate, signed), |_| {
-            Some(KEY_TYPE_HINT)
-        })
+        self.record_rejection_reason(
+            self.chain_verifier.verify_tls13_signature(message, certificate, signed),
+            |_| Some(KEY_TYPE_HINT),
+        )
     }
 
     /// Advertises more schemes than we can verify, so that the server sends its certificate and we can explain what

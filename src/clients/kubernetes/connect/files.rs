@@ -15,21 +15,25 @@ pub fn screen(kubeconfig: &mut Kubeconfig, context: &str) -> Result<bool, Error>
     let mut has_pipe = false;
     let cluster = kubeconfig.clusters.iter_mut().find(|entry| entry.name == context.cluster);
     if let Some(cluster) = cluster.and_then(|entry| entry.cluster.as_mut()) {
-        has_pipe |=
-            check_or_inline(&cluster.certificate_authority, &mut cluster.certificate_authority_data, base64)?;
+        has_pipe |= check_file_or_inline_pipe(
+            &cluster.certificate_authority,
+            &mut cluster.certificate_authority_data,
+            base64,
+        )?;
     }
     let user = kubeconfig.auth_infos.iter_mut().find(|entry| Some(&entry.name) == context.user.as_ref());
     if let Some(user) = user.and_then(|entry| entry.auth_info.as_mut()) {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
-        has_pipe |= check_or_inline(&user.client_certificate, &mut user.client_certificate_data, base64)?;
-        has_pipe |= check_or_inline(&user.client_key, &mut user.client_key_data, base64)?;
-        has_pipe |= check_or_inline(&user.token_file, &mut user.token, text)?;
+        has_pipe |=
+            check_file_or_inline_pipe(&user.client_certificate, &mut user.client_certificate_data, base64)?;
+        has_pipe |= check_file_or_inline_pipe(&user.client_key, &mut user.client_key_data, base64)?;
+        has_pipe |= check_file_or_inline_pipe(&user.token_file, &mut user.token, text)?;
     }
     Ok(has_pipe)
 }
 
 /// Checks one file, unless `content` is already set. If the file is a pipe, fills `content` and returns `true`.
-fn check_or_inline<T: From<String>>(
+fn check_file_or_inline_pipe<T: From<String>>(
     path: &Option<String>,
     content: &mut Option<T>,
     encode: fn(&[u8]) -> String,

@@ -22,7 +22,7 @@ enum Origin {
     List(OsString),
 }
 
-fn find_origin(options: &Connect) -> Option<Origin> {
+fn locate_kubeconfig(options: &Connect) -> Option<Origin> {
     let list = || std::env::var_os("KUBECONFIG").filter(|value| !value.is_empty()).map(Origin::List);
     let home = || Some(std::env::home_dir()?.join(".kube/config")).filter(|path| path.exists());
     options.kubeconfig.clone().map(Origin::File).or_else(list).or_else(|| home().map(Origin::File))
@@ -30,7 +30,7 @@ fn find_origin(options: &Connect) -> Option<Origin> {
 
 /// Reads the kubeconfig. Returns `None` in a pod that has no kubeconfig.
 pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
-    match find_origin(options) {
+    match locate_kubeconfig(options) {
         Some(Origin::File(path)) => read_file(&path).map(Some).map_err(|error| read_error(&path, &error)),
         Some(Origin::List(list)) => merge_files(&list).map(Some),
         None if is_in_cluster(options) => Ok(None),
@@ -40,12 +40,12 @@ pub fn read(options: &Connect) -> Result<Option<Kubeconfig>, Error> {
 
 /// Whether we run in a pod without a kubeconfig.
 pub fn is_in_cluster(options: &Connect) -> bool {
-    find_origin(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
+    locate_kubeconfig(options).is_none() && std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 /// Returns the kubeconfig files to reload later. Empty if any of them is a pipe, which can be read only once.
 pub fn reloadable_files(options: &Connect) -> Vec<PathBuf> {
-    let all: Vec<PathBuf> = match find_origin(options) {
+    let all: Vec<PathBuf> = match locate_kubeconfig(options) {
         Some(Origin::File(path)) => vec![path],
         Some(Origin::List(list)) => std::env::split_paths(&list).filter(|path| path.exists()).collect(),
         None => Vec::new(),

@@ -35,17 +35,19 @@ struct Variable {
 
 /// The objects that a member's variables come from.
 pub fn variable_sources<'a>(member: &'a Member<'_>) -> impl Iterator<Item = ObjectKey> + 'a {
-    let env_from = items(&member.etcd["envFrom"]).filter_map(|entry| env_from_source(member, entry));
-    env_from.chain(items(&member.etcd["env"]).filter_map(|entry| Some(env_source(member, entry)?.0)))
+    let env_from = items(&member.etcd["envFrom"]).filter_map(|entry| object_of_env_from_entry(member, entry));
+    env_from.chain(
+        items(&member.etcd["env"]).filter_map(|entry| Some(object_and_key_of_env_entry(member, entry)?.0)),
+    )
 }
 
 /// The object that an entry of `envFrom` names.
-fn env_from_source(member: &Member<'_>, entry: &Value) -> Option<ObjectKey> {
+fn object_of_env_from_entry(member: &Member<'_>, entry: &Value) -> Option<ObjectKey> {
     referenced_object(member, &entry["configMapRef"], &entry["secretRef"]).map(|(object, _)| object)
 }
 
 /// The object that an entry of `env` names, and the key in it.
-fn env_source<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &'a str)> {
+fn object_and_key_of_env_entry<'a>(member: &Member<'_>, entry: &'a Value) -> Option<(ObjectKey, &'a str)> {
     let from = &entry["valueFrom"];
     let (object, reference) = referenced_object(member, &from["configMapKeyRef"], &from["secretKeyRef"])?;
     Some((object, reference["key"].as_str()?))
@@ -94,10 +96,11 @@ impl Sources<'_> {
         if !runs_etcd_directly(etcd) {
             return Err("a start script".to_owned());
         }
-        let env_from = items(&etcd["envFrom"]).filter_map(|entry| env_from_source(self.member, entry));
+        let env_from =
+            items(&etcd["envFrom"]).filter_map(|entry| object_of_env_from_entry(self.member, entry));
         let mut env_from = env_from.filter(|object| !self.is_immutable_since_start(object));
         let env = items(&etcd["env"]).filter(|entry| may_set_an_option(etcd, entry));
-        let mut env = env.filter_map(|entry| env_source(self.member, entry));
+        let mut env = env.filter_map(|entry| object_and_key_of_env_entry(self.member, entry));
         let changed = || env.find(|(object, key)| !self.is_unchanged(object, key)).map(|(object, _)| object);
         if let Some(object) = env_from.next().or_else(changed) {
             return Err(format!("`{}`", kind_and_name(&object)));
@@ -113,8 +116,8 @@ impl Sources<'_> {
     ///
     /// Fails if a Secret in `envFrom` cannot be read, because any variable could have come from it.
     pub fn secret_values(&self, process: &Process) -> Result<Vec<String>, (String, String)> {
-        let env_from =
-            items(&self.member.etcd["envFrom"]).filter_map(|entry| env_from_source(self.member, entry));
+        let env_from = items(&self.member.etcd["envFrom"])
+            .filter_map(|entry| object_of_env_from_entry(self.member, entry));
         for object in env_from.filter(|object| object.kind == Kind::Secret) {
             if let Some(Err(reason)) = self.objects.get(&object) {
                 return Err((
@@ -163,7 +166,7 @@ impl Sources<'_> {
         let Member { etcd, pod, .. } = self.member;
         let mut all = BTreeMap::new();
         for entry in items(&etcd["envFrom"]) {
-            let Some(object) = env_from_source(self.member, entry) else { continue };
+            let Some(object) = object_of_env_from_entry(self.member, entry) else { continue };
             let prefix = entry["prefix"].as_str().unwrap_or_default();
             let is_secret = object.kind == Kind::Secret;
             let variable =
@@ -171,7 +174,7 @@ impl Sources<'_> {
             all.extend(self.data(&object).into_iter().map(variable));
         }
         for entry in items(&etcd["env"]) {
-            let from = env_source(self.member, entry);
+            let from = object_and_key_of_env_entry(self.member, entry);
             let value = match (&from, entry["valueFrom"]["fieldRef"]["fieldPath"].as_str()) {
                 (Some((object, key)), _) => self.data(object).remove(*key),
                 (None, Some(field)) => {

@@ -33,7 +33,7 @@ impl LiveWorld {
     /// The record is written to the bucket. If this machine cannot list the backups or write to the bucket, a pod
     /// writes the record. A stack without a bucket uses the local snapshot directory instead, but only if backups
     /// exist.
-    pub(super) async fn store_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
+    pub(super) async fn store_data_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure> {
         let stack = &self.helper_pod_runner()?.desired.stack;
         let folder = self.snapshot_folder().ok();
         let left_to_a_pod = self.while_renewing_lock(async {
@@ -145,7 +145,7 @@ impl LiveWorld {
             if failure.to_string() == OLDER_IMAGE
                 && older_image_failure(self.helper_pod_runner()?.desired).is_none()
             {
-                self.run_bucket_pod(&without_delay(pod)).await?;
+                self.run_bucket_pod(&without_delay_argument(pod)).await?;
             }
             return Err(failure);
         }
@@ -174,10 +174,13 @@ impl LiveWorld {
     /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
     async fn run_bucket_pod(&self, pod: &Object) -> Result<(), Failure> {
         let done = self
-            .in_pod(&pod.key, self.helper_pod_runner()?.run_pod_to_completion(pod, POD_IDLE_TIMEOUT))
+            .delete_pod_then_run(
+                &pod.key,
+                self.helper_pod_runner()?.run_pod_to_completion(pod, POD_IDLE_TIMEOUT),
+            )
             .await?;
         // Waits until the pod is gone, so that `kubectl wait --all` works after `apply`.
-        self.in_pod(&pod.key, async {}).await?;
+        self.delete_pod_then_run(&pod.key, async {}).await?;
         match done {
             Err(
                 backup::Error::Bad(why)
@@ -190,7 +193,7 @@ impl LiveWorld {
 }
 
 /// Removes the test pod's `--delay` argument, which older images do not support.
-fn without_delay(mut pod: Object) -> Object {
+fn without_delay_argument(mut pod: Object) -> Object {
     if let Some(arguments) = pod.body["spec"]["containers"][0]["args"].as_array_mut() {
         arguments.retain(|argument| !argument.as_str().is_some_and(|text| text.starts_with("--delay=")));
     }

@@ -34,7 +34,7 @@ impl LiveWorld {
         let pod = snapshot_pod_key(&self.names);
         let mut detour = Detour::new(stack, fallback);
         let detour = match self
-            .in_pod(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle_timeout))
+            .delete_pod_then_run(&pod, pods.save_by_pod(pod.clone(), saving, self.snapshots.idle_timeout))
             .await?
         {
             Ok(stored) => return Ok(Some(stored)),
@@ -60,7 +60,7 @@ impl LiveWorld {
             "the snapshot goes through this machine, because {}",
             detour.describe_failures()
         )));
-        self.set_route(Route::ThroughHere(fallback)).await;
+        self.set_snapshot_route(Route::ThroughHere(fallback)).await;
         *self.snapshots.detour.lock().await = Some(detour);
         Ok(None)
     }
@@ -96,8 +96,8 @@ impl LiveWorld {
         while let Some(carrier) = detour.next_carrier() {
             let stored = match carrier {
                 Carrier::Pod => {
-                    let stored = pods.store_by_pod(saved, self.snapshots.idle_timeout);
-                    match self.in_pod(&snapshot_pod_key(&self.names), stored).await? {
+                    let stored = pods.upload_through_pod(saved, self.snapshots.idle_timeout);
+                    match self.delete_pod_then_run(&snapshot_pod_key(&self.names), stored).await? {
                         Ok(location) => Ok(location),
                         Err(backup::Error::NeedsHelp(why)) => Err(why),
                         Err(error) => {

@@ -54,7 +54,7 @@ impl LiveWorld {
 
     /// Downloads a member's database while renewing the lock. Like `send_member_request`, this drops the cached client if the
     /// member does not respond.
-    pub(super) async fn download<T>(
+    pub(super) async fn download_database<T>(
         &self,
         ordinal: usize,
         read: impl AsyncFnOnce(etcd::Client) -> Result<T, snapshot::Error>,

@@ -91,7 +91,7 @@ impl LiveWorld {
     }
 
     /// Sets the route for all later snapshots.
-    pub(crate) async fn set_route(&self, route: Route) {
+    pub(crate) async fn set_snapshot_route(&self, route: Route) {
         *self.snapshots.route.lock().await = route;
     }
 
@@ -135,13 +135,17 @@ impl LiveWorld {
         }
         let place = self.local_snapshot_place()?;
         let saved = self
-            .download(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
+            .download_database(via, async |client| snapshot::save(&client, confirmed, place, saved_at).await)
             .await?;
-        self.upload_and_build_entry(saved, saved_at).await
+        self.upload_and_build_journal_entry(saved, saved_at).await
     }
 
     /// Uploads a local snapshot if its route requires that, and returns its journal entry.
-    async fn upload_and_build_entry(&self, saved: Saved, saved_at: Timestamp) -> Result<Snapshot, Failure> {
+    async fn upload_and_build_journal_entry(
+        &self,
+        saved: Saved,
+        saved_at: Timestamp,
+    ) -> Result<Snapshot, Failure> {
         let location = self.upload_if_required(&saved).await?;
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }
@@ -172,9 +176,12 @@ impl LiveWorld {
             }
             Ok(VolumeData::Newer(snapshot::save_as(copy, cluster, revision, place, saved_at).await?))
         };
-        match self.in_pod(&pod.key, pods.prove_volume(pod, self.snapshots.idle_timeout, keep)).await? {
+        match self
+            .delete_pod_then_run(&pod.key, pods.prove_volume(pod, self.snapshots.idle_timeout, keep))
+            .await?
+        {
             Ok(VolumeData::Newer(newer)) => {
-                Ok(OnVolume::Saved(self.upload_and_build_entry(newer, saved_at).await?))
+                Ok(OnVolume::Saved(self.upload_and_build_journal_entry(newer, saved_at).await?))
             }
             Ok(VolumeData::NotNewer { revision }) => Ok(OnVolume::Older(revision)),
             Err(backup::Error::Bad(why)) => Ok(OnVolume::Nothing(why)),
@@ -185,7 +192,7 @@ impl LiveWorld {
 
     /// Runs `work`, which creates the pod `key`, while renewing the lock. First deletes any existing pod of that name,
     /// but starts the work anyway if the deletion takes more than a minute.
-    pub(super) async fn in_pod<T>(
+    pub(super) async fn delete_pod_then_run<T>(
         &self,
         key: &ObjectKey,
         work: impl Future<Output = T>,
@@ -238,7 +245,13 @@ impl LiveWorld {
         }
         if let Some(pod) = self
             .fetching(&self.with_disk_for_snapshot(drill_pod(stack, &self.names, "run"), file).await, file)
-            && self.in_pod(&pod.key, pods.prove(&pod, None, None, self.snapshots.idle_timeout)).await?.is_ok()
+            && self
+                .delete_pod_then_run(
+                    &pod.key,
+                    pods.run_drill_in_pod(&pod, None, None, self.snapshots.idle_timeout),
+                )
+                .await?
+                .is_ok()
         {
             return Ok(());
         }

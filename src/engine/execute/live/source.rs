@@ -40,7 +40,7 @@ const DIFFERENT_DATA: &str =
 
 impl LiveWorld {
     /// Returns the source cluster, as configured by `ETCDCTL_ENDPOINTS` and the related variables.
-    pub(super) fn move_source(&self) -> Result<&etcd::Source, Failure> {
+    pub(super) fn source_cluster(&self) -> Result<&etcd::Source, Failure> {
         self.move_source.get_or_init(etcd::Source::from_environment).as_ref().map_err(refused)
     }
 
@@ -74,7 +74,7 @@ impl LiveWorld {
     /// Returns `pod` with enough disk space for the snapshot that is saved after the fence.
     pub(super) async fn drill_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure> {
         let pods = self.helper_pod_runner()?;
-        let source = self.move_source()?;
+        let source = self.source_cluster()?;
         source.position(cluster_id).await?;
         let (member, _) = source.member(cluster_id).await?;
         let SavedAndSent { saved, .. } =
@@ -86,14 +86,14 @@ impl LiveWorld {
         let mut drill = with_disk(drill_pod(&pods.desired.stack, &self.names, "move"), saved.bytes);
         drill.key = snapshot_pod_key(&self.names);
         drill.body["metadata"]["name"] = json!(drill.key.name);
-        let proven = pods.prove(
+        let proven = pods.run_drill_in_pod(
             &drill,
             Some(&file),
             Some(hash.map_or(0, |_| saved.revision)),
             self.snapshots.idle_timeout,
         );
         let too_large = warn_of_large_values(saved.path.clone(), pods.desired.stack.etcd.max_request);
-        let (copy, ()) = self.in_pod(&drill.key, join(proven, too_large)).await?;
+        let (copy, ()) = self.delete_pod_then_run(&drill.key, join(proven, too_large)).await?;
         // The source grows until it is fenced, so the pod gets room for a quarter more.
         let pod = with_disk(pod.clone(), saved.bytes + saved.bytes / 4);
         match (Backup { saved, member: "the source".to_owned(), hash }).differs_from(&copy.map_err(refused)?)
@@ -110,7 +110,7 @@ impl LiveWorld {
         cluster_id: Id,
         pod: Option<&ObjectKey>,
     ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        let source = self.move_source()?;
+        let source = self.source_cluster()?;
         let (member, _) = source.member(cluster_id).await?;
         // Request the snapshot and the hashes sequentially. While a member hashes a large database, it may
         // not even respond to status requests.
@@ -127,7 +127,7 @@ impl LiveWorld {
     /// Returns whatever responds at the source's endpoints, or `None` if the environment configures no usable
     /// source.
     pub(crate) async fn probe_source_endpoints(&self) -> Option<Vec<Answerer>> {
-        let source = self.move_source().ok().filter(|source| source.has_endpoints())?;
+        let source = self.source_cluster().ok().filter(|source| source.has_endpoints())?;
         Some(source.responding_endpoints().await)
     }
 
@@ -144,7 +144,7 @@ impl LiveWorld {
         let person = self.person.as_ref().ok_or_else(|| {
             refused("cannot stop the source cluster: this run has no interactive prompt and no stop command")
         })?;
-        let source = self.move_source()?;
+        let source = self.source_cluster()?;
         let mut seen = Vec::new();
         let has_changed =
             |seen: &[Position]| seen.len() > 1 || seen.iter().any(|position| !position.is_fenced);

@@ -250,20 +250,20 @@ fn diff(plan: &Plan, change: &Change) -> Diff {
         after_unknown: plan::unknown(plan, key),
         before_sensitive: if before.is_some() { sensitivity_marker(key) } else { json!(false) },
         after_sensitive: if after.is_null() { json!(false) } else { sensitivity_marker(key) },
-        replace_paths: immutable.map(|changed| path_keys(change, &changed.path)).collect(),
+        replace_paths: immutable.map(|changed| split_field_path(change, &changed.path)).collect(),
         fields: fields.iter().map(field).collect(),
     }
 }
 
 fn field_entry(change: &Change, changed: &FieldChange) -> Field {
     let FieldChange { path: field, before, after, source } = changed;
-    let is_masked = is_secret(change.key.kind, field);
+    let is_masked = is_secret_value_field(change.key.kind, field);
     let value = |value: &Option<Value>| {
         value.as_ref().map(|value| if is_masked { secret_placeholder() } else { value.clone() })
     };
     Field {
         field: field.clone(),
-        path: path_keys(change, field),
+        path: split_field_path(change, field),
         before: value(before),
         after: value(after),
         source: *source,
@@ -274,7 +274,7 @@ fn field_entry(change: &Change, changed: &FieldChange) -> Field {
 
 /// Splits a field path into its keys. `field` may identify list items by name, or use the API server's notation for
 /// conflicts. A path that cannot be resolved is returned as a single key.
-fn path_keys(change: &Change, field: &str) -> Vec<Value> {
+fn split_field_path(change: &Change, field: &str) -> Vec<Value> {
     let bodies = || [Some(&change.after), change.before.as_ref()].into_iter().flatten();
     let owned = || {
         let owners = bodies().flat_map(field::owners);
@@ -302,7 +302,7 @@ fn sanitized_body(kind: Kind, body: &Value) -> Value {
 /// The fields that hold a Secret's values.
 const SECRET_VALUE_FIELDS: [&str; 2] = ["data", "stringData"];
 
-fn is_secret(kind: Kind, field: &str) -> bool {
+fn is_secret_value_field(kind: Kind, field: &str) -> bool {
     kind == Kind::Secret && SECRET_VALUE_FIELDS.iter().any(|secret| field.starts_with(secret))
 }
 

@@ -11,7 +11,7 @@ use crate::{
 pub fn count(plan: &Plan) -> usize {
     let updated = plan.changes.iter().filter(|change| change.verb == Verb::Update).map(|change| &change.key);
     let only_in_membership_steps = |key: &&ObjectKey| {
-        plan.steps.iter().all(|step| step.tally.is_some() || applied_by_step(step, key).is_none())
+        plan.steps.iter().all(|step| step.tally.is_some() || object_applied_by_step(step, key).is_none())
     };
     updated
         .filter(only_in_membership_steps)
@@ -22,10 +22,10 @@ pub fn count(plan: &Plan) -> usize {
 
 /// Returns the last version of the object that the plan applies, or `None` if no step applies it.
 pub fn last_applied<'a>(plan: &'a Plan, key: &ObjectKey) -> Option<&'a Object> {
-    plan.steps.iter().rev().find_map(|step| applied_by_step(step, key))
+    plan.steps.iter().rev().find_map(|step| object_applied_by_step(step, key))
 }
 
-fn applied_by_step<'a>(step: &'a Step, key: &ObjectKey) -> Option<&'a Object> {
+fn object_applied_by_step<'a>(step: &'a Step, key: &ObjectKey) -> Option<&'a Object> {
     step.actions.iter().rev().find_map(|action| match action {
         Action::Apply { object, .. } if object.key == *key => Some(object),
         _ => None,

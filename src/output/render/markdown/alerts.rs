@@ -143,12 +143,13 @@ pub fn blocked_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> Str
     }
     let unread = unread(plan);
     let total = count(plan.blocked.len() + unread.len(), "reason");
-    let reasons = unread.iter().map(|reason| words(reason)).chain(plan.blocked.iter().map(format_reason));
+    let reasons =
+        unread.iter().map(|reason| words(reason)).chain(plan.blocked.iter().map(format_blocked_reason));
     let headline = format!("**Blocked for {total}.** Nothing was changed.");
     alert(style, Severity::Caution, Some(headline), &truncate_list(reasons.collect(), max_items))
 }
 
-fn format_reason(blocked: &Blocked) -> String {
+fn format_blocked_reason(blocked: &Blocked) -> String {
     let Blocked { code: id, reason, facts, help, key: _, contested: _ } = blocked;
     let facts = facts.iter().map(|Fact { label, text }| {
         // Keep a flag and its value in one code span, so that they are easy to copy.

@@ -26,10 +26,11 @@ pub fn lines(change: &Change, level: Level) -> Vec<String> {
     match level {
         Level::Whole => lines.extend(full_diff(change)),
         Level::Lines => lines.extend(
-            explicit_changes(change).map(|field| truncate_chars(&single_line_diff(field), MAX_LINE_CHARS)),
+            explicit_field_changes(change)
+                .map(|field| truncate_chars(&single_line_diff(field), MAX_LINE_CHARS)),
         ),
         Level::Paths => {
-            lines.extend(explicit_changes(change).map(|field| {
+            lines.extend(explicit_field_changes(change).map(|field| {
                 format!("{} {}", diff_sign(field), truncate_chars(&field.path, MAX_LINE_CHARS))
             }));
         }
@@ -39,7 +40,7 @@ pub fn lines(change: &Change, level: Level) -> Vec<String> {
 }
 
 /// Returns the changed fields, except for those set by server defaults or admission control.
-fn explicit_changes(change: &Change) -> impl Iterator<Item = &FieldChange> {
+fn explicit_field_changes(change: &Change) -> impl Iterator<Item = &FieldChange> {
     change.fields.iter().filter(|field| matches!(field.source, Source::Stack | Source::Other))
 }
 

@@ -149,7 +149,7 @@ fn is_safe_word(core: &str) -> bool {
     let doubled = core.contains("--") || core.contains("''");
     number(core)
         || is_date_or_time(core)
-        || allowed && has_safe_ends && !doubled && !is_ticket(core) && !is_commit_hash(core)
+        || allowed && has_safe_ends && !doubled && !is_ticket_reference(core) && !is_commit_hash(core)
 }
 
 /// Matches dates and times such as `2026-11-20`, `18:25` and `18:25:21`.
@@ -163,7 +163,7 @@ fn is_date_or_time(core: &str) -> bool {
 }
 
 /// Matches ticket references such as `GH-123` and `TICKET-123`.
-fn is_ticket(core: &str) -> bool {
+fn is_ticket_reference(core: &str) -> bool {
     core.split('-').skip(1).any(|part| part.starts_with(|c: char| c.is_numeric()))
 }
 

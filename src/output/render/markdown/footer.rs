@@ -76,7 +76,7 @@ fn confidence_counts(plan: &Plan) -> String {
 fn apply_instructions(file: &str, made: &Made) -> Option<String> {
     let Made { plan, intent, .. } = made;
     if helm::is_helm_release_file(file) {
-        let flag = helm::expect_flag(&made.stack, plan)?;
+        let flag = helm::helm_approval_flag(&made.stack, plan)?;
         return Some(format!("{}\n\n{}\n", helm::HOW_TO_EXPECT, fenced_block("sh", &[flag])));
     }
     if plan.is_empty() {

@@ -55,7 +55,7 @@ pub fn status_and_counts(told: &Told<'_>) -> String {
     let are_steps_counted = told.news.as_ref().is_some_and(|news| news.counts_steps);
     let numbers = match &told.saved.content {
         Content::NoPlan(_) => "no plan".to_owned(),
-        Content::Plan(made) => format_counts(&made.plan, are_steps_counted),
+        Content::Plan(made) => format_change_counts(&made.plan, are_steps_counted),
     };
     match &told.news {
         None => numbers,
@@ -65,7 +65,7 @@ pub fn status_and_counts(told: &Told<'_>) -> String {
 }
 
 /// Formats the plan's non-zero change counts, or says that the plan is blocked or empty.
-fn format_counts(plan: &Plan, are_steps_counted: bool) -> String {
+fn format_change_counts(plan: &Plan, are_steps_counted: bool) -> String {
     let reasons = count(reasons(plan).len(), "reason");
     if !plan.is_applicable() {
         return format!("**blocked** for {reasons}");

@@ -115,7 +115,8 @@ fn summarize_change(change: &Change) -> String {
         .map(summarize_field)
         .filter(|text| seen.insert(text.clone()));
     let fields = truncate_list(fields.collect(), MaxItems(MAX_FIELDS));
-    let parts: Vec<String> = verb.into_iter().chain(changed_destinations(change)).chain(fields).collect();
+    let parts: Vec<String> =
+        verb.into_iter().chain(summarize_cron_job_or_policy(change)).chain(fields).collect();
     join_cell_parts(&parts, change, "reapplied")
 }
 
@@ -130,7 +131,7 @@ fn join_cell_parts(parts: &[String], change: &Change, fallback: &str) -> String 
 
 /// Summarizes changes to a CronJob or NetworkPolicy, which control where backups go and who can connect. The raw
 /// field values would be too long for a cell.
-fn changed_destinations(change: &Change) -> Vec<String> {
+fn summarize_cron_job_or_policy(change: &Change) -> Vec<String> {
     let kind = change.key.kind;
     let (Some(before), Kind::CronJob | Kind::NetworkPolicy) = (&change.before, kind) else {
         return Vec::new();

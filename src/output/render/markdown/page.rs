@@ -168,7 +168,7 @@ impl Page<'_> {
 
     fn render_plan(&self, made: &Made, levels: &Levels) -> String {
         let plan = &made.plan;
-        let mut text = self.heading() + &self.current_state(made) + &self.status_update(levels);
+        let mut text = self.heading() + &self.describe_current_state(made) + &self.status_update(levels);
         if levels.sections < Sections::Minimal {
             text.push_str(&self.overview(plan, levels));
             text.push_str(&collapsible_sections(plan, levels));
@@ -195,7 +195,7 @@ impl Page<'_> {
     }
 
     /// Describes the current state of etcd, and any interrupted run that the plan resumes.
-    fn current_state(&self, made: &Made) -> String {
+    fn describe_current_state(&self, made: &Made) -> String {
         let etcd = made
             .plan
             .etcd

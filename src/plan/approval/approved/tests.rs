@@ -35,7 +35,7 @@ fn interrupted_run() -> (Plan, Live) {
 }
 
 fn check_approval(digest: &str, plan: &Plan, live: &Live) -> Result<String, NotApproved> {
-    Approval { digest: digest.to_owned(), saved: None }.require_covers(plan, live, &Intent::default())
+    Approval { digest: digest.to_owned(), saved: None }.require_plan_covered(plan, live, &Intent::default())
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn saved_plan_cannot_be_reused_after_a_run_has_applied_it() {
     (run.digest, run.finished_at) = ("bbbb".to_owned(), Some(Timestamp::MAX));
     let made_after = |last_run| {
         let saved = Some(SavedApproval { target: plan.target.clone(), last_run });
-        Approval { digest: "bbbb".to_owned(), saved }.require_covers(&plan, &live, &Intent::default())
+        Approval { digest: "bbbb".to_owned(), saved }.require_plan_covered(&plan, &live, &Intent::default())
     };
     let used = Err(NotApproved::CarriedOut { who: "ada".to_owned(), at: Timestamp::UNIX_EPOCH });
     assert_eq!(made_after(None), used);

@@ -41,7 +41,7 @@ pub fn may_recreate_stateful_set(given: Given<'_>) -> bool {
     let size = given.desired.stack.storage.size;
     let small = ordinals_with_undersized_pvcs(given);
     let fits = |member: &Known<'_>| {
-        small.contains(&member.ordinal) && !member.is_stranded()
+        small.contains(&member.ordinal) && !member.is_volume_unreachable()
             || member.claim.is_none_or(|claim| claim.requested == Some(size))
     };
     // An unfinished restore is enough, because members that it has stopped have no logs to show a full volume.

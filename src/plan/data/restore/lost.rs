@@ -84,7 +84,7 @@ pub fn has_lost_restored_volume(live: &Live, roster: &Roster<'_>) -> bool {
     });
     journal.is_restored()
         && is_only_volume
-        && !Claim::has_volume(claims, uid)
+        && !Claim::is_listed_with_volume(claims, uid)
         && !is_recreated
         && !roster.members().any(|member| member.answer().is_some_and(|status| status.role == Role::Voter))
 }

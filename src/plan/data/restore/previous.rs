@@ -112,8 +112,8 @@ impl Voters {
         let is_intact = |ordinal: usize| match (cluster.members.get(&names.member(ordinal)), bootstrap_uid) {
             // A backup tool may have recreated the PVC with the same data and a new UID.
             _ if is_annotated(ordinal) => true,
-            (Some(member), _) => Claim::has_volume(claims, &member.claim_uid),
-            (None, Some(uid)) if ordinal == 0 => Claim::has_volume(claims, uid),
+            (Some(member), _) => Claim::is_listed_with_volume(claims, &member.claim_uid),
+            (None, Some(uid)) if ordinal == 0 => Claim::is_listed_with_volume(claims, uid),
             // The cluster has a single member, whose PVC was not recorded. Assume that the current PVC is the original.
             (None, _) if cluster.cluster_id.is_some() && all.len() == 1 => {
                 live.claim(&names.claim(0).name).is_some()

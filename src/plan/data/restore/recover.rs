@@ -91,7 +91,7 @@ fn find_recoverable_data(given: Given<'_>, when: RecoverWhen) -> Result<Remains,
             && intended.read.get(&member.name).is_none_or(|revision| *revision > FOREIGN_DATA_REVISION)
     };
     let (stranded, volumes): (Vec<&Known<'_>>, Vec<&Known<'_>>) =
-        to_read.filter(may_have_data).partition(|member| member.is_stranded());
+        to_read.filter(may_have_data).partition(|member| member.is_volume_unreachable());
     // The first member's volume is always needed, because the recovered data is restored onto it.
     let is_needed =
         stranded.iter().any(|member| member.ordinal == 0) || answering.is_empty() && volumes.is_empty();
@@ -271,7 +271,7 @@ fn join_names(members: &[&Known<'_>]) -> String {
 
 /// Returns advice about any of these members' volumes that no node can reach, or `None` if all are reachable.
 fn unreachable_volume_help(members: &[&Known<'_>]) -> Option<String> {
-    let claims = pvc_names_of(members.iter().copied().filter(|member| member.is_stranded()));
+    let claims = pvc_names_of(members.iter().copied().filter(|member| member.is_volume_unreachable()));
     (!claims.is_empty()).then(|| {
         format!(
             "No node can use the volume of {}. Delete the PVC only if the volume is gone for \
@@ -315,7 +315,8 @@ pub(super) fn describe_recoverable_data(given: Given<'_>) -> String {
     };
     let snapshot = way_back::newest_backup_of_cluster(desired, live)
         .map(|backup| format!("; {} has {backup}", backup.describe_as_newest()));
-    let stranded: Vec<&Known<'_>> = roster.members().filter(|member| member.is_stranded()).collect();
+    let stranded: Vec<&Known<'_>> =
+        roster.members().filter(|member| member.is_volume_unreachable()).collect();
     let skipped = (!stranded.is_empty()).then(|| {
         format!("; no node can reach the volume of {}, which may have newer data", join_names(&stranded))
     });

@@ -51,7 +51,7 @@ impl Delivery {
         let is_snapshot =
             given.restore.is_some_and(|restored| matches!(restored.source, Source::Snapshot { .. }));
         let staged = if serves && is_snapshot {
-            staged_pod(desired, &observed.live, intent, way_back::source(given.intended))
+            snapshot_staging_pod(desired, &observed.live, intent, way_back::source(given.intended))
         } else {
             None
         };
@@ -139,7 +139,7 @@ const STOP_FIRST_HINT: &str = "Or add `--stop-first` to stop the members before 
 /// Each object requests as much disk space as it would in a real run.
 pub fn snapshot_objects_to_dry_run(desired: &Desired, live: &Live, intent: &Intent) -> Vec<Object> {
     let restoring = restoring_pod(desired, live, intent);
-    let staged = restoring.as_ref().and_then(|_| staged_pod(desired, live, intent, None));
+    let staged = restoring.as_ref().and_then(|_| snapshot_staging_pod(desired, live, intent, None));
     let staged = staged.map(|pod| with_disk(pod, snapshot_bytes(intent)));
     let claim = staged.as_ref().and_then(holder_pvc);
     // The staged pod either restores the snapshot itself, or keeps it on a volume that the restoring pod reads.
@@ -188,7 +188,12 @@ pub(super) fn snapshot_bytes(intent: &Intent) -> u64 {
 /// Builds the pod that receives the snapshot while the members are running. Returns `None` if the members should stop
 /// first: no pod is Ready, the user passed `--stop-first` or `--recover`, or the pod could be scheduled on a node that
 /// cannot reach the first member's volume.
-fn staged_pod(desired: &Desired, live: &Live, intent: &Intent, source: Option<&str>) -> Option<Object> {
+fn snapshot_staging_pod(
+    desired: &Desired,
+    live: &Live,
+    intent: &Intent,
+    source: Option<&str>,
+) -> Option<Object> {
     let stack = &desired.stack;
     let names = &desired.names;
     let has_ready_members = live.object(&names.stateful_set()).is_some_and(|set| replicas(set) > 0)

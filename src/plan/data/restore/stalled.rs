@@ -20,7 +20,7 @@ const MIN_DOWNTIME_BEFORE_RECOVERY: SignedDuration = SignedDuration::from_mins(2
 /// serving clients, if there are no pods, or if we cannot tell when a pod went down. A pod that is Ready but not
 /// serving counts as down since its creation.
 pub fn recoverable_from(roster: &Roster<'_>) -> Option<Timestamp> {
-    if roster.members().any(|member| member.may_serve_unseen()) {
+    if roster.members().any(|member| member.may_serve_while_unreachable()) {
         return None;
     }
     let pods = roster.members().filter_map(|member| member.pod);
@@ -49,7 +49,7 @@ pub fn explain_premature_recovery(Given { roster, .. }: Given<'_>) -> Option<Blo
             ),
         ),
         None => {
-            let member = roster.members().find(|member| member.may_serve_unseen())?;
+            let member = roster.members().find(|member| member.may_serve_while_unreachable())?;
             let why = match member.pod.is_some_and(|pod| pod.ready) {
                 true => "its pod is Ready",
                 false => "this tool can reach neither its node nor its log to confirm that it has stopped",

@@ -2,8 +2,8 @@
 //! the stack, and contain nothing that the plan keeps.
 
 use super::{
-    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_ca_secret, kept_names,
-    recorded_inventory,
+    Blocked, Deletions, Desired, Kind, Live, Lookup, Named, Plan, Target, is_ca_secret,
+    kept_pvc_and_ca_names, recorded_inventory,
 };
 use crate::desired::{FIELD_MANAGER, MANAGED_BY};
 use crate::plan::Code;
@@ -29,7 +29,7 @@ pub fn namespace_to_delete(
         block(Code::NamespaceNotMade, reason, "delete it with kubectl, or leave it out of `--delete`");
         return None;
     }
-    let mut kept = kept_names(desired, live, deletions);
+    let mut kept = kept_pvc_and_ca_names(desired, live, deletions);
     kept.extend(objects_of_uncertain_origin(desired, live, deletions));
     if !kept.is_empty() {
         let reason = format!("deleting `{key}` would also delete {}", kept.join(", "));

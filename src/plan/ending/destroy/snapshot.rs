@@ -56,7 +56,7 @@ pub fn snapshot(
         Members::NotRunning => Obstacle { reason: "no member is running".to_owned(), first_step: None },
         Members::Failed(reason) => Obstacle { reason: Unread::members(reason).to_string(), first_step: None },
     };
-    report_no_snapshot(plan, earlier_snapshot_path(desired, &observed.live), deletions, obstacle);
+    block_or_warn_without_snapshot(plan, earlier_snapshot_path(desired, &observed.live), deletions, obstacle);
     false
 }
 
@@ -130,7 +130,7 @@ let node = known.silent_node()?;
 
 /// Warns or blocks the plan when no snapshot can be saved. `saved` holds the path of an earlier run's snapshot. If
 /// there is no such snapshot, its error holds advice for the user.
-fn report_no_snapshot(
+fn block_or_warn_without_snapshot(
     plan: &mut Plan,
     saved: Result<String, String>,
     deletions: &Deletions,

@@ -57,7 +57,7 @@ fn lost_member_need(context: GuardContext<'_>, waits: &mut Waits, known: &Known<
     }
     let pod = &known.pod?.uid;
     let need = Need { pod: Some(pod.clone()), ..need };
-    let is_second_pod = waits.is_second_pod(id, pod);
+    let is_second_pod = waits.was_lost_in_earlier_pod(id, pod);
     // The recorded PVC is gone already, so no data is deleted, and the proof needs no second pod.
     if known.has_new_unannotated_pvc() {
         return Some(need);
@@ -94,7 +94,7 @@ pub fn unhealthy_without_proof<'a>(
                 },
             };
             let explanation = match (&live.nodes, &live.volumes) {
-                (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_stranded() => {
+                (Lookup::Failed(why), _) | (_, Lookup::Failed(why)) if known.is_volume_unreachable() => {
                     format!(" ({why})")
                 }
                 _ if known.mixup() == Some(&Mixup::Unseen) => format!(": {EMPTY_VOLUME_RULE}"),
@@ -142,7 +142,7 @@ fn repair_and_proof(
         // ConfigMap.
         known.ordinal < wanted && known.has_started()
     };
-    Some(match known.proof_of_loss()? {
+    Some(match known.proof_of_data_loss()? {
         _ if !can_be_replaced => return None,
         Proof::NewPod => (
             Repair::LostPod,

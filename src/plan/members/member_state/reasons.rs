@@ -191,8 +191,9 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
     };
     let listed = || state.members.keys().filter_map(|ordinal| given.roster.at(*ordinal));
     // Skip members whose logs show the data loss, because the check of the crash logs reports them.
-    let has_logged_loss =
-        |known: &Known<'_>| state.silent.contains(&known.ordinal) && known.logged_loss().is_some();
+    let has_logged_loss = |known: &Known<'_>| {
+        state.silent.contains(&known.ordinal) && known.describe_logged_data_loss().is_some()
+    };
     // All PVCs are recreated when, for example, a backup tool restores the namespace.
     let are_all_recreated = state.quorum
         && !state.in_pods
@@ -230,13 +231,13 @@ pub fn lost_pvc_blockers(given: Given<'_>, state: &State) -> Vec<Blocked> {
 
 /// Returns the advice for a member that has lost its data.
 fn lost_data_advice(roster: &Roster<'_>, state: &State, member: &str) -> String {
-    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::logged_loss).is_none();
+    let has_data = |ordinal: &usize| roster.at(*ordinal).and_then(Known::describe_logged_data_loss).is_none();
     let may_revive = due_for_restart(state, &state.silent).iter().any(has_data);
     let is_mostly_lost =
         state.members.keys().filter(|ordinal| has_data(ordinal)).count() < quorum(state.voters());
     // A member on a NotReady node may have newer data.
     let are_all_seen = roster.members().all(|known| known.not_ready_node_if_unresponsive().is_none());
-    let survivor = roster.newest_voter().filter(|known| known.mixup().is_none());
+    let survivor = roster.most_up_to_date_voter().filter(|known| known.mixup().is_none());
     if let Some(survivor) = survivor
         && !state.quorum
         && is_mostly_lost
@@ -323,7 +324,7 @@ pub fn logged_data_loss_blockers(roster: &Roster<'_>, state: &State) -> Vec<Bloc
     let lost = all.filter(should_run).filter_map(|ordinal| {
         // The status of a pod can still show a crash when its member already answers again.
         let known = roster.at(*ordinal).filter(|known| known.answer().is_none())?;
-        let why = format!("{} is lost: {}", known.name, known.logged_loss()?);
+        let why = format!("{} is lost: {}", known.name, known.describe_logged_data_loss()?);
         Some(Blocked::because(Code::MemberLost, why, lost_data_advice(roster, state, &known.name)))
     });
     lost.collect()

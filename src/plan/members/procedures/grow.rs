@@ -118,12 +118,12 @@ impl Move for Grow {
         let member = |ordinal: usize| inputs.desired.names.member(ordinal);
         match self {
             Grow::Invite(ordinal) => add_learner_step(inputs, before, *ordinal, &after.listed_ordinals()),
-            Grow::Start(ordinal) => start_step(inputs, before, *ordinal),
+            Grow::Start(ordinal) => start_member_step(inputs, before, *ordinal),
             Grow::Seal => Step::new(
                 "seal the cluster: members without data can no longer start",
                 vec![window(inputs, &Window::Sealed)],
             ),
-            Grow::Promote(ordinal) => promote_step(inputs, *ordinal),
+            Grow::Promote(ordinal) => promote_learner_step(inputs, *ordinal),
             Grow::RecordMember(ordinal) => Step::new(
                 format!("record {} in the journal", member(*ordinal)),
                 vec![record_member(inputs, *ordinal)],
@@ -189,7 +189,7 @@ fn unused_pvc_precondition(inputs: &Inputs<'_>, before: &State, ordinal: usize) 
     deleted.map(|uid| Precondition::ClaimIsNot { ordinal, uid })
 }
 
-fn start_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn start_member_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let name = names.member(ordinal);
     let peer_url = names.peer_url(ordinal);
@@ -222,7 +222,7 @@ fn create_pod_directly(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> O
     is_controller_stuck.then(|| Action::CreatePod { ordinal, claim, pod: desired.pod_of(ordinal) })
 }
 
-fn promote_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
+fn promote_learner_step(inputs: &Inputs<'_>, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let name = names.member(ordinal);
     let peer_url = names.peer_url(ordinal);

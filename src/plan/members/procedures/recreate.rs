@@ -112,8 +112,8 @@ impl Move for Recreate {
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
             Recreate::BringBack(replicas) => scale_up_step(inputs, before, *replicas),
-            Recreate::KeepingPods => recreate_keeping_pods(inputs, before, after),
-            Recreate::CreateMissing(replicas) => create_missing_step(inputs, before, *replicas),
+            Recreate::KeepingPods => recreate_stateful_set_step(inputs, before, after),
+            Recreate::CreateMissing(replicas) => create_missing_stateful_set_step(inputs, before, *replicas),
         }
     }
 }
@@ -158,7 +158,7 @@ fn scale_up_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
         .waits_for([Wait::Back { ordinals: (0..replicas).filter(voters).collect() }])
 }
 
-fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
+fn recreate_stateful_set_step(inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
     let key = inputs.desired.names.stateful_set();
     let replicas = before.replicas;
     let what = inputs.recreated.get(&key).map(|recreated| recreated.what.clone()).unwrap_or_default();
@@ -182,7 +182,7 @@ fn recreate_keeping_pods(inputs: &Inputs<'_>, before: &State, after: &State) -> 
         .waits_for([Wait::Adopted { replicas }])
 }
 
-fn create_missing_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
+fn create_missing_stateful_set_step(inputs: &Inputs<'_>, before: &State, replicas: usize) -> Step {
     let names = &inputs.desired.names;
     let pods = before.recreate.gone.as_ref().map(|gone| gone.pods.clone()).unwrap_or_default();
     let missing: Vec<usize> = (0..replicas).filter(|ordinal| !pods.contains(ordinal)).collect();

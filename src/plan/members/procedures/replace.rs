@@ -110,14 +110,16 @@ impl Move for Replace {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
-            Replace::Remove(ordinal) => remove_step(inputs, before, *ordinal),
+            Replace::Remove(ordinal) => remove_member_step(inputs, before, *ordinal),
             Replace::RemoveUnknown(id) => remove_unknown_member(inputs, *id),
-            Replace::RecreateWithVolume(ordinal) => empty_volume_step(inputs, before, *ordinal),
+            Replace::RecreateWithVolume(ordinal) => {
+                recreate_pod_with_empty_volume_step(inputs, before, *ordinal)
+            }
         }
     }
 }
 
-fn remove_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn remove_member_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let names = &inputs.desired.names;
     let member = names.member(ordinal);
     let title = match ordinal < before.wanted {
@@ -130,7 +132,7 @@ fn remove_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
 }
 
 /// Recreates a pod with an empty volume. etcd cannot start in it yet, because the cluster is sealed.
-fn empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
+fn recreate_pod_with_empty_volume_step(inputs: &Inputs<'_>, before: &State, ordinal: usize) -> Step {
     let name = inputs.desired.names.member(ordinal);
     let restart = restart_pod(inputs, ordinal, RestartReason::NoVolume, before.leader_candidates(ordinal));
     let may_restart = Precondition::MayRestart { ordinal, full: false, unreachable: false };

@@ -92,7 +92,7 @@ impl Move for Restart {
     fn step(&self, inputs: &Inputs<'_>, before: &State, after: &State) -> Step {
         match self {
             Restart::One(ordinal) => restart_step(inputs, before, after, *ordinal),
-            Restart::Revive(ordinals) => restart_down_step(inputs, before, ordinals),
+            Restart::Revive(ordinals) => restart_down_members_step(inputs, before, ordinals),
             Restart::Unreachable(ordinals) => restart_unreachable_step(inputs, before, ordinals),
             Restart::Together(ordinals) => restart_together_step(inputs, before, ordinals),
         }
@@ -127,7 +127,7 @@ fn restart_step(inputs: &Inputs<'_>, before: &State, after: &State, ordinal: usi
     Step { tally: Some(after.tally_with_one_voter_down()), ..step }
 }
 
-fn restart_down_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
+fn restart_down_members_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTreeSet<usize>) -> Step {
     let members = member_names(inputs, ordinals);
     let serve = if members.len() == 1 { "serves" } else { "serve" };
     let title = format!("restart {}, which currently {serve} no requests", members.join(", "));
@@ -149,7 +149,7 @@ fn restart_unreachable_step(inputs: &Inputs<'_>, before: &State, ordinals: &BTre
         _ => "have not answered since their pods changed",
     };
     let title = format!("restart {}, which {since}", members.join(", "));
-    let step = Step { title, ..restart_down_step(inputs, before, ordinals) };
+    let step = Step { title, ..restart_down_members_step(inputs, before, ordinals) };
     if before.quorum && before.healthy() >= before.tally().quorum {
         return step;
     }

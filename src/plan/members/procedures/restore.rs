@@ -122,7 +122,9 @@ impl Move for Restore {
                 switch_directory_step(inputs, remaining, "switch to the moved data", [])
             }
             Phase::RestoreSnapshot => restore_snapshot_step(inputs, remaining),
-            Phase::SwitchBack(members) => switch_back_step(inputs, remaining, &(members - &before.lost)),
+            Phase::SwitchBack(members) => {
+                switch_to_previous_directory_step(inputs, remaining, &(members - &before.lost))
+            }
         }
     }
 }
@@ -230,7 +232,11 @@ fn restore_snapshot_step(inputs: &Inputs<'_>, remaining: &Restoring) -> Step {
     )
 }
 
-fn switch_back_step(inputs: &Inputs<'_>, remaining: &Restoring, members: &BTreeSet<usize>) -> Step {
+fn switch_to_previous_directory_step(
+    inputs: &Inputs<'_>,
+    remaining: &Restoring,
+    members: &BTreeSet<usize>,
+) -> Step {
     // Annotate the PVCs, which are the only record of the active data directory if the journal is deleted.
     let annotate = |ordinal: &usize| {
         let mut object = with_cluster_id(pvc_without_spec(inputs, *ordinal), inputs.cluster_id);

@@ -172,7 +172,7 @@ pub fn describe_helm_upgrade(
         None => format!(
             "{rule}{}. {} Before you upgrade, compare the application's settings in `{helm} get manifest {name}` with \
              those in `{helm} template {name} CHART --values NEW-VALUES`",
-            switch_in_brackets(switch),
+            format_switch_suffix(switch),
             address_warning(desired, observed)
         ),
     }
@@ -191,13 +191,13 @@ pub fn describe_git_ops_commit(desired: &Desired, observed: &Observed, switch: O
         None => format!(
             "remove etcd from Git, or switch it off in the chart's values{}. {} Before you commit, render the chart with \
              the old and the new values, and compare the application's settings: `helm template RELEASE CHART --values VALUES`",
-            switch_in_brackets(switch),
+            format_switch_suffix(switch),
             address_warning(desired, observed)
         ),
     }
 }
 
-fn switch_in_brackets(switch: Option<&str>) -> String {
+fn format_switch_suffix(switch: Option<&str>) -> String {
     switch.map(|key| format!(" (with {})", backquoted(key))).unwrap_or_default()
 }
 

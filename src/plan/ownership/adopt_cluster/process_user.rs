@@ -12,16 +12,16 @@ use crate::{
 };
 
 /// Returns the user that etcd runs as, taken from the process or the pod template. `None` if the user is unknown.
-fn current_user(live: &Live, set: &Object) -> Option<i64> {
+fn current_run_as_user(live: &Live, set: &Object) -> Option<i64> {
     let set = live.as_started(set);
     let mut places = set.etcd().into_iter().chain([&set.body["spec"]["template"]["spec"]]);
     places.find_map(|place| place["securityContext"]["runAsUser"].as_i64())
 }
 
 /// Describes the change of user. Returns `None` if the user stays the same, or if the platform chooses it.
-fn describe_change(desired: &Desired, live: &Live, set: &Object) -> Option<String> {
+fn describe_user_change(desired: &Desired, live: &Live, set: &Object) -> Option<String> {
     let wanted = desired.stack.pod.run_as_user;
-    match current_user(live, set) {
+    match current_run_as_user(live, set) {
         _ if desired.stack.pod.platform_ids => None,
         Some(current) if current == wanted => None,
         Some(0) => Some(format!("etcd runs as root, and will run as user {wanted}")),
@@ -34,7 +34,7 @@ fn describe_change(desired: &Desired, live: &Live, set: &Object) -> Option<Strin
 }
 
 fn how_to_keep_user(live: &Live, set: &Object) -> String {
-    match current_user(live, set) {
+    match current_run_as_user(live, set) {
         Some(user) => format!("set `run_as_user = {user}` under `[pod]`"),
         None => "set `pod.run_as_user` to the owner of the data directory".to_owned(),
     }
@@ -44,7 +44,7 @@ fn how_to_keep_user(live: &Live, set: &Object) -> String {
 pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
     let live = &observed.live;
     let set = stateful_set_to_adopt(desired, live, &intended.adopt)?;
-    let change = describe_change(desired, live, set)?;
+    let change = describe_user_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
     if desired.stack.pod.run_as_user == 0 || set.claim_template().is_none() {
         return Some(change);
@@ -61,7 +61,7 @@ pub fn refusal(desired: &Desired, live: &Live, set: &Object) -> Option<Refusal> 
     if desired.stack.pod.is_user_explicit {
         return None;
     }
-    let change = describe_change(desired, live, set)?;
+    let change = describe_user_change(desired, live, set)?;
     let ignoring = &live.former.found()?.pvcs_without_fs_group;
     let pvc = live.claims.found()?.iter().find(|pvc| ignoring.contains(&pvc.name))?;
     Some(Refusal {

@@ -185,7 +185,7 @@ fn member_refusals(
             INTO_A_NEW_STACK,
         ));
     } else if found.claim_template().is_none() {
-        why.extend(new_volumes_refusal(desired, &observed.live, roster, found));
+        why.extend(move_to_pvcs_refusal(desired, &observed.live, roster, found));
     }
     if replicas != members {
         why.push(refusal(
@@ -314,7 +314,12 @@ fn listed_peer_port(roster: &Roster<'_>) -> Option<u16> {
 }
 
 /// Checks that members without PVCs can rejoin, each with a new volume.
-fn new_volumes_refusal(desired: &Desired, live: &Live, roster: &Roster<'_>, set: &Object) -> Option<Refusal> {
+fn move_to_pvcs_refusal(
+    desired: &Desired,
+    live: &Live,
+    roster: &Roster<'_>,
+    set: &Object,
+) -> Option<Refusal> {
     let location = format!("its members keep their data {}", data_location::describe_without_pvc(set));
     if set.replicas().unwrap_or(1) < 3 {
         return Some(refusal(

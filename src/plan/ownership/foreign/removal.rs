@@ -49,7 +49,7 @@ pub fn check_removal(
     if whole.field != request.field {
         return refuse(
             "is part of a larger field that another tool or user added",
-            format!("name the whole field: {}", whole.owned().take_flag()),
+            format!("name the whole field: {}", whole.owned().to_take_flag()),
         );
     }
     if whole.tolerated {
@@ -69,7 +69,7 @@ pub fn check_removal(
             let also = Owned { manager: other.clone(), ..request.clone() };
             refuse(
                 &format!("is also set by {}", sanitize_untrusted(&other)),
-                format!("take it from both: add {}", also.take_flag()),
+                format!("take it from both: add {}", also.to_take_flag()),
             )
         }
     }

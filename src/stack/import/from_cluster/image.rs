@@ -33,7 +33,7 @@ const THIRD_PARTY_BUILDS: [&str; 4] = ["bitnami", "milvusdb", "openebs", "ranche
 pub fn image_rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
     let official =
         if version.is_on_the_way() { "gcr.io/etcd-development/etcd" } else { "registry.k8s.io/etcd" };
-    let repository = match private_repository(etcd["image"].as_str().unwrap_or_default()) {
+    let repository = match guess_mirrored_etcd_repository(etcd["image"].as_str().unwrap_or_default()) {
         Some(mirror) => {
             let note = format!(
                 "your registry; first copy {official}:v{version} to this repository, keeping the tag"
@@ -55,7 +55,7 @@ pub fn image_rows(etcd: &Value, pod: &Value, version: Version) -> Vec<Row> {
 }
 
 /// Guesses where the official etcd image is mirrored in the registry of `image`. Returns `None` for a public registry.
-fn private_repository(image: &str) -> Option<String> {
+fn guess_mirrored_etcd_repository(image: &str) -> Option<String> {
     let (host, rest) = image.split_once('/').filter(|(host, _)| host.contains(['.', ':']))?;
     let path = rest.split([':', '@']).next()?;
     let prefix: Vec<&str> = path
@@ -82,7 +82,7 @@ mod tests {
             ("bitnami/etcd:3.5", None),
             ("etcd", None),
         ] {
-            assert_eq!(private_repository(image).as_deref(), repository, "{image}");
+            assert_eq!(guess_mirrored_etcd_repository(image).as_deref(), repository, "{image}");
         }
     }
 }

@@ -89,7 +89,7 @@ impl<'c> KnownValues<'c> {
         // of the table clearly belongs to that chart.
         if name == "etcd" {
             return self.has_only_retired_values(table, name)
-                && (self.is_etcd_specific(table) || self.has_old_member_count(table));
+                && (self.is_etcd_specific(table) || self.has_member_count_at_old_path(table));
         }
         let is_known =
             |leaf: &String| self.paths.iter().any(|path| is_within(leaf, path) || is_within(path, leaf));
@@ -110,11 +110,11 @@ impl<'c> KnownValues<'c> {
     /// Returns true if the table sets the member count.
     pub fn has_member_count(&self, table: &Value) -> bool {
         member_count_paths(self.chart).any(|path| at(table, path).is_some())
-            || self.has_old_member_count(table)
+            || self.has_member_count_at_old_path(table)
     }
 
     /// Returns true if the table sets the member count at a path from an older chart version.
-    fn has_old_member_count(&self, table: &Value) -> bool {
+    fn has_member_count_at_old_path(&self, table: &Value) -> bool {
         let mut older = self
             .chart
             .renamed

@@ -39,7 +39,7 @@ fn describe_document(document: &Value) -> Option<&'static str> {
     if resources::is_kubernetes_object(document) {
         return document["kind"].as_str()?.starts_with("Etcd").then_some("the resource of an etcd operator");
     }
-    if is_compose(document) {
+    if is_compose_file(document) {
         return Some("a Compose file");
     }
     CONFIG_FILE_OPTIONS
@@ -49,7 +49,7 @@ fn describe_document(document: &Value) -> Option<&'static str> {
 }
 
 /// <https://compose-spec.github.io/compose-spec/spec.html>
-fn is_compose(document: &Value) -> bool {
+fn is_compose_file(document: &Value) -> bool {
     const SECTIONS: [&str; 8] =
         ["version", "name", "include", "services", "networks", "volumes", "configs", "secrets"];
     let is_section = |name: &String| SECTIONS.contains(&name.as_str()) || name.starts_with("x-");

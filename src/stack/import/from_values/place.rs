@@ -151,10 +151,10 @@ fn most_likely_path(known: &KnownValues, tree: &Value, chart: &str) -> Result<Va
         .filter(|section| section.is_named_after_etcd() || section.looks_like_etcd_values(known))
         .collect();
     if candidates.is_empty() {
-        return try_top_level(known, tree, chart, &sections);
+        return try_top_level_as_etcd_values(known, tree, chart, &sections);
     }
     let paths = |all: &[&Section]| all.iter().map(|section| section.path.clone()).collect::<Vec<_>>();
-    if could_be_top_level(known, tree, &candidates) {
+    if may_have_etcd_values_at_top_level(known, tree, &candidates) {
         return Err(SearchFailure::Ambiguous([vec![top], paths(&candidates)].concat()));
     }
     let disabled_by = |section: &Section| switched_off::describe_disabling_value(tree, &section.path);
@@ -192,7 +192,7 @@ fn suggested_paths(known: &KnownValues, candidates: &[&Section], all: &[Section]
 }
 
 /// Returns true if the top level could hold etcd's values, even though there are nested candidates.
-fn could_be_top_level(known: &KnownValues, tree: &Value, candidates: &[&Section]) -> bool {
+fn may_have_etcd_values_at_top_level(known: &KnownValues, tree: &Value, candidates: &[&Section]) -> bool {
     let keys = known.keys(tree);
     let is_retired = |name: &&str| known.has_only_retired_values(tree, name);
     let may_be_older =
@@ -201,7 +201,7 @@ fn could_be_top_level(known: &KnownValues, tree: &Value, candidates: &[&Section]
 }
 
 /// Accepts the top level, unless etcd is disabled or the values seem to belong to another chart.
-fn try_top_level(
+fn try_top_level_as_etcd_values(
     known: &KnownValues,
     tree: &Value,
     chart: &str,

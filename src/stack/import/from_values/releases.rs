@@ -48,7 +48,7 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
         let unpacked = yaml.documents.into_iter().flat_map(resources::flatten_list);
         documents.extend(unpacked.map(|content| InFile { file, content }));
     }
-    let mut parts = collect_parts(files, &documents)?;
+    let mut parts = collect_value_sources(files, &documents)?;
     let is_other_object = parts.is_empty() && !documents.is_empty();
     if is_other_object {
         parts.extend(documents.into_iter().map(|InFile { file, content }| {
@@ -57,7 +57,7 @@ pub fn all(files: &[ValuesFile]) -> Result<Vec<Release>, UnusableValues> {
         }));
     }
     let mut releases: Vec<Release> =
-        group_by_release(&parts).iter().map(|group| merge_release(files, group)).collect();
+        group_by_release(&parts).iter().map(|group| merge_into_release(files, group)).collect();
     let names: Vec<String> = releases.iter().map(|release| release.id.clone()).collect();
     for (index, release) in releases.iter_mut().enumerate() {
         let count_same_name = |names: &[String]| names.iter().filter(|name| **name == release.id).count();
@@ -75,7 +75,7 @@ fn file_error(file: &str, reason: String) -> UnusableValues {
 }
 
 /// Returns the resources and plain documents that hold values, from lowest to highest precedence.
-fn collect_parts(
+fn collect_value_sources(
     files: &[ValuesFile],
     documents: &[InFile<Value>],
 ) -> Result<Vec<InFile<Resource>>, UnusableValues> {
@@ -142,7 +142,7 @@ fn patches_same_release(later: &InFile<Resource>, earlier: &InFile<Resource>) ->
         && are_equal_or_unset(&patch.chart, &base.chart)
 }
 
-fn merge_release(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Release {
+fn merge_into_release(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Release {
     let parts = || group.iter().map(|part| &part.content);
     let mut values = Value::from(Map::new());
     parts().flat_map(|part| &part.values).for_each(|later| merge(&mut values, later.clone()));

@@ -48,7 +48,7 @@ impl Resource {
     /// Creates a resource with the object's kind, namespace and name, and no values.
     pub fn of(object: &Value) -> Self {
         let [kind, namespace, name] =
-            ["kind", "metadata.namespace", "metadata.name"].map(|path| first_text(object, &[path]));
+            ["kind", "metadata.namespace", "metadata.name"].map(|path| first_text_at_paths(object, &[path]));
         Self { kind, namespace, name, ..Self::default() }
     }
 
@@ -99,12 +99,14 @@ pub fn chart_installations(object: &Value, all: &[InFile<Value>]) -> Result<Vec<
     let spec = &object["spec"];
     let name = resource.describe();
     // Flux has a HelmChart too, but it only fetches the chart.
-    let is_flux = first_text(object, &["apiVersion"]).contains("fluxcd.io");
+    let is_flux = first_text_at_paths(object, &["apiVersion"]).contains("fluxcd.io");
     let found = match resource.kind.as_str() {
-        "HelmRelease" => read_flux(resource, spec, all).map(|release| vec![release]),
-        "Application" => read_argo_cd(&resource, spec),
-        "ApplicationSet" => read_argo_cd(&resource, &spec["template"]["spec"]),
-        "HelmChart" | "HelmChartConfig" if !is_flux => read_k3s(resource, spec).map(|release| vec![release]),
+        "HelmRelease" => read_flux_helm_release(resource, spec, all).map(|release| vec![release]),
+        "Application" => read_argo_cd_application(&resource, spec),
+        "ApplicationSet" => read_argo_cd_application(&resource, &spec["template"]["spec"]),
+        "HelmChart" | "HelmChartConfig" if !is_flux => {
+            read_k3s_helm_chart(resource, spec).map(|release| vec![release])
+        }
         _ => Ok(Vec::new()),
     };
     found.map_err(|reason| format!("{name}: {reason}"))
@@ -125,18 +127,22 @@ pub fn read_values_config_map(object: &Value) -> Result<Option<Resource>, String
 const DEFAULT_VALUES_KEY: &str = "values.yaml";
 
 /// <https://fluxcd.io/flux/components/helm/helmreleases/#values>
-fn read_flux(mut release: Resource, spec: &Value, all: &[InFile<Value>]) -> Result<Resource, String> {
+fn read_flux_helm_release(
+    mut release: Resource,
+    spec: &Value,
+    all: &[InFile<Value>],
+) -> Result<Resource, String> {
     let source = resolve_reference(&spec["chartRef"], &release, all);
     release.referenced_files.extend(source.map(|source| source.file));
     release.chart = match source {
-        Some(source) => first_text(&source.content, &["spec.url", "spec.chart"]),
-        None => first_text(spec, &["chart.spec.chart", "chartRef.name", "chart.name", "chart.path"]),
+        Some(source) => first_text_at_paths(&source.content, &["spec.url", "spec.chart"]),
+        None => first_text_at_paths(spec, &["chart.spec.chart", "chartRef.name", "chart.name", "chart.path"]),
     };
     release.record_unread_files(non_null_items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
     release.record_unread_files(at(spec, "chart.spec.valuesFile").into_iter(), "valuesFile");
     for reference in non_null_items(&spec["valuesFrom"]) {
-        let kind = first_text(reference, &["kind"]);
-        let name = first_text(reference, &["name"]);
+        let kind = first_text_at_paths(reference, &["kind"]);
+        let name = first_text_at_paths(reference, &["name"]);
         let key = reference["valuesKey"].as_str().unwrap_or(DEFAULT_VALUES_KEY);
         // Secrets are never read, because their contents must not end up in a stack file.
         let object = if kind == "ConfigMap" { resolve_reference(reference, &release, all) } else { None };
@@ -164,7 +170,7 @@ fn resolve_reference<'a>(
     from: &Resource,
     all: &'a [InFile<Value>],
 ) -> Option<&'a InFile<Value>> {
-    let [kind, name] = ["kind", "name"].map(|field| first_text(reference, &[field]));
+    let [kind, name] = ["kind", "name"].map(|field| first_text_at_paths(reference, &[field]));
     let namespace = reference["namespace"].as_str().unwrap_or(&from.namespace);
     all.iter().rfind(|object| {
         let other = Resource::of(&object.content);
@@ -176,7 +182,7 @@ fn resolve_reference<'a>(
 }
 
 /// <https://argo-cd.readthedocs.io/en/stable/user-guide/helm/#helm-value-precedence>
-fn read_argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String> {
+fn read_argo_cd_application(application: &Resource, spec: &Value) -> Result<Vec<Resource>, String> {
     // With `sources`, Argo CD ignores `source`.
     let sources = at(spec, "sources").or(at(spec, "source"));
     let mut sources: Vec<(usize, &Value)> =
@@ -188,7 +194,7 @@ fn read_argo_cd(application: &Resource, spec: &Value) -> Result<Vec<Resource>, S
     let read = |(index, source): (usize, &Value)| {
         let mut release = Resource { source: index, ..application.clone() };
         let is_at_root = source["path"] == ".";
-        release.chart = first_text(source, &["chart", if is_at_root { "repoURL" } else { "path" }]);
+        release.chart = first_text_at_paths(source, &["chart", if is_at_root { "repoURL" } else { "path" }]);
         if !is_chart(source) {
             release.record_unread_files(at(source, "path").into_iter(), "path");
         }
@@ -223,11 +229,11 @@ fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, 
 }
 
 /// <https://docs.k3s.io/add-ons/helm>
-fn read_k3s(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
-    chart.chart = first_text(spec, &["chart"]);
+fn read_k3s_helm_chart(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
+    chart.chart = first_text_at_paths(spec, &["chart"]);
     chart.add_embedded_values(spec, "valuesContent")?;
     chart.add_embedded_values(spec, "values")?;
-    let secrets = non_null_items(&spec["valuesSecrets"]).map(|secret| first_text(secret, &["name"]));
+    let secrets = non_null_items(&spec["valuesSecrets"]).map(|secret| first_text_at_paths(secret, &["name"]));
     chart.unread.extend(secrets.map(|name| format!("Secret `{name}` (`valuesSecrets`)")));
     for (name, value) in parse_embedded_values(&spec["set"], "set")?.as_object().into_iter().flatten() {
         chart.add_set_value(name, value)?;
@@ -242,7 +248,7 @@ pub fn are_equal_or_unset(left: &str, right: &str) -> bool {
 }
 
 /// Returns the first of `paths` that is set, as text that is safe to print. Empty if none is set.
-fn first_text(table: &Value, paths: &[&str]) -> String {
+fn first_text_at_paths(table: &Value, paths: &[&str]) -> String {
     let value = paths.iter().find_map(|path| at(table, path).filter(|value| !value.is_object()));
     value.map(|value| shell::sanitize_untrusted(&text(value))).unwrap_or_default()
 }

@@ -67,12 +67,12 @@ impl Transfer {
             defaulted: BTreeSet::new(),
             renamed: Vec::new(),
         };
-        chart.renamed.iter().for_each(|(older, newer)| transfer.rename(older, newer));
+        chart.renamed.iter().for_each(|(older, newer)| transfer.move_renamed_value(older, newer));
         transfer
     }
 
     /// Moves a value from its old path to its new one. If both are set, the new path wins.
-    fn rename(&mut self, older: &'static str, newer: &'static str) {
+    fn move_renamed_value(&mut self, older: &'static str, newer: &'static str) {
         let Some(value) = self.given.take(older) else { return };
         match self.given.get(newer) {
             None => {
@@ -100,15 +100,15 @@ impl Transfer {
 
     /// The stack's name.
     pub fn name(&self) -> String {
-        self.stack_value("name")
+        self.stack_section_value("name")
     }
 
     /// The stack's namespace.
     pub fn namespace(&self) -> String {
-        self.stack_value("namespace")
+        self.stack_section_value("namespace")
     }
 
-    fn stack_value(&self, key: &str) -> String {
+    fn stack_section_value(&self, key: &str) -> String {
         self.draft.get("stack", key).map(|row| row.value.trim_matches('"').to_owned()).unwrap_or_default()
     }
 
@@ -256,7 +256,7 @@ impl Transfer {
         let (extra, left) = convert_remaining_options(std::mem::take(&mut self.options), self.version);
         self.draft.add("etcd.extra_args", extra);
         self.draft.left.extend(left);
-        self.report_unconsumed(chart, has_parent);
+        self.report_unconsumed_values(chart, has_parent);
         for (table, key, chart_behaviour, stack_behaviour) in DIFFERENT_DEFAULTS {
             if self.draft.get(table, key).is_none() {
                 self.report_not_carried_over(
@@ -272,7 +272,7 @@ impl Transfer {
         })
     }
 
-    fn report_unconsumed(&mut self, chart: &Chart, has_parent: bool) {
+    fn report_unconsumed_values(&mut self, chart: &Chart, has_parent: bool) {
         for name in self.given.take_dotted_keys() {
             self.report_not_carried_over(&name, "the chart ignores a key with dots; write it as nested keys");
         }

@@ -7,7 +7,7 @@ use crate::stack::schema::{SCHEMA, resolve_ref};
 
 /// Coerces a value to the type that the schema gives `key`. Returns it unchanged if that is not possible.
 pub fn coerce_for_key(key: &str, value: Value) -> Value {
-    coerce(key.split('.').fold(&SCHEMA, property_schema), value)
+    coerce_to_schema_type(key.split('.').fold(&SCHEMA, property_schema), value)
 }
 
 fn property_schema<'s>(table: &'s Value, name: &str) -> &'s Value {
@@ -15,18 +15,19 @@ fn property_schema<'s>(table: &'s Value, name: &str) -> &'s Value {
     table["properties"].get(name).unwrap_or(&table["additionalProperties"])
 }
 
-fn coerce(schema: &Value, value: Value) -> Value {
+fn coerce_to_schema_type(schema: &Value, value: Value) -> Value {
     let schema = resolve_ref(schema);
     match (schema["type"].as_str(), value) {
         (Some("string"), value @ (Value::Number(_) | Value::Bool(_))) => text(&value).into(),
         (Some("integer"), Value::String(text)) => text.parse::<i64>().map_or(text.into(), Value::from),
         (Some("boolean"), value) => parse_bool(&value).map_or(value, Value::from),
         (Some("array"), Value::Array(items)) => {
-            items.into_iter().map(|item| coerce(&schema["items"], item)).collect()
+            items.into_iter().map(|item| coerce_to_schema_type(&schema["items"], item)).collect()
         }
         (Some("object"), Value::Object(fields)) => {
-            let coerce_field =
-                |(name, value)| (String::clone(&name), coerce(property_schema(schema, &name), value));
+            let coerce_field = |(name, value)| {
+                (String::clone(&name), coerce_to_schema_type(property_schema(schema, &name), value))
+            };
             fields.into_iter().map(coerce_field).collect()
         }
         (_, value) => value,

@@ -56,7 +56,7 @@ impl Values {
     /// Returns the remaining paths and values, except those that equal their default.
     pub fn remaining_non_defaults(&self, defaults: &Self) -> Vec<(String, Value)> {
         let mut rest = Vec::new();
-        collect_changed("", &self.0, Some(&defaults.0), &mut rest);
+        collect_non_default_leaves("", &self.0, Some(&defaults.0), &mut rest);
         rest
     }
 }
@@ -107,13 +107,18 @@ fn join_path(path: &str, name: &str) -> String {
 
 /// Collects the leaves that differ from their default. Tables with `enabled: false` have no effect and are
 /// skipped.
-fn collect_changed(path: &str, value: &Value, default: Option<&Value>, rest: &mut Vec<(String, Value)>) {
+fn collect_non_default_leaves(
+    path: &str,
+    value: &Value,
+    default: Option<&Value>,
+    rest: &mut Vec<(String, Value)>,
+) {
     match value {
         _ if is_empty(value) || Some(value) == default || is_yaml_anchor_key(path) => {}
         Value::Object(fields) if fields.get("enabled") == Some(&Value::Bool(false)) => {}
         Value::Object(fields) => {
             for (name, value) in fields {
-                collect_changed(
+                collect_non_default_leaves(
                     &join_path(path, name),
                     value,
                     default.and_then(|default| default.get(name)),

@@ -105,13 +105,13 @@ fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
     let in_pod = desired.names.data_in_pods;
     let flag = |name: &str, holds: bool| holds.then(|| name.to_owned());
     vec![
-        match it.proof_of_loss() {
+        match it.proof_of_data_loss() {
             Some(Proof::NewPod) => flag("proof=new-pod", is_listed),
             Some(Proof::Exit(_)) => flag("proof=exit", is_listed),
             Some(Proof::NodeDeleted(_)) => flag("proof=node", is_listed),
             None => None,
         },
-        flag("logged-loss", it.logged_loss().is_some()),
+        flag("logged-loss", it.describe_logged_data_loss().is_some()),
         flag("cannot-start", it.cannot_start_again()),
         flag("replace", it.should_be_replaced() && is_listed && !in_pod),
         flag("may-hold-data", it.may_hold_data()),
@@ -122,7 +122,7 @@ fn verdicts(desired: &Desired, observed: &Observed) -> Vec<Option<String>> {
         flag("volume-gone", it.volume_is_gone()),
         flag("may-serve", it.may_be_serving()),
         flag("unseen", it.not_ready_node_if_unresponsive().is_some()),
-        flag("stranded", it.is_stranded()),
+        flag("stranded", it.is_volume_unreachable()),
         flag("more-disk", it.is_out_of_disk() && !it.is_full_and_unexpandable()),
         flag("full-for-good", it.is_full_and_unexpandable()),
         flag("held-up", it.describe_finalizer_or_rejection().is_some()),

@@ -15,7 +15,7 @@ use crate::{
 
 /// If a container failed because the restore filled the member's PVC, returns an explanation and advice. The text goes
 /// after the pod's name. The second argument is the container's status.
-pub(super) fn explain(pod: &Object, failed_container: &Value) -> Option<String> {
+pub(super) fn explain_full_volume(pod: &Object, failed_container: &Value) -> Option<String> {
     termination_message(failed_container)
         .filter(|message| crash_log::find_os_error(message) == Some(Hindrance::DiskFull))?;
     let named =

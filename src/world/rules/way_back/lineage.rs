@@ -145,10 +145,10 @@ impl<'a> Lineage<'a> {
             let gap = lineage.timeline_before_gap(index).map(|linked| (linked, timeline.start.0));
             let same = timeline.same.iter().filter_map(|(name, up_to)| Some((lineage.named(name)?, *up_to)));
             for (linked, up_to) in same.chain(gap).collect::<Vec<_>>() {
-                lineage.link(index, linked, up_to);
+                lineage.link_shared_history(index, linked, up_to);
             }
         }
-        lineage.link_snapshots(timelines);
+        lineage.link_snapshots_to_timelines(timelines);
         lineage.link_chronologically(rescued);
         lineage
     }
@@ -255,7 +255,7 @@ impl<'a> Lineage<'a> {
     }
 
     /// Records that two copies share their history up to revision `up_to`, which may be [`WHOLE_HISTORY`].
-    fn link(&mut self, first: usize, second: usize, up_to: i64) {
+    fn link_shared_history(&mut self, first: usize, second: usize, up_to: i64) {
         self.copies[first].links.push((second, up_to));
         self.copies[second].links.push((first, up_to));
     }
@@ -271,7 +271,7 @@ impl<'a> Lineage<'a> {
     ///
     /// A snapshot can fit several diverging timelines. If none of them lists the snapshot in `saved`, we store them in
     /// `candidate_timelines` and add no link. A wrong link would make one history appear to contain another.
-    fn link_snapshots(&mut self, timelines: &'a [KnownTimeline]) {
+    fn link_snapshots_to_timelines(&mut self, timelines: &'a [KnownTimeline]) {
         let (logs, snapshots) = self.copies.split_at(timelines.len());
         // In change log format 1, the streamer saved a snapshot on startup but did not record its name. Assume that the
         // earliest snapshot that the timeline covers is that startup snapshot.
@@ -322,7 +322,7 @@ impl<'a> Lineage<'a> {
             });
             self.copies[index].continued_by = continued_by;
             for source in sources {
-                self.link(index, *source, WHOLE_HISTORY);
+                self.link_shared_history(index, *source, WHOLE_HISTORY);
             }
         }
     }
@@ -368,7 +368,7 @@ impl<'a> Lineage<'a> {
                 *last = index;
             }
             if follows {
-                self.link(index, previous, WHOLE_HISTORY);
+                self.link_shared_history(index, previous, WHOLE_HISTORY);
             }
         }
     }

@@ -143,6 +143,6 @@ fn rollback_abandons_the_old_timeline_but_keeps_the_new_branch() {
     branch.same.push(("log".to_owned(), 400));
     let all =
         backups(&[snapshot("a.db", 400, 5)], &[timeline("log", Origin::First, (1, 0), (500, 10)), branch]);
-    let given_up = mark_abandoned_copies(&Lineage::of(&all, None), &choice(1, 400, None, &[("log", 500)]));
+    let given_up = abandoned_flag_per_copy(&Lineage::of(&all, None), &choice(1, 400, None, &[("log", 500)]));
     assert_eq!(given_up, [true, false, true]);
 }

@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use crate::{
     cli::{
         arguments::{Apply, Global},
-        commands::apply::apply_loaded,
+        commands::apply::apply_stack_file,
         exit::Exit,
         terminal::output::Output,
     },
@@ -28,7 +28,7 @@ pub async fn apply(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let Some(approved) = arguments.how.expect.clone() else {
-        return apply_loaded(loaded.clone(), None, arguments, global, output).await;
+        return apply_stack_file(loaded.clone(), None, arguments, global, output).await;
     };
     let deadline = Instant::now() + arguments.how.lock_timeout;
     let mut refused = None;
@@ -49,7 +49,7 @@ pub async fn apply(
             return Err(Exit::Mismatch);
         }
         arguments.how.expect = Some(idle.empty_plan.clone().unwrap_or_else(|| approved.clone()));
-        let result = apply_loaded(loaded.clone(), None, arguments, global, output).await;
+        let result = apply_stack_file(loaded.clone(), None, arguments, global, output).await;
         arguments.how.expect = Some(approved.clone());
         if result != Err(Exit::Mismatch) {
             return result;

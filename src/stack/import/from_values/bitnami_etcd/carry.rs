@@ -142,7 +142,7 @@ pub fn convert_service_account(values: &mut Transfer) {
 /// Returns the path of the value that enables password authentication, or `None` if it is disabled.
 ///
 /// Chart versions before 6.13 only have `auth.rbac.enabled`. Later ones also accept `auth.rbac.create`.
-fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
+fn take_password_auth_setting(values: &mut Transfer) -> Option<&'static str> {
     let older = "auth.rbac.enabled";
     let newer = "auth.rbac.create";
     let is_older = values.is_given(older) && !values.is_given(newer);
@@ -161,7 +161,7 @@ fn take_password_switch(values: &mut Transfer) -> Option<&'static str> {
 /// By default, the chart's clients log in as `root` with a password. A stack reserves `root` for this tool,
 /// so clients get their own user with a certificate.
 pub fn convert_client_auth(values: &mut Transfer) {
-    let Some(from) = take_password_switch(values) else { return clients(values) };
+    let Some(from) = take_password_auth_setting(values) else { return clients(values) };
     let is_secure = values.take_bool("auth.client.secureTransport");
     for part in ["enableAuthentication", "useAutoTLS"] {
         values.take(&format!("auth.client.{part}"));
@@ -241,14 +241,14 @@ pub fn convert_annotations(values: &mut Transfer) {
         ("service.annotations", service_annotations, "service.annotations"),
     ];
     for (key, annotations, from) in all.into_iter().filter(|(_, annotations, _)| !annotations.is_empty()) {
-        let note = stale_scrape_note(values, &annotations, &port);
+        let note = stale_scrape_port_note(values, &annotations, &port);
         values.set(key, annotations, from, &note);
     }
 }
 
 /// Returns a note about scrape annotations that still refer to an old port, or an empty string if there are
 /// none. The chart serves metrics on the client port, whereas a stack uses a separate port.
-fn stale_scrape_note(values: &Transfer, annotations: &Map<String, Value>, port: &str) -> String {
+fn stale_scrape_port_note(values: &Transfer, annotations: &Map<String, Value>, port: &str) -> String {
     const WORDS: [&str; 4] = ["metric", "scrape", "prometheus", "datadog"];
     let old_ports = ["2379", "9090", values.draft.get("ports", "client").map_or("2379", |row| &row.value)];
     let is_stale = |(name, value): &(&String, &Value)| {
