@@ -115,7 +115,7 @@ fn against_flag_cannot_be_combined_with_apply_or_drift_or_watch() {
 }
 
 #[test]
-fn committed_recording_contains_no_keys_and_no_names_of_hosts_or_users() {
+fn committed_recording_contains_no_private_keys_or_host_names_or_user_names() {
     let text = fs::read_to_string(Path::new(ROOT).join("state/quickstart.json")).expect("it is checked in");
     let mut own = vec!["/root".to_owned(), "/home".to_owned(), "/tmp".to_owned(), "@".to_owned()];
     own.extend(["HOSTNAME", "USER", "HOME"].iter().filter_map(|name| std::env::var(name).ok()));

@@ -145,7 +145,7 @@ fn quoted() -> Vec<(String, String)> {
 }
 
 #[test]
-fn messages_say_pvc_and_ca() {
+fn messages_use_pvc_and_ca_instead_of_claim_and_authority() {
     // Their texts are stored in objects or recordings, and so are part of digests.
     let stored =
         ["src/desired/certificates.rs", "src/desired/guard/mandate.rs", "src/world/recording/earlier.rs"];

@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn image_contains_the_program_and_is_reproducible() {
+    fn container_image_archive_contains_the_binary_and_is_reproducible() {
         let image = archive(b"a program", "etcdctl-stack:1").unwrap();
         assert!(image == archive(b"a program", "etcdctl-stack:1").unwrap());
         let mut names = Vec::new();

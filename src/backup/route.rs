@@ -156,7 +156,7 @@ mod tests {
     };
 
     #[test]
-    fn the_route_depends_on_who_saves_and_on_what_the_stack_has() {
+    fn snapshot_route_depends_on_the_caller_and_the_backup_settings() {
         let bucket = "[backup]\nbucket = \"s3://backups\"\n";
         let stacks = ["", bucket, &format!("{bucket}image = \"tool:1\"\nsecret = \"keys\"")].map(|rest| {
             let text = format!("[stack]\nname = \"a\"\nnamespace = \"b\"\n{rest}");

@@ -434,7 +434,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_complete_snapshot_gets_its_name_and_only_its_owner_can_read_it() {
+    async fn complete_snapshot_is_saved_at_its_final_path_with_owner_only_permissions() {
         let home = tempfile::tempdir().unwrap();
         let path = home.path().join("state/snapshots/orders.db");
         let Verified { bytes, sha256 } = save_as(&path, stream(pieces())).await.unwrap();

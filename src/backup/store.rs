@@ -493,7 +493,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pods_of_every_release_report_the_location_as_a_path() {
+    fn stored_snapshot_location_is_serialized_as_path_for_compatibility() {
         let json = r#"{"path":"s3://backups/a.db","revision":7,"sha256":"5a","bytes":9,"proven_at":null}"#;
         let stored: Stored = serde_json::from_str(json).unwrap();
         assert!(matches!(stored.location, Location::Bucket(_)));

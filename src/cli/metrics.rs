@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn large_headers_are_refused_and_the_oldest_connection_makes_room() {
+    async fn metrics_server_rejects_large_headers_and_drops_the_oldest_connection_when_full() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(accept_connections(listener, || Served {

@@ -182,7 +182,7 @@ mod tests {
     const LIMIT_ERROR: &str = "it exceeds the limit of 4 bytes for a test";
 
     #[tokio::test]
-    async fn the_limit_itself_is_accepted_and_endless_input_is_not() {
+    async fn input_at_the_size_limit_is_accepted_and_endless_input_is_rejected() {
         assert_eq!(all(&b"abcd"[..], FOUR_BYTES).unwrap(), b"abcd");
         assert_eq!(all(io::repeat(0), FOUR_BYTES).unwrap_err().to_string(), LIMIT_ERROR);
         assert_eq!(output(&b"abcd"[..], FOUR_BYTES).await.unwrap(), b"abcd");
@@ -196,14 +196,14 @@ mod tests {
     }
 
     #[test]
-    fn lines_share_one_limit() {
+    fn size_limit_applies_to_the_total_of_all_lines() {
         let read = |text: &str| lines(text.as_bytes(), FOUR_BYTES).collect::<io::Result<Vec<_>>>();
         assert_eq!(read("a\n\nb").unwrap(), ["a", "", "b"]);
         assert_eq!(read("a\nb\nc").unwrap_err().to_string(), LIMIT_ERROR);
     }
 
     #[test]
-    fn screen_reads_devices_but_only_checks_the_size_of_files() {
+    fn size_check_reads_devices_but_not_regular_files() {
         let file = tempfile::NamedTempFile::new().unwrap();
         fs::write(&file, "abcd").unwrap();
         assert_eq!(screen(&file, FOUR_BYTES).unwrap(), None);

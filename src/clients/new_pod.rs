@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_possibly_filtered_connections_are_retried_until_the_deadline() {
+    async fn connection_is_retried_only_while_a_network_policy_delay_could_explain_the_error() {
         assert_eq!(count_attempts("Connection refused", POLICY_DELAY).await, 2);
         assert_eq!(count_attempts("Connection refused", Duration::ZERO).await, 1);
         assert_eq!(count_attempts("AccessDenied", POLICY_DELAY).await, 1);

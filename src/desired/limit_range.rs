@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_maximum_lowers_the_cpu_limit_but_not_the_memory_limit() {
+    fn limit_range_maximum_lowers_the_cpu_limit_but_not_the_memory_limit() {
         let mut spec =
             json!({ "containers": [{ "resources": { "limits": { "cpu": "250m", "memory": "128Mi" } } }] });
         assert!(fit_to_limit_ranges(&mut spec, &[json!({ "max": { "cpu": "200m", "memory": "64Mi" } })]));
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn amounts_are_raised_only_as_far_as_a_rule_demands() {
+    fn resources_are_raised_only_as_far_as_the_limit_range_requires() {
         let usual = ["10m", "32Mi", "128Mi"];
         let ratio =
             json!({ "default": { "cpu": "1" }, "maxLimitRequestRatio": { "cpu": "3", "memory": "2" } });

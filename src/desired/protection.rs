@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn options_that_are_already_set_are_kept() {
+    fn prune_protection_keeps_existing_sync_options() {
         let [(sync, _), (compare, ignore)] = PROTECTION;
         for (present, wanted) in [
             ("", "Prune=false,Delete=false"),

@@ -72,7 +72,7 @@ fn network_policy_allows_all_sources_unless_the_file_lists_them() {
 }
 
 #[test]
-fn a_window_can_be_read_back() {
+fn bootstrap_list_round_trips_through_its_config_map() {
     let stack = stack("");
     let names = Names::of(&stack);
     for open in [
@@ -87,7 +87,7 @@ fn a_window_can_be_read_back() {
 }
 
 #[test]
-fn in_a_join_window_only_the_joining_member_finds_its_name() {
+fn bootstrap_list_for_a_join_names_only_the_joining_member() {
     let stack = stack("");
     let names = Names::of(&stack);
     let open = window(&stack, &names, &Window::Joining { ordinal: 2, members: vec![0, 1, 2] });
@@ -101,7 +101,7 @@ fn in_a_join_window_only_the_joining_member_finds_its_name() {
 }
 
 #[test]
-fn with_any_stack_name_a_window_lets_one_member_in_and_can_be_read_back() {
+fn bootstrap_list_admits_one_member_even_if_the_stack_name_resembles_a_placeholder() {
     for name in ["sealed", "d", "led", "e-0"] {
         let stack = Stack { name: name.to_owned(), ..stack("") };
         let names = Names::of(&stack);
@@ -117,7 +117,7 @@ fn with_any_stack_name_a_window_lets_one_member_in_and_can_be_read_back() {
 }
 
 #[test]
-fn a_list_that_the_tool_does_not_write_is_not_a_window() {
+fn bootstrap_list_written_by_another_tool_is_not_recognised() {
     let stack = stack("");
     let names = Names::of(&stack);
     let mut foreign = window(&stack, &names, &Window::Sealed);
@@ -210,7 +210,7 @@ fn wal_options_are_derived_from_the_quota_and_request_size() {
 }
 
 #[test]
-fn data_on_the_node_is_requested_and_not_limited() {
+fn node_storage_sets_an_ephemeral_storage_request_but_no_limit() {
     for (resources, request) in [
         ("", json!("8Gi")),
         ("requests.ephemeral-storage = \"2Gi\"", json!("2Gi")),
@@ -249,7 +249,7 @@ fn collect_fields(path: &str, value: &Value, found: &mut BTreeSet<String>) {
 /// remove a line from `fields.txt` if you also add code that migrates existing objects.
 /// <https://kubernetes.io/docs/reference/using-api/server-side-apply/#apply-and-update>
 #[test]
-fn no_field_that_was_ever_sent_is_left_out_later() {
+fn desired_objects_keep_every_field_that_was_ever_applied() {
     let all = |rest: &str| {
         let mut found = BTreeSet::new();
         for object in desired(&stack(rest)).objects() {

@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn run_hidden_by_proc_is_not_considered_dead() {
+    fn run_whose_process_is_hidden_in_procfs_is_not_considered_dead() {
         let machine = boot_and_pid_namespace().unwrap();
         let mut child = std::process::Command::new("true").spawn().unwrap();
         child.wait().unwrap();

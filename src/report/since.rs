@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn finished_destroy_is_flagged_and_unfinished_destroy_is_an_error() {
+    fn last_apply_reports_a_finished_destroy_and_fails_on_an_unfinished_one() {
         let ended = Some(Timestamp::UNIX_EPOCH);
         let destroyed = |end| last_apply(&journal(end, ended)).map(|last| last.destroyed);
         assert_eq!([destroyed(None), destroyed(Some(Ending::Destroy))], [Ok(false), Ok(true)]);

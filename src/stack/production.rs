@@ -209,13 +209,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn starter_has_at_most_forty_lines() {
+    fn production_template_has_at_most_forty_lines() {
         let file = starter("orders");
         assert!(file.lines().count() <= 40, "{file}");
     }
 
     #[test]
-    fn disabled_compaction_is_a_warning_and_not_a_gap() {
+    fn disabled_compaction_warns_but_passes_the_production_checklist() {
         for (compaction, count) in [("off", 1), ("1h", 0)] {
             let file = starter("orders").replace(PLACEHOLDER, "ours");
             let file = file.replace("[etcd]", &format!("[etcd]\nauto_compaction = '{compaction}'"));
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn weakening_the_template_reports_the_affected_key() {
+    fn production_checklist_names_the_setting_that_was_weakened() {
         let file = starter("orders").replace(PLACEHOLDER, "ours");
         let nodes = "[placement.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution]\n\
                      nodeSelectorTerms = [{ matchExpressions = [{ key = 'etcd', operator = 'Exists' }] }]";

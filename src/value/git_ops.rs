@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn argo_pruning_flag_only_counts_after_a_comparison_with_git() {
+    fn argo_requires_pruning_flag_is_ignored_while_the_sync_status_is_unknown() {
         struct Resource {
             prune: bool,
         }

@@ -327,7 +327,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quorum_is_more_than_half_and_the_rest_can_be_lost() {
+    fn quorum_is_a_majority_and_fault_tolerance_is_the_remainder() {
         let table: Vec<(usize, usize)> = (1..=7).map(|n| (quorum(n), can_lose(n))).collect();
         assert_eq!(table, [(1, 0), (2, 0), (2, 1), (3, 1), (3, 2), (4, 2), (4, 3)]);
     }
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn removing_a_healthy_voter_needs_all_healthy_and_the_last_voter_stays() {
+    fn healthy_voter_can_be_removed_only_if_all_are_healthy_and_it_is_not_the_last() {
         for voters in 2..=7 {
             assert_eq!(removal_needs(voters, voters, true), Ok(()));
             assert_eq!(removal_needs(voters, voters - 1, true), Err(voters));

@@ -285,7 +285,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_digest_does_not_hide_the_version_of_an_image() {
+    fn version_is_parsed_from_an_image_tag_followed_by_a_digest() {
         assert_eq!(Version::of_image("host:5000/etcd:v3.5.9@sha256:ab"), Some(Version::new(3, 5, 9)));
         assert_eq!(Version::of_image("host:5000/etcd@sha256:ab"), None);
     }

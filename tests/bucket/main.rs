@@ -212,7 +212,7 @@ async fn soak_slow_snapshot_download_does_not_time_out() {
 }
 
 #[test]
-fn the_backup_test_opens_no_connection_before_its_delay_is_over() {
+fn scheduled_test_command_waits_for_its_delay_before_connecting() {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
     listener.set_nonblocking(true).expect("a socket");
     let mut tool = Command::new(env!("CARGO_BIN_EXE_etcdctl-stack"));

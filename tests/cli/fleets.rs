@@ -406,7 +406,7 @@ fn stack_without_a_context_is_reported_with_the_context_it_will_use() {
 }
 
 #[test]
-fn check_finds_two_files_for_one_stack() {
+fn check_and_plan_reject_two_files_that_describe_the_same_stack() {
     let fleet = Fleet::new();
     fs::copy(fleet.path().join("stacks/eu/orders.toml"), fleet.path().join("stacks/eu/copy.toml"))
         .expect("copied");

@@ -200,7 +200,7 @@ fn init_reports_non_breaking_spaces_and_code_fences_in_chart_values() {
 }
 
 #[test]
-fn values_that_cannot_work_are_not_carried_over_from_a_chart() {
+fn init_leaves_out_unusable_chart_values_and_lists_them() {
     let folder = folder();
     let values = "image: { tag: 3.5.9 }\nautoCompactionMode: Revision\nautoCompactionRetention: 1000\n";
     fs::write(folder.path().join("values.yaml"), values).expect("written");

@@ -327,7 +327,7 @@ fn colour_follows_flags_and_environment() {
 }
 
 #[test]
-fn apply_without_a_terminal_requires_auto_approve_or_a_long_digest() {
+fn apply_without_a_terminal_requires_auto_approve_or_a_long_plan_digest() {
     let folder = folder();
     let nowhere = ["--kubeconfig", "no-such-file"];
     let output = run(folder.path(), &[&["apply", "good.toml"], &nowhere[..]].concat());
@@ -381,7 +381,7 @@ fn codes(findings: &Value) -> Vec<&str> {
 }
 
 #[test]
-fn json_lists_every_mistake_even_for_a_missing_file() {
+fn json_output_has_diagnostics_for_invalid_and_missing_stack_files() {
     let folder = folder();
     let json = |arguments: &[&str]| -> Value {
         let output = run(folder.path(), arguments);

@@ -95,7 +95,7 @@ fn planning_failure_is_saved_in_a_file_only_its_owner_can_read() {
 }
 
 #[test]
-fn a_short_digest_is_refused_without_a_terminal_even_with_a_saved_plan() {
+fn short_plan_digest_is_rejected_without_a_terminal_even_with_a_saved_plan() {
     let folder = folder();
     fs::write(folder.path().join("plan.json"), SAVED).expect("written");
     for file in ["plan.json", "good.toml"] {

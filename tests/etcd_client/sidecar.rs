@@ -56,7 +56,7 @@ async fn answers(rest: &str, own: &str, from: &str) -> bool {
 
 #[tokio::test]
 #[ignore = "needs a real etcd: ETCD_BIN"]
-async fn a_peer_behind_a_sidecar_is_only_accepted_with_its_address_in_the_certificate() {
+async fn peer_behind_a_sidecar_is_accepted_only_if_its_certificate_has_the_sidecar_ip() {
     let advice = "extra_ip_addresses = [\"127.0.0.6\", \"::6\"]";
     assert!(!answers("", "127.0.0.1", "127.0.0.6").await);
     assert!(answers("", "127.0.0.1", "127.0.0.1").await);

@@ -105,7 +105,7 @@ fn job_that_cannot_comment_writes_the_result_of_the_apply_to_the_summary() {
 }
 
 #[test]
-fn dry_run_shows_the_result_of_the_apply_on_stdin() {
+fn comment_dry_run_prints_the_apply_result_from_events_read_on_stdin() {
     let server = planned();
     let here = folder(&[saved("orders.toml", 100)]);
     let command = github(&server, here.path(), "writer", &["comment", "plans", "--events", "-", "--dry-run"]);

@@ -127,7 +127,7 @@ const EVERYTHING: [&str; 5] = [
 ];
 
 #[test]
-fn destroy_that_names_all_pvcs_and_cas_leaves_only_the_namespace() {
+fn destroy_that_deletes_all_pvcs_and_cas_leaves_only_the_namespace() {
     let world = founded(3);
     interrupted("destroy all", &world, &destroy(&EVERYTHING), &|world| {
         assert_eq!(left(world), Vec::<String>::new());
@@ -137,7 +137,7 @@ fn destroy_that_names_all_pvcs_and_cas_leaves_only_the_namespace() {
 }
 
 #[test]
-fn destroy_that_also_names_the_namespace_leaves_nothing() {
+fn destroy_that_also_deletes_the_namespace_leaves_nothing() {
     let named = [&EVERYTHING[..], &["Namespace/ns"]].concat();
     interrupted("destroy the namespace", &founded(3), &destroy(&named), &|world| {
         assert!(world.read().objects.is_empty() && left(world).is_empty());

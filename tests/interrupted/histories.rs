@@ -162,7 +162,7 @@ fn following_the_advice_reaches_no_dead_end_after_failed_steps_and_manual_edits(
 
 /// Both histories restore into a new stack, are killed, and then ask for a prefix.
 #[test]
-fn prefix_is_not_restored_into_a_restored_cluster_that_never_started() {
+fn prefix_restore_writes_nothing_to_a_restored_cluster_that_never_started() {
     nothing_wrong(
         &[616, 3386].into_iter().filter_map(|seed| history_with_only_kills(seed).err()).collect::<Vec<_>>(),
     );
@@ -205,7 +205,7 @@ fn stale_bootstrap_config_map_does_not_start_old_data_without_an_allowance() {
 }
 
 #[test]
-fn stale_bootstrap_config_map_blocks_plans_for_a_running_cluster_until_it_is_patched() {
+fn wrong_data_directory_in_the_bootstrap_config_map_blocks_the_plan_and_suggests_a_patch() {
     let mut person = after_a_restore(3, Caller::Person);
     person
         .world
@@ -240,7 +240,7 @@ fn pvc_annotation_overrides_a_stale_journal_and_bootstrap_config_map() {
 }
 
 #[test]
-fn pvc_annotation_left_stale_by_an_earlier_release_does_not_select_the_data() {
+fn stale_pvc_annotation_from_an_earlier_release_does_not_decide_which_data_starts() {
     let mut person = after_a_restore(1, Caller::Person);
     does_all(&mut person, Caller::EarlierRelease, &[Act::Previous, Act::Destroy]);
     // The journal shows that the earlier release has gone back.
@@ -281,7 +281,7 @@ fn original_data_is_recoverable_after_two_interrupted_restores() {
 }
 
 #[test]
-fn advice_reaches_no_dead_end_if_the_first_volume_is_lost_during_a_restore_or_move() {
+fn advice_has_no_dead_end_if_the_first_member_loses_its_pvc_during_a_restore_or_move() {
     killed_anywhere(&Person::with(3, false), &[Act::Apply, Act::Restore], &[Act::LoseFirstVolume]);
     killed_anywhere(&Person::with(1, true), &[Act::Move], &[Act::LoseFirstVolume]);
 }

@@ -88,7 +88,7 @@ fn no_empty_cluster_forms_when_all_pods_are_deleted_at_once() {
 
 /// The run dies too, so the bootstrap list stays as it is.
 #[test]
-fn no_empty_cluster_forms_when_all_pods_are_deleted_after_any_call_of_a_run() {
+fn no_empty_cluster_forms_when_all_pods_are_deleted_after_a_run_is_killed() {
     let (first, last, mut grown) = (founded(3), founded(3), founded(3));
     first.lose_pod(0);
     last.lose_pod(2);

@@ -63,7 +63,7 @@ fn restore_into_a_running_cluster_can_be_undone_and_redone() {
 }
 
 #[test]
-fn snapshot_is_sent_only_once_and_by_default_before_the_members_stop() {
+fn snapshot_to_restore_is_uploaded_once_and_by_default_before_the_members_stop() {
     for stop_first in [false, true] {
         let (world, mut goal) = (founded(3), restoring(snapshot(), 3));
         goal.intent.stop_first = stop_first;

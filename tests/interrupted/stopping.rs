@@ -61,7 +61,7 @@ fn stopped(world: &Simulator, plan: &Plan, step: usize, fault: Fault) -> Option<
 }
 
 #[test]
-fn leader_is_not_replaced_if_an_obstacle_appears_before_its_removal() {
+fn leader_replacement_stops_if_a_partition_or_webhook_or_finalizer_makes_it_unsafe() {
     let (healthy, mut wrong) = (three(), Vec::new());
     let goal = Goal { members: 3, intent: replacing(LEADER), data_loss: true, ..Goal::default() };
     let plan = healthy.plan_with(&goal.intent);

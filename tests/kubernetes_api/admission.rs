@@ -18,7 +18,7 @@ fn added(plan: &Plan) -> Vec<(String, Source)> {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn fields_added_by_a_policy_are_attributed_to_admission_and_change_the_digest() {
+async fn fields_added_by_an_admission_policy_are_attributed_to_it_and_change_the_plan_digest() {
     let space = Space::new("admission");
     let desired = space.stack();
     cluster().await.writer().apply(&desired.peer_service, &Expect::Absent).await.expect("a new Service");

@@ -62,7 +62,7 @@ async fn dry_run_neither_creates_nor_modifies_an_object() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn dry_run_of_an_unread_secret_does_not_conflict_with_its_values() {
+async fn dry_run_of_a_secret_does_not_conflict_with_values_set_by_another_field_manager() {
     let space = Space::new("ask-secret");
     let secret =
         |labels: Value| space.object(Kind::Secret, "keys", json!({ "type": "Opaque", "labels": labels }));
@@ -104,7 +104,7 @@ async fn dry_run_of_a_secret_is_retried_after_a_concurrent_write() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn equal_quantity_causes_a_conflict_unless_it_is_sent_in_the_stored_notation() {
+async fn equal_quantity_in_a_non_canonical_notation_causes_a_field_conflict() {
     let space = Space::new("quantity");
     let set = |cpu: &str| {
         let container =
@@ -131,7 +131,7 @@ async fn equal_quantity_causes_a_conflict_unless_it_is_sent_in_the_stored_notati
 /// Another manager uses another notation, here the plain number of bytes.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn quantities_of_another_manager_are_sent_in_its_notation() {
+async fn quantity_that_another_field_manager_set_is_sent_in_its_notation_to_avoid_a_conflict() {
     let space = Space::new("spelling");
     let desired = space.stack();
     let mut theirs = desired.stateful_set.clone();

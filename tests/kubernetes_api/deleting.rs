@@ -56,7 +56,7 @@ async fn deleting_a_terminating_pod_keeps_its_grace_period() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_test_that_fails_while_its_finalizer_is_set_leaves_no_namespace() {
+async fn test_namespace_is_deleted_even_if_the_test_fails_with_a_finalizer_set() {
     let space = Space::new("failing");
     let namespace = space.namespace.clone();
     space.hang();

@@ -107,7 +107,7 @@ async fn no_command_writes_to_a_stack_whose_journal_has_a_newer_format() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn lock_can_be_renewed_and_taken_over_and_released() {
+async fn lock_is_exclusive_until_it_is_released_or_its_holder_is_known_to_be_dead() {
     let space = Space::new("lock");
     let (cluster, names) = (cluster().await, space.stack().names);
     let writer = cluster.writer();

@@ -69,7 +69,7 @@ async fn stateful_set_still_gets_a_dry_run_when_a_new_storage_size_recreates_it(
 /// The server has the same error for every field, but the plan names the field.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn the_server_does_not_name_an_immutable_field_but_the_plan_does() {
+async fn plan_names_the_immutable_field_that_the_api_server_error_omits() {
     let space = Space::new("never");
     let (reader, writer) = (cluster().await.reader(), cluster().await.writer());
     let wanted = space.stack();

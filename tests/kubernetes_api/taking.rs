@@ -49,7 +49,7 @@ fn managers(live: &Value, path: &str) -> Vec<String> {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn only_the_named_field_of_the_named_manager_is_taken() {
+async fn take_flag_forces_ownership_of_only_the_named_field_from_the_named_manager() {
     let space = Space::new("take");
     let writer = cluster().await.writer();
     let made = scaled_and_painted(&space, &writer).await;
@@ -90,7 +90,7 @@ fn forced_once(namespace: &str) {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn nothing_is_taken_if_there_is_a_conflict_that_was_not_named() {
+async fn take_flag_changes_nothing_if_a_field_that_it_does_not_name_also_conflicts() {
     let space = Space::new("take-other");
     let writer = cluster().await.writer();
     let made = scaled_and_painted(&space, &writer).await;
@@ -113,7 +113,7 @@ async fn nothing_is_taken_if_there_is_a_conflict_that_was_not_named() {
 /// with our type.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_field_that_the_server_refuses_even_if_taken_blocks_the_plan() {
+async fn plan_is_blocked_if_taking_a_field_would_make_the_object_invalid() {
     let space = Space::new("take-refused");
     let desired = space.stack();
     let set = with_replicas(&desired.stateful_set, 0);
@@ -132,7 +132,7 @@ async fn a_field_that_the_server_refuses_even_if_taken_blocks_the_plan() {
 
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn nothing_is_taken_from_an_object_that_was_modified_or_recreated() {
+async fn take_flag_fails_if_the_object_was_modified_or_recreated_since_it_was_read() {
     let space = Space::new("take-stale");
     let writer = cluster().await.writer();
     let made = scaled_and_painted(&space, &writer).await;

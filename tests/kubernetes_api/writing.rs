@@ -122,7 +122,7 @@ async fn a_secret_that_changed_since_it_was_read_is_not_applied() {
 /// an owner, so that a later apply could not remove them.
 #[tokio::test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-async fn a_value_that_is_no_longer_sent_is_removed_from_a_secret() {
+async fn secret_key_is_removed_when_the_next_write_omits_it() {
     let space = Space::new("secret-less");
     let writer = cluster().await.writer();
     let secret = space.object(Kind::Secret, "keys", json!({ "type": "Opaque" }));

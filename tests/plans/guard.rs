@@ -106,7 +106,7 @@ fn guard_does_nothing_for_a_healthy_cluster() {
 }
 
 #[test]
-fn guard_is_inactive_during_runs_and_pauses_or_without_a_readable_cluster() {
+fn guard_is_inactive_if_paused_or_a_run_is_unfinished_or_no_cluster_can_be_read() {
     let interrupted = |world: &mut World| world.journal().run = Some(run(Intended::default(), None));
     let running = |world: &mut World| {
         interrupted(world);

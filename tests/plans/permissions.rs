@@ -47,7 +47,7 @@ fn missing_permissions_are_deduplicated_and_grouped_by_verbs() {
 }
 
 #[test]
-fn permission_help_lists_each_manifest_once_or_says_that_none_applies() {
+fn permission_help_lists_each_rbac_manifest_once_or_says_that_none_grants_it() {
     let guard = [
         "get podmonitors.monitoring.coreos.com",
         "get roles.rbac.authorization.k8s.io",

@@ -64,7 +64,7 @@ fn corrupt_last_voter_is_removed_only_after_another_is_promoted() {
 }
 
 #[test]
-fn member_without_a_pvc_is_not_brought_back_after_its_pod_is_deleted() {
+fn deleted_pod_of_a_member_without_a_pvc_is_not_recreated_to_regain_quorum() {
     let mut world = in_pods::founded();
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"]["replicas"] = 2.into();
@@ -79,7 +79,7 @@ fn member_without_a_pvc_is_not_brought_back_after_its_pod_is_deleted() {
 }
 
 #[test]
-fn scaling_up_from_zero_with_a_lost_pvc_requires_a_sealed_cluster() {
+fn scale_up_from_zero_with_a_lost_pvc_is_blocked_if_members_may_start_without_data() {
     let with_state = |is_sealed: bool| {
         let mut world = World::founded();
         let names = world.desired.names.clone();

@@ -130,7 +130,7 @@ fn events_from_earlier_releases_match_the_current_schema() {
 }
 
 #[test]
-fn stepwise_count_covers_only_objects_that_change_solely_because_of_scaling() {
+fn stepwise_field_of_the_summary_counts_objects_that_only_scaling_changes() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let stepwise = |members: &str| {
         let state = tempfile::tempdir().expect("a folder");

@@ -180,7 +180,7 @@ fn upgrading_the_tool_causes_no_extra_member_restarts() {
 }
 
 #[test]
-fn a_snapshot_that_was_recorded_without_its_hash_is_found_if_it_is_complete() {
+fn snapshot_recorded_without_a_hash_is_accepted_only_if_the_file_is_complete() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("orders.db");
     let recorded = json!({ "path": path, "revision": 7, "saved_at": "2026-11-22T02:12:08Z" });

@@ -32,7 +32,7 @@ fn allowed(claims: &[&str], downtime: bool) -> Allowances {
 }
 
 #[test]
-fn a_scale_down_says_whose_data_is_deleted_and_which_flag_allows_it() {
+fn scale_down_plan_lists_the_pvcs_it_deletes_and_the_allowance_it_needs() {
     shows(
         &plan(&worlds::shrink(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -257,7 +257,7 @@ fn plan_that_restarts_a_two_member_cluster_reports_downtime_for_each_member() {
 }
 
 #[test]
-fn a_restart_without_a_changed_object_is_in_the_summary_line() {
+fn plan_summary_mentions_restarts_even_if_no_object_changes() {
     let mut world = Plan { changes: Vec::new(), ..worlds::restart() };
     world.steps.remove(0);
     let text = plan(&world, WIDE);

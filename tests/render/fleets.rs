@@ -38,7 +38,7 @@ fn rows(plans: &[Plan]) -> Vec<String> {
 }
 
 #[test]
-fn a_shared_change_to_two_hundred_stacks_is_shown_once_and_each_can_be_approved() {
+fn comment_groups_identical_plans_of_two_hundred_stacks_and_keeps_every_digest() {
     let plan = |number: usize| match number {
         17 => conflict(),
         40 => worlds::shrink(),
@@ -82,7 +82,7 @@ fn comment_does_not_group_plans_whose_hidden_values_differ() {
 }
 
 #[test]
-fn a_comment_says_if_it_cannot_hold_all_digests() {
+fn comment_says_how_many_plans_cannot_be_approved_when_their_digests_do_not_fit() {
     let fleet = |size: usize| {
         body(&(0..size).map(|number| of(number, &worlds::restart())).collect::<Vec<_>>(), Limit::GITHUB)
     };

@@ -272,7 +272,7 @@ fn comment_heading_shows_the_step_count_only_once() {
 }
 
 #[test]
-fn comment_merges_fields_with_identical_summaries_in_a_table_row() {
+fn comment_table_row_lists_identical_field_summaries_only_once() {
     let mut plan = worlds::grow();
     let args = |list: &str| field(&format!("spec.{list}[a].args"), Some(json!(["a"])), Some(json!(["b"])));
     let schedule = field("spec.schedule", Some("@daily".into()), Some("@hourly".into()));

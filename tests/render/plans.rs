@@ -160,7 +160,7 @@ fn plan_output_fits_eighty_columns() {
 }
 
 #[test]
-fn a_change_is_shown_field_by_field() {
+fn plan_shows_each_added_or_changed_or_removed_field() {
     shows(
         &plan(&worlds::grow(), WIDE),
         r#"orders  ·  context prod-eu  ·  namespace etcd-orders  ·  plan 7f3a-91c2
@@ -256,7 +256,7 @@ No changes. 3 objects and 3 voters match orders.toml.
 }
 
 #[test]
-fn verbose_lists_what_is_otherwise_only_counted() {
+fn verbose_plan_lists_container_args_and_unchanged_objects() {
     let text = render::plan(&worlds::create(), View { detail: Detail::Listed, ..VIEW }, WIDE);
     assert!(
         text.contains(
@@ -282,7 +282,7 @@ fn suggested_apply_command_includes_all_flags_with_shell_quoting() {
 }
 
 #[test]
-fn in_automation_no_next_command_is_suggested() {
+fn plan_suggests_no_next_command_in_automation() {
     let text = render::plan(&worlds::grow(), View { hint: None, ..VIEW }, WIDE);
     assert!(text.ends_with("No restart. No data is deleted.\n"), "{text}");
 }

@@ -74,7 +74,7 @@ fn says(name: &'static str, messages: &[&str]) -> (&'static str, Vec<String>) {
 }
 
 #[test]
-fn deletions_policy_denies_only_plans_that_delete_objects_or_data() {
+fn rego_policy_on_deletions_denies_only_plans_that_delete_objects_or_data() {
     let expected = [
         says(
             "shrink",
@@ -100,7 +100,7 @@ fn deletions_policy_denies_only_plans_that_delete_objects_or_data() {
 }
 
 #[test]
-fn members_policy_denies_zero_fault_tolerance_and_unapproved_registries() {
+fn rego_policy_on_members_denies_zero_fault_tolerance_and_unapproved_registries() {
     let again = "add orders-1 as a learner (only orders-1 may join)";
     let seal = "seal the cluster: members without data can no longer start";
     let expected = [

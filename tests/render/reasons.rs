@@ -108,7 +108,7 @@ Blocked for 1 reason. Nothing was changed.
 }
 
 #[test]
-fn namespace_is_shown_as_missing_if_the_stack_may_not_create_it() {
+fn plan_header_shows_the_namespace_as_missing_if_create_namespace_is_false() {
     let reason = "`Namespace/etcd-orders` does not exist, and `create_namespace` is false".to_owned();
     let blocked = vec![Blocked {
         code: "plan::namespace_missing".into(),

@@ -102,7 +102,7 @@ Next: etcdctl-stack apply orders.toml  to resume
 }
 
 #[test]
-fn an_interrupted_step_says_what_was_done() {
+fn interrupted_step_lists_its_completed_and_unconfirmed_actions() {
     let outcome = Outcome::BrokenOff {
         number: 4,
         title: "remove orders-3, replicas 4 -> 3, then wait until its pod is gone".into(),

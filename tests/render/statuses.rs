@@ -503,7 +503,7 @@ fn status_reports_a_cluster_without_pods_as_unhealthy() {
 }
 
 #[test]
-fn before_etcd_3_6_the_quota_is_what_the_member_was_started_with() {
+fn status_falls_back_to_the_configured_quota_before_etcd_3_6() {
     let mut observed = running();
     reading(&mut observed).statuses.insert(name(0), Ok(Status { db_size_quota: 0, ..status(0) }));
     let told = told(&observed);

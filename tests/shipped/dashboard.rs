@@ -18,7 +18,7 @@ fn metrics(query: &str) -> usize {
 }
 
 #[test]
-fn every_panel_of_the_dashboard_shows_the_chosen_stacks_and_no_others() {
+fn every_dashboard_query_is_limited_to_the_selected_stacks() {
     let dashboard: Value = serde_json::from_str(&read("deploy/grafana-dashboard.json")).expect("JSON");
     let list = |value: &Value| value.as_array().expect("a list").clone();
     let variables = list(&dashboard["templating"]["list"]);

@@ -24,7 +24,7 @@ fn permissions(path: &str) -> BTreeSet<String> {
 
 /// A plan asks whether it could be applied, so both need the same.
 #[test]
-fn plan_only_roles_together_match_the_apply_role_except_for_listing_events() {
+fn combined_plan_only_roles_match_the_apply_role_except_for_listing_events() {
     let both = [permissions("deploy/plan-only.yaml"), permissions("deploy/plan-only-members.yaml")];
     assert_eq!(both[0].intersection(&both[1]).next(), None);
     let mut planner: BTreeSet<String> = both.into_iter().flatten().collect();

@@ -88,7 +88,7 @@ fn init_sets_low_resource_requests_if_the_pods_had_none() {
 }
 
 #[test]
-fn init_keeps_implicit_etcd_defaults_and_reports_env_sources_that_it_did_not_read() {
+fn init_keeps_implicit_etcd_defaults_and_reports_that_env_from_was_not_read() {
     let mut theirs = cluster("incubator-0.7", "3.3.27");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
         json!([{ "configMapRef": { "name": "tuning" } }]);
@@ -125,7 +125,7 @@ fn bitnami_with(arguments: &[&str], change: impl FnOnce(&mut Value)) -> String {
 }
 
 #[test]
-fn init_keeps_or_reports_allowed_cn_and_hostname_flags() {
+fn init_keeps_peer_cert_allowed_cn_and_reports_client_cert_allowed_hostname() {
     let limits = ["--peer-cert-allowed-cn=member", "--client-cert-allowed-hostname=app"];
     let tls = ["--listen-peer-urls=https://0.0.0.0:2380", "--peer-cert-file=/opt/token/tls.crt"];
     let text = bitnami_with(&[limits, tls].concat(), |_| {});
@@ -168,7 +168,7 @@ fn init_relocates_a_mount_inside_a_directory_reserved_by_the_tool() {
 }
 
 #[test]
-fn init_from_a_cluster_keeps_the_node_port_of_the_client_port() {
+fn init_from_a_cluster_keeps_the_node_port_that_clients_use() {
     let peer = json!({ "name": "peer", "port": 2380, "nodePort": 30080 });
     let metrics = json!({ "name": "metrics", "port": 2381, "nodePort": 30081 });
     let port_lists = [

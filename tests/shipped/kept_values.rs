@@ -317,7 +317,7 @@ fn error_about_chart_values_names_the_cause_and_suggests_flags_that_work() {
 }
 
 #[test]
-fn chart_conversion_explains_an_unusable_resource_or_values_flag() {
+fn chart_conversion_explains_why_a_manifest_or_a_values_flag_cannot_be_used() {
     let rows: [(&str, &str, &str); 8] = [
         (
             &argo_cd("etcd", "{valueFiles: [prod.yaml]}"),
@@ -402,7 +402,7 @@ fn values_that_would_convert_incorrectly_are_rejected_even_with_values_path() {
 }
 
 #[test]
-fn chart_conversion_parses_tags_with_digests_and_reports_a_bad_compaction_mode() {
+fn chart_conversion_parses_image_tags_with_digests_and_reports_a_bad_compaction_mode() {
     for (values, words) in [
         ("image: {tag: 'v3.7.1@sha256:00'}", "version = \"3.7."),
         ("image: {tag: '3.5.21@sha256:00'}", "version = \"3.5."),
@@ -415,7 +415,7 @@ fn chart_conversion_parses_tags_with_digests_and_reports_a_bad_compaction_mode()
 }
 
 #[test]
-fn values_path_flag_is_not_suggested_for_input_that_is_not_meant_for_the_chart() {
+fn values_path_flag_is_not_suggested_if_the_input_is_not_values_for_this_chart() {
     let druid = object("Etcd", "store", "spec: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}");
     let cases = [
         ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
@@ -464,7 +464,7 @@ fn chart_conversion_with_a_memory_limit_keeps_the_default_etcd_quota() {
 }
 
 #[test]
-fn only_a_service_account_that_the_chart_created_is_marked_as_missing() {
+fn user_is_told_to_create_the_service_account_only_if_the_chart_created_it() {
     for is_created in [true, false] {
         let text =
             made(&[&format!("{{replicaCount: 3, serviceAccount: {{create: {is_created}, name: kv}}}}")], "")

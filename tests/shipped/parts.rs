@@ -63,7 +63,7 @@ fn tests_prefixed_soak_or_alone_run_only_in_the_matching_parts() {
 }
 
 #[test]
-fn the_weekly_list_names_tests_and_files_that_exist() {
+fn weekly_test_list_names_only_existing_tests_and_files() {
     let tests = ignored();
     for line in
         read("tests/real/weekly.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'))

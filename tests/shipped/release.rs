@@ -44,7 +44,7 @@ fn released() -> tempfile::TempDir {
 const INSTALL: &str = r#"RELEASE="file://$PWD/dist" PREFIX="$PWD/my prefix" sh < dist/install.sh"#;
 
 #[test]
-fn a_release_is_installed_with_man_pages_and_completions() {
+fn installer_installs_the_binary_with_its_manual_and_shell_completions() {
     let folder = released();
     succeeds(folder.path(), INSTALL);
     let prefix = folder.path().join("my prefix");

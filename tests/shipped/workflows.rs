@@ -104,7 +104,7 @@ fn workflows_do_not_install_a_binary_with_the_wrong_checksum() {
 
 /// A misspelt command would skip every step, and pass.
 #[test]
-fn the_action_refuses_an_unknown_command_and_a_missing_secret() {
+fn github_action_rejects_an_unknown_command_or_a_missing_kubeconfig() {
     let code = |(command, has)| {
         let inputs = [("COMMAND", command), ("HAS_KUBECONFIG", has)];
         run(&Runner::new(&[]), "github-plan.yaml plan: Check the inputs", &inputs).code
@@ -150,7 +150,7 @@ fn workflows_pass_without_stack_files_and_say_that_nothing_is_deleted() {
 
 /// The advice for a missing recording then names the repository's folder, and not one of the runner.
 #[test]
-fn fork_is_planned_against_base_branch_recordings_in_the_state_folder() {
+fn pull_request_from_a_fork_is_planned_against_the_recordings_of_the_base_branch() {
     let runner = Runner::new(&["a.toml"]);
     let plan = || {
         fs::write(runner.path("work/state/of-the-fork.json"), "{}").expect("a writable folder");
@@ -169,7 +169,7 @@ const APPLIES: [&str; 2] = ["github-apply.yaml apply: Apply", "gitlab-ci.yaml ap
 
 /// One command for all stacks, or waves would not hold.
 #[test]
-fn apply_job_runs_one_approved_apply_and_fails_if_it_fails() {
+fn apply_job_applies_all_stacks_in_one_command_and_propagates_its_failure() {
     for name in APPLIES {
         let runner = Runner::new(&["_shared.toml", "a.toml", "b.toml"]);
         let ran = run(&runner, name, &[]);
@@ -248,7 +248,7 @@ fn github_workflow_commands_are_disabled_while_cluster_data_is_printed() {
 }
 
 #[test]
-fn a_kubeconfig_is_private_and_is_removed_when_its_step_ends() {
+fn workflow_kubeconfig_has_mode_600_and_is_removed_when_the_step_exits() {
     for name in WITH_A_CLUSTER {
         for code in ["0", "1"] {
             let runner = Runner::new(&["a.toml"]);

@@ -101,7 +101,7 @@ fn example_stack_files_are_valid_and_parse_to_the_expected_settings() {
 }
 
 #[test]
-fn the_starter_file_is_valid() {
+fn starter_stack_file_is_valid_without_warnings() {
     let checked = parse_and_check("orders.toml", &starter("orders")).expect("it has no mistake");
     assert!(checked.warnings.is_empty());
     assert_eq!((checked.stack.name.as_str(), checked.stack.namespace.as_str()), ("orders", "etcd-orders"));
@@ -109,7 +109,7 @@ fn the_starter_file_is_valid() {
 
 /// The options in its comments must be valid as well.
 #[test]
-fn the_starter_file_is_valid_with_all_of_its_options() {
+fn starter_stack_file_is_valid_with_every_option_uncommented() {
     let starter = starter("orders");
     let offers = |line: &str| line.starts_with("# ") && (line.contains(" = ") || line.contains("# ["));
     let lines: Vec<&str> =
@@ -220,7 +220,7 @@ fn values(root: &Value, schema: &Value) -> Vec<String> {
 }
 
 #[test]
-fn no_kind_of_value_causes_a_panic_for_any_key() {
+fn parser_does_not_panic_on_any_value_type_for_any_stack_file_key() {
     let schema = schema();
     for (key, inner) in schema["properties"].as_object().expect("a table has keys") {
         for value in values(&schema, inner) {
@@ -310,7 +310,7 @@ fn default_quota_scales_with_the_volume_size_up_to_8_gib() {
 }
 
 #[test]
-fn no_permission_starts_at_the_empty_key_which_etcd_refuses() {
+fn role_permission_never_uses_the_empty_key_that_etcd_rejects() {
     assert_eq!(etcdctl_stack::value::access::Keys::between("", "m").start, [0]);
     let file = |key: &str| {
         let role =
@@ -325,7 +325,7 @@ fn no_permission_starts_at_the_empty_key_which_etcd_refuses() {
 }
 
 #[test]
-fn check_reports_settings_that_lock_out_clients_or_expose_cas_or_cannot_work() {
+fn check_reports_conflicting_or_unsafe_settings_with_one_finding_each() {
     let user = |name: &str| format!("[[tls.users]]\nname = '{name}'\nnamespace = 'db'\nsecret = 'etcd'\n");
     let cases = [
         (user("a") + &user("b"), "already used by the user `a`"),

@@ -28,7 +28,7 @@ fn found(own: &str, a: &str, b: &str) -> Vec<String> {
 }
 
 #[test]
-fn later_shared_files_override_values_and_lists_but_tables_are_merged() {
+fn later_shared_file_overrides_scalars_and_lists_but_merges_tables() {
     let a = format!(
         "{NAMESPACE}labels = {{ team = \"a\", tier = \"1\" }}\n[cluster]\nmembers = 5\n[tls.server]\nextra_dns_names = [\"a\", \"b\"]\n"
     );
@@ -58,7 +58,7 @@ fn moving_all_keys_of_an_example_to_a_shared_file_changes_nothing() {
 }
 
 #[test]
-fn a_wave_is_not_part_of_the_digest() {
+fn rollout_wave_does_not_affect_the_plan_digest() {
     let with =
         |wave: &str| json!(extended(&format!("{OWN}{wave}"), NAMESPACE, "").expect("good").checked.stack);
     assert_eq!(with("wave = 1\n"), with(""));

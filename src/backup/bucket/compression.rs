@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_stored_snapshot_of_format_1_opens_whole() {
+    async fn format_1_snapshot_decompresses_and_matches_its_stored_metadata() {
         let stored = std::fs::read("tests/fixtures/snapshots/1.db.zst").unwrap();
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, decompressed(&stored, 100).await.unwrap()).unwrap();
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn every_truncation_loses_the_description_and_never_gives_partial_data() {
+    async fn truncated_compressed_snapshot_has_no_metadata_and_never_yields_partial_data() {
         let data = data();
         let (_, stored) = compressed(&data);
         for length in 0..stored.len() {

@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_only_goes_to_a_server_that_the_user_has_named() {
+    fn stored_backup_settings_send_tokens_only_to_an_endpoint_set_in_the_environment() {
         let key = "AWS_ACCESS_KEY_ID=a";
         let server = "endpoint = 'http://a.invalid'";
         let token = "AWS_ACCESS_KEY_ID=a AWS_SESSION_TOKEN=t";

@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_static_program_needs_nothing() {
+    fn static_binary_needs_no_loader_or_libraries() {
         for kind in ["-static", "-static-pie"] {
             assert_eq!(files_needed_by_c_program("void _start(void) {}", &["-nostdlib", kind]), Files::new());
         }
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn with_musl_libraries_go_into_lib() {
+    fn libraries_of_a_musl_binary_go_into_the_lib_directory() {
         let loader = "/lib/ld-musl-x86_64.so.1";
         let listed = format!(
             "\t{loader} (0x1)\n\tlibgcc_s.so.1 => /usr/lib/libgcc_s.so.1 (0x2)\n\

@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn machine_goes_first_only_after_a_pod_failure_and_with_credentials() {
+    fn local_upload_is_tried_first_only_if_preferred_after_a_pod_download_failure() {
         assert_eq!(to_bucket(Fallback::Folder).carriers, [Pod, Machine]);
         assert_eq!(
             to_bucket(Fallback::Folder).after_download_failure("refused", Carrier::Pod).carriers,
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_stops_only_once_every_carrier_has_failed_and_then_gives_every_reason() {
+    fn strict_run_stops_with_all_reasons_once_both_pod_and_local_uploads_fail() {
         let [mut lenient, mut strict] = [Fallback::Folder, Fallback::Stop]
             .map(|fallback| to_bucket(fallback).after_download_failure("refused", Carrier::Pod));
         for carrier in [Pod, Machine] {

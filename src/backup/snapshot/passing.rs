@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn every_piece_is_saved_even_if_the_reader_gives_up_and_keeps_its_pipe() {
+    async fn whole_snapshot_is_saved_even_if_the_pipe_reader_stops_without_closing() {
         let (pipe, mut pipe_reader) = tokio::io::duplex(4);
         let (sending_guard, sending_ended) = oneshot::channel();
         let pieces = stream::iter([b"abc", b"def", b"ghi", b"jkl", b"mno"].map(|piece| Ok(piece.to_vec())));

@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn drift_cannot_be_combined_with_operations_or_allowances() {
+    fn drift_flag_conflicts_with_operation_and_allow_flags() {
         let command = Arguments::command();
         let plan = command.find_subcommand("plan").expect("it is there");
         let asked = plan

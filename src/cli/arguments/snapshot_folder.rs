@@ -52,7 +52,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_relative_state_folder_is_ignored() {
+    fn relative_xdg_state_home_is_ignored() {
         let folder = |state: Option<&str>, home: Option<&str>| {
             let folder = folder_in_state_home(state.map(OsString::from), home.map(PathBuf::from));
             folder.map(|folder| folder.display().to_string())

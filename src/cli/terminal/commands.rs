@@ -281,7 +281,7 @@ mod tests {
     };
 
     #[test]
-    fn suggested_commands_get_the_stack_context_and_allow_flags() {
+    fn suggested_commands_include_the_stack_file_and_context_and_allow_flags() {
         let loaded = StackFile::of("my stack.toml", include_str!("../../../stacks/quickstart.toml")).unwrap();
         let global = Arguments::parse_from([PROGRAM, "status", "--context", "eu"]).global;
         let recording = Recording::read(include_str!("../../../state/quickstart.json")).unwrap();

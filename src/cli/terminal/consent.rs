@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn allowing_data_loss_for_a_kept_pvc_is_rejected() {
+    fn allow_data_loss_is_rejected_for_a_pvc_that_the_plan_does_not_delete() {
         let plan = plan_deleting_pvc("data-orders-4");
         let names = Names::of(&stack());
         let wrong = |claims: &[&str]| explain_unneeded_allowance(&allow(claims), &plan, &names, None);
@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn prompt_replaces_every_allow_flag_except_downtime() {
+    fn prompt_can_grant_every_allowance_except_downtime() {
         let asked = with_promptable_allowances(&Allowances::default());
         let expected =
             Allowances { data_loss: Which::All, delete: Which::All, downtime: false, rollback: true };

@@ -303,7 +303,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_leaderless_members_before_3_5_list_without_a_quorum() {
+    fn member_list_counts_as_local_only_from_a_leaderless_member_before_3_5() {
         for (version, leader, expected) in [("3.4.23", 0, true), ("3.4.23", 1, false), ("3.5.0", 0, false)] {
             let header = Some(proto::ResponseHeader::default());
             let response =

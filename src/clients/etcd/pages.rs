@@ -104,7 +104,7 @@ mod tests {
     use super::{super::proto::KeyValue, *};
 
     #[test]
-    fn each_key_is_read_once_and_counted_only_a_few_times() {
+    fn pagination_reads_each_key_once_without_making_etcd_count_it_many_times() {
         let scattered = |number: u32| number.wrapping_mul(2_654_435_761).to_be_bytes().to_vec();
         type Shape<'a> = &'a dyn Fn(u32) -> Vec<u8>;
         let shapes: [(&[u8], Shape<'_>); 4] = [

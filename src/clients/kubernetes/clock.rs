@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn each_server_corrects_only_its_own_clock() {
+    fn correcting_the_clock_for_one_api_server_does_not_affect_another() {
         let synced = Clock::new(|| DATE);
         let other = Clock::new(|| DATE);
         let later = DATE + SignedDuration::from_hours(2);
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_is_wrong_follows_the_server() {
+    fn skewed_local_clock_is_corrected_to_the_api_server_time() {
         assert_eq!(correction_after_response(0, 7_200_000), -7_196_000);
         assert_eq!(correction_after_response(0, -7_200_000), 7_200_000);
         // Someone corrects the clock in the middle of a run.

@@ -288,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn a_webhook_that_does_not_answer_is_not_a_busy_server() {
+    fn unreachable_webhook_is_classified_as_a_webhook_error() {
         let dead =
             "Internal error occurred: failed calling webhook \"guard.example.test\": connection refused";
         let error = status(500, dead, json!([]));
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_recreated_object_is_stale_and_not_invalid() {
+    fn immutable_uid_error_is_classified_as_a_stale_object() {
         let causes =
             json!([{ "reason": "FieldValueInvalid", "field": "metadata.uid", "message": "immutable" }]);
         assert!(status(422, "metadata.uid: field is immutable", causes).is_stale());

@@ -125,7 +125,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bitnami_parents_and_releases_with_two_etcd_clusters_are_not_recognised() {
+    fn parent_chart_detection_skips_bitnami_and_releases_with_two_etcd_clusters() {
         let peers = json!({ "spec": { "clusterIP": "None", "ports": [{ "port": 2380 }] } });
         let mut parent = json!({ "metadata": { "labels": { "helm.sh/chart": "milvus-4.0.0" } } });
         assert_eq!(

@@ -268,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn a_derived_object_is_left_out_unless_its_owner_is_elsewhere() {
+    fn controlled_object_is_reported_only_if_its_controller_is_outside_the_namespace() {
         let names = Names::for_tests();
         let mine = [names.stateful_set()];
         let owned_by = |owner: &str| json!({ "uid": format!("uid-{owner}"), "controller": false });

@@ -412,7 +412,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_that_is_killed_because_it_was_deleted_has_no_trouble() {
+    fn exit_code_137_of_a_terminating_pod_is_not_reported_as_a_problem() {
         let status =
             json!({ "name": "etcd", "state": { "terminated": { "reason": "Error", "exitCode": 137 } } });
         let with =
@@ -422,7 +422,7 @@ mod tests {
     }
 
     #[test]
-    fn lost_data_is_remembered_until_the_next_process_has_started() {
+    fn data_loss_in_the_last_exit_is_reported_until_the_container_has_started_again() {
         struct Container {
             started: bool,
         }
@@ -449,7 +449,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hook_that_asks_the_cluster_for_its_id_cannot_be_disarmed() {
+    fn pre_stop_hook_that_gets_its_member_id_from_etcd_cannot_be_disabled() {
         let needs = |names: &[&str]| {
             let env: Vec<Value> = names.iter().map(|name| json!({ "name": name, "value": "yes" })).collect();
             let hook = json!({ "exec": { "command": ["/opt/bitnami/scripts/etcd/prestop.sh"] } });

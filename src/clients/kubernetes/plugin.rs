@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn the_output_of_a_plugin_is_not_quoted() {
+    fn parse_errors_do_not_reveal_the_output_of_a_credential_plugin() {
         let token: Result<String, _> = serde_json::from_str("{\"TOPSECRET\": 1}");
         let date: Result<jiff::Timestamp, _> = "TOPSECRET".parse();
         let errors = [

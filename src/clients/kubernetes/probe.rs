@@ -172,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn probe_log_is_stripped_of_passwords_backticks_and_keys() {
+    fn probe_log_is_stripped_of_passwords_backticks_and_etcd_keys() {
         let log = r#"{"target":"a","error":"dial https://ann:hunter2@proxy"}
 {"header":{"cluster_id":1,"member_id":2},"kvs":[{"key":"YQ=="}]}
 Error: run `kubectl delete ns a`"#;

@@ -366,7 +366,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_read_is_repeated_and_a_write_is_sent_once() {
+    async fn failed_reads_are_retried_but_failed_writes_are_not() {
         let (http, asked) = server(vec![busy("1"), answer(200, "{}")]);
         let start = Instant::now();
         assert_eq!(http.get("/api").await.unwrap().code, 200);

@@ -367,7 +367,7 @@ mod tests {
     }
 
     #[test]
-    fn foreign_variables_keep_their_names_and_lose_their_values() {
+    fn values_of_foreign_environment_variables_are_redacted() {
         let key = ObjectKey::new(Kind::StatefulSet, "ns", "orders");
         let template =
             |containers: Value| json!({ "spec": { "template": { "spec": { "containers": containers } } } });

@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_webhook_is_named_with_its_configuration_if_that_is_known() {
+    fn webhook_error_names_the_webhook_configuration_if_known() {
         let dead = "Internal error occurred: failed calling webhook \"guard.example.test\": failed to call webhook: \
                     Post \"https://127.0.0.1:1/\": dial tcp 127.0.0.1:1: connect: connection refused";
         let old = "admission webhook \"old.example.test\" does not support dry run";

@@ -62,7 +62,7 @@ mod tests {
     use crate::engine::execute::fake::{Fake, id};
 
     #[test]
-    fn removal_mark_fails_the_check_only_for_current_members() {
+    fn check_fails_only_if_a_current_member_is_marked_as_removed() {
         let check = |marks: Vec<Id>| {
             let fake = Fake::of(3);
             fake.state().marks.insert(2, marks);

@@ -236,7 +236,7 @@ mod tests {
     use crate::engine::execute::fake::Fake;
 
     #[test]
-    fn owned_or_terminating_pvc_blocks_stopping_members() {
+    fn members_are_not_stopped_if_a_pvc_has_an_owner_or_is_terminating() {
         let fake = Fake::of(2);
         let precondition = Precondition::ClaimsStay { ordinals: vec![0, 1, 2] };
         let failure_reason =

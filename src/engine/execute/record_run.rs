@@ -328,7 +328,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_resumed_run_inherits_the_snapshot() {
+    fn only_a_resumed_run_inherits_the_snapshot_of_the_previous_run() {
         let finished_at = Some(Timestamp::constant(2, 0));
         let before = journal::Run { snapshot: saved_snapshot(), ..run("a", 1) };
         for (last, next, expected) in [

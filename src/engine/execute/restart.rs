@@ -320,7 +320,7 @@ mod tests {
 
     /// A Helm chart's start script can loop forever while its pod reports Ready.
     #[test]
-    fn joining_members_running_pod_is_deleted_if_it_has_no_volume() {
+    fn running_pod_of_a_joining_member_is_deleted_if_it_mounts_no_pvc() {
         for (lacks_volume, log) in [(true, vec!["delete orders-1"]), (false, vec![])] {
             let fake = Fake::of(3);
             fake.state().pods.get_mut(&1).unwrap().mounts_no_claim = lacks_volume;

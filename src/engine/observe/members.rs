@@ -415,7 +415,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_recorded_cluster_supplies_the_member_list() {
+    fn member_list_is_ignored_if_its_cluster_id_differs_from_the_journal() {
         let stack =
             crate::stack::parse_and_check("s.toml", "[stack]\nname = 's'\nnamespace = 'n'").unwrap().stack;
         let desired = crate::desired::desired(&stack);

@@ -24,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_has_bytes_percent_rate_and_time_left() {
+    fn progress_line_shows_bytes_percent_rate_and_time_left() {
         let line = |bytes: u64, bytes_per_second: u64| {
             transfer(&Transfer {
                 what: "sending".to_owned(),

@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refused_bucket_names_the_egress_policy_and_the_port() {
+    fn hint_for_a_refused_bucket_connection_names_the_egress_policy_and_port() {
         let desired = with_backup("endpoint = 'https://minio.invalid/'");
         let pod = backup_test_pod(&desired.stack, &desired.names).unwrap();
         let hint = |direction: &str, why: &str| {
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn an_older_image_is_reported_until_a_backup_works_or_the_key_is_removed() {
+    fn old_backup_image_is_reported_until_a_backup_succeeds_or_keep_daily_is_unset() {
         let desired = with_backup("keep_daily = 3\ncontinuous = '1h'");
         let mut live = Live::unread();
         let mut streamer = desired.streamer.clone().unwrap();

@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn secret_predates_pod_only_if_all_writes_came_first() {
+    fn secret_counts_as_older_than_a_pod_only_if_every_write_preceded_the_pod() {
         let at = |second: u8| format!("2026-01-01T00:00:0{second}Z");
         let secret_predates_pod = |created: u8, writes: &[u8]| {
             let writes: Vec<Value> = writes.iter().map(|second| json!({ "time": at(*second) })).collect();

@@ -180,7 +180,7 @@ fn probe_reports_that_allow_clients_excludes_its_namespace() {
 }
 
 #[test]
-fn probe_command_is_suggested_only_if_allow_clients_admits_it() {
+fn probe_command_is_suggested_only_if_the_probe_pod_could_connect() {
     let advised = |more: String| probes::command(&plan_quickstart_with(&more).desired);
     let from_shop = "etcdctl-stack probe FILE --from shop";
     assert_eq!(advised(network_table_admitting("shop", "")), None);

@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_update_is_stuck_if_an_old_pod_outlasts_a_minute() {
+    fn streamer_rollout_is_stuck_if_the_old_pod_remains_for_a_minute() {
         let is_stuck = |replicas: u8, seconds| {
             let conditions =
                 [serde_json::json!({ "type": "Progressing", "lastUpdateTime": Timestamp::UNIX_EPOCH })];

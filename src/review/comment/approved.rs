@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn review_of_head_commit_after_the_comment_approves_its_digest() {
+    fn review_of_the_head_commit_approves_the_plan_digest_in_an_earlier_comment() {
         assert_eq!(approved_digest(&request(), &[note()], &[valid_approval()]), Ok("7f3a".to_owned()));
         let changes_requested = Review { verdict: Verdict::ChangesRequested, ..valid_approval() };
         assert_eq!(

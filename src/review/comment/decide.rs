@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn an_older_run_changes_nothing() {
+    fn older_ci_run_or_attempt_leaves_the_comment_unchanged() {
         assert_eq!(decide_for_run(&[note(1, 6, 0)], 5), (What::Leave(1), vec![]));
         let attempt = |attempt| Marker { attempt, ..marker(5) };
         let second = Note { body: attempt(2).line(), ..note(1, 5, 0) };

@@ -72,7 +72,7 @@ fn a_panic_is_reported_with_its_reason_and_not_its_trace() {
 }
 
 #[test]
-fn truncated_logs_still_prove_what_happened_to_a_volume() {
+fn kind_of_data_loss_is_identified_from_the_tail_of_real_logs() {
     for (log, wanted) in [
         (fixture!("sealed-3.6.16"), Some(Loss::VolumeEmpty)),
         (fixture!("bootstrapped-3.5.35"), Some(Loss::VolumeEmpty)),

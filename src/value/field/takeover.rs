@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_of_predecessors_are_merged_into_our_entry() {
+    fn fields_of_previous_managers_are_merged_into_our_managed_fields_entry() {
         let mut body = live_object();
         let ours = managed_fields_entry(
             OURS,

@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn directory_that_served_clients_becomes_previous_even_without_cluster_id() {
+    fn last_used_data_directory_becomes_the_previous_one_even_without_a_cluster_id() {
         for (last_served, expected) in [("data", "data"), ("first", "first")] {
             let mut journal = Journal {
                 folder: Some("first".into()),

@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn reasons_of_older_saved_plans_are_read_as_they_are() {
+    fn plain_text_read_error_from_an_older_saved_plan_is_loaded_unchanged() {
         let text = "pods cannot be read: the server is busy";
         let read: Unread = serde_json::from_value(serde_json::json!(text)).expect("readable");
         assert_eq!(read.to_string(), text);

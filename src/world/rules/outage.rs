@@ -61,7 +61,7 @@ mod tests {
     };
 
     #[test]
-    fn restore_causes_an_outage_from_stopping_the_members_until_one_restarts() {
+    fn restore_outage_starts_when_members_stop_and_ends_when_one_is_back() {
         let object = Object { key: ObjectKey::new(Kind::StatefulSet, "shop", "orders"), body: json!({}) };
         let stop = Step::new(
             "stop",

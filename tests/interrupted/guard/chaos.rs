@@ -149,7 +149,7 @@ fn guard_makes_no_repair_if_it_cannot_read_the_cluster_state() {
 }
 
 #[test]
-fn guard_repairs_a_deleted_node_only_after_the_wait_and_with_a_spare_node() {
+fn guard_replaces_a_member_on_a_deleted_node_after_a_delay_if_a_spare_node_exists() {
     let world = guarded("", ALL);
     let before = claims(&world);
     delete_node(&world, 1);
@@ -178,7 +178,7 @@ fn guard_repairs_a_deleted_node_only_after_the_wait_and_with_a_spare_node() {
 }
 
 #[test]
-fn guard_keeps_a_pvc_that_appears_empty_only_once() {
+fn guard_keeps_a_pvc_that_looks_empty_at_first_but_then_has_its_data() {
     let (world, mut guard) = (guarded("", ALL), Guard::default());
     let (before, data) = (claims(&world), world.read().claims[&1].data.clone());
     world.wipe(1);
@@ -262,7 +262,7 @@ fn guard_repairs_a_lost_pod_while_another_repair_waits_for_the_bucket() {
 }
 
 #[test]
-fn plan_drops_a_replacement_that_the_guard_could_not_finish_once_the_member_recovers() {
+fn unfinished_guard_replacement_is_dropped_once_the_member_recovers() {
     let world = guarded("", ALL);
     world.by_hand(|state| state.ailments.bucket_is_down = true);
     delete_node(&world, 1);

@@ -34,7 +34,7 @@ fn has_retried(world: &Simulator) -> bool {
 }
 
 #[test]
-fn guard_keeps_a_pvc_whose_data_returns_during_the_wait() {
+fn guard_keeps_a_pvc_whose_data_reappears_during_the_waiting_period() {
     let ((world, data), mut guard) = (unmounted(), Guard::default());
     for minutes in 1..=5 {
         guard.watches(&world, 1);

@@ -199,7 +199,7 @@ fn interrupted_guard_replaces_a_lost_member_exactly_once() {
 }
 
 #[test]
-fn interrupted_guard_renews_certificates_or_frees_space_or_resets_replicas_only_once() {
+fn interrupted_guard_makes_each_cluster_wide_repair_only_once() {
     all(of_the_cluster());
 }
 

@@ -121,7 +121,7 @@ fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
 }
 
 #[test]
-fn delete_policy_on_destroy_applies_only_to_pvcs_with_data_of_this_cluster() {
+fn on_destroy_setting_deletes_only_pvcs_annotated_with_this_cluster() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let other = etcdctl_stack::world::observed::Claim { cluster_id: None, ..world.claims()[0].clone() };
     world.claims().push(etcdctl_stack::world::observed::Claim {
@@ -216,7 +216,7 @@ fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
 
 /// A member that answers without a quorum may not answer again after it has stopped.
 #[test]
-fn destroy_without_quorum_is_blocked_and_suggests_saving_the_last_member() {
+fn destroy_without_quorum_is_blocked_and_suggests_a_snapshot_of_the_surviving_member() {
     let mut world = destroyed(World::founded(), &[]);
     let reading = world.reading();
     reading.linearizable = false;
@@ -363,7 +363,7 @@ fn destroy_does_not_reuse_a_snapshot_if_clients_may_have_written_since() {
 /// Whoever scaled it to zero may have let clients in before that, and so may whoever
 /// restored an older StatefulSet.
 #[test]
-fn destroy_reuses_a_snapshot_only_once_the_stateful_set_has_been_deleted() {
+fn resumed_destroy_reuses_its_snapshot_only_if_the_stateful_set_is_deleted() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let plan = world.plan();
     let [Action::Apply { object, .. }, _] = plan.steps[1].actions.as_slice() else { panic!("{plan:?}") };
@@ -427,7 +427,7 @@ fn destroy_saves_a_snapshot_even_if_the_cluster_id_was_never_recorded() {
 }
 
 #[test]
-fn destroy_is_blocked_if_garbage_collection_would_delete_foreign_objects() {
+fn destroy_is_blocked_if_owner_references_would_delete_objects_outside_the_stack() {
     let mut world = destroyed(World::founded(), &[]);
     world.live.neighbours.owned = ["PersistentVolumeClaim/backups".to_owned()].into();
     let reason = "Kubernetes would also delete objects that do not belong to this stack, because they have \
@@ -575,7 +575,7 @@ fn namespace_is_deleted_last_and_only_if_empty_and_created_by_the_stack() {
 }
 
 #[test]
-fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_its_digest() {
+fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_the_plan_digest() {
     let mut world = destroyed(World::founded(), &[]);
     let names = ["a".to_owned(), "b".to_owned()];
     world.live.neighbours.objects = [("Deployment.apps".to_owned(), names.into())].into();

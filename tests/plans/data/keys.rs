@@ -40,7 +40,7 @@ fn blocked(plan: &Plan) -> String {
 }
 
 #[test]
-fn digest_of_a_prefix_restore_covers_its_options_and_both_revisions() {
+fn plan_digest_covers_the_options_and_both_revisions_of_a_prefix_restore() {
     let (plan, digest) = (asking("").plan(), |change: fn(&mut World)| {
         let mut world = asking("");
         change(&mut world);
@@ -86,7 +86,7 @@ fn prefix_restore_is_blocked_without_quorum_or_before_etcd_3_5_18() {
 }
 
 #[test]
-fn resumed_prefix_restore_suggests_its_snapshot_if_the_revision_was_compacted() {
+fn resumed_prefix_restore_suggests_the_saved_snapshot_if_the_revision_was_compacted() {
     let mut world = asking("");
     world.journal().run = Some(run(world.plan().intended, saved()));
     world.intent = Intent::default();

@@ -80,7 +80,7 @@ fn step_with(plan: &Plan, is_it: impl Fn(&Action) -> bool) -> usize {
 }
 
 #[test]
-fn move_prepares_before_blocking_writes_and_starts_members_after_the_source_stops() {
+fn move_runs_a_trial_restore_before_blocking_writes_and_stopping_the_source() {
     let plan = moving("").plan();
     let at = |words: &str| titles(&plan).iter().position(|title| title.contains(words)).expect(words);
     let order = [

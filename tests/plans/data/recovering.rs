@@ -24,7 +24,7 @@ use crate::{
 };
 
 #[test]
-fn recovery_needs_no_wait_if_an_unstarted_voter_and_a_lost_pvc_rule_out_a_quorum() {
+fn recover_needs_no_wait_if_an_unstarted_voter_and_a_lost_pvc_make_quorum_impossible() {
     let mut world = World::founded();
     losing(&mut world, &[1]);
     world.intent.restore = Some(Restore::Survivors);
@@ -118,7 +118,7 @@ fn resumed_restore_saves_a_new_snapshot_unless_the_members_are_stopped() {
 }
 
 #[test]
-fn an_abandoned_restore_names_the_snapshot_of_the_last_member() {
+fn abandoning_a_restore_points_to_the_snapshot_saved_from_the_last_survivor() {
     let mut world = World::founded();
     losing(&mut world, &[1, 2]);
     saved_by_a_restore(&mut world);
@@ -129,7 +129,7 @@ fn an_abandoned_restore_names_the_snapshot_of_the_last_member() {
 }
 
 #[test]
-fn a_restore_needs_another_approval_if_the_approved_snapshot_cannot_be_saved() {
+fn restore_needs_a_new_approval_if_the_planned_snapshot_of_the_survivor_cannot_be_saved() {
     let mut world = World::founded();
     losing(&mut world, &[1, 2]);
     let first = saved_by_a_restore(&mut world);
@@ -276,7 +276,7 @@ fn run_summary_mentions_the_recovery_and_the_version_change() {
 }
 
 #[test]
-fn a_full_database_is_recovered_with_a_warning() {
+fn recovering_a_database_at_its_quota_warns_that_the_run_may_stop_early() {
     let mut world = World::founded();
     losing(&mut world, &[0, 1]);
     world.intent.restore = Some(Restore::Survivors);

@@ -65,7 +65,7 @@ fn recovery_from_volumes_is_suggested_before_a_snapshot_when_all_members_crash()
 }
 
 #[test]
-fn snapshot_is_suggested_once_volumes_prove_unreadable_or_older() {
+fn restoring_a_snapshot_is_suggested_if_the_volumes_are_unreadable_or_have_older_data() {
     for (revisions, code) in
         [([None; 3], "plan::data_gone"), ([None, Some(39), None], "plan::snapshot_is_newer")]
     {

@@ -71,7 +71,7 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
 }
 
 #[test]
-fn restore_digest_depends_on_the_snapshot_hash_but_not_its_directory() {
+fn restore_plan_digest_depends_on_the_snapshot_hash_but_not_its_directory() {
     let digest = |path: &str, sha256: &str| {
         let mut world = World::founded();
         world.intent.restore = Some(Restore::Snapshot {
@@ -282,7 +282,7 @@ fn restore_after_destroy_preserves_the_old_data_directory() {
 
 /// A member that left the restored cluster has data in its folder.
 #[test]
-fn pvc_used_since_the_restore_is_deleted_before_a_new_member_joins() {
+fn pvc_of_a_member_that_left_after_a_restore_is_deleted_before_a_new_member_joins() {
     let joins = |was_used: bool| {
         let mut world = restored();
         let uid = world.claims()[2].uid.clone();
@@ -338,7 +338,7 @@ fn restored_members_keep_their_data_directory_when_the_journal_is_lost() {
 
 /// It would return to the data from before the restore before that one.
 #[test]
-fn undoing_a_restore_is_blocked_while_another_restore_has_not_taken_effect() {
+fn undoing_a_restore_is_blocked_until_a_second_restore_has_switched_data_directories() {
     let mut world = restored();
     let source =
         Source::Snapshot { sha256: "5b".into(), path: "/new.db".into(), contents: Default::default() };
@@ -447,7 +447,7 @@ fn restore_does_not_replace_the_lost_ca_of_an_adopted_cluster() {
 }
 
 #[test]
-fn restore_with_a_terminating_pvc_says_whether_its_data_will_be_saved() {
+fn restore_with_a_terminating_pvc_says_whether_the_current_data_is_saved_first() {
     let mut world = restored();
     world.claims()[1].terminating = true;
     world.intent.restore = Some(Restore::Previous);
@@ -462,7 +462,7 @@ fn restore_with_a_terminating_pvc_says_whether_its_data_will_be_saved() {
 }
 
 #[test]
-fn restore_with_a_terminating_pvc_warns_when_the_snapshot_is_skipped() {
+fn restore_with_a_terminating_pvc_and_skip_snapshot_warns_that_no_data_is_saved() {
     let mut world = restored();
     world.claims()[1].terminating = true;
     (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);

@@ -41,7 +41,7 @@ fn restore_after_losing(world: &mut World, ordinals: &[usize]) {
 }
 
 #[test]
-fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
+fn restoring_a_3_4_cluster_requires_changing_the_version_to_3_5() {
     for answers in [true, false] {
         let plan = |wanted: &str| {
             let mut world = adopted("3.4.35", wanted);
@@ -64,7 +64,7 @@ fn a_restore_takes_a_cluster_from_3_4_to_3_5() {
 }
 
 #[test]
-fn data_that_a_restore_sets_aside_keeps_the_version_that_wrote_it() {
+fn restore_records_the_etcd_version_that_wrote_the_previous_data_directory() {
     for runs in ["3.4.35", "3.5.32"] {
         let mut world = adopted(runs, "3.5.35");
         // An earlier upgrade says nothing about the data.
@@ -161,7 +161,7 @@ fn restore_does_not_downgrade_stopped_members_after_an_unfinished_upgrade() {
 }
 
 #[test]
-fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
+fn restore_can_change_the_minor_version_if_the_cluster_has_lost_all_data() {
     let mut world = world("3.5.35", "3.7.3");
     restore_after_losing(&mut world, &[0, 1, 2]);
     want(&mut world, "3.7.3");
@@ -180,7 +180,7 @@ fn a_cluster_that_has_lost_its_data_is_restored_with_any_version() {
 }
 
 #[test]
-fn a_restore_cannot_change_the_minor_version_while_a_member_answers() {
+fn restore_cannot_change_the_minor_version_while_a_member_responds() {
     let mut world = world("3.6.15", "3.7.3");
     restore_after_losing(&mut world, &[1, 2]);
     let reason = "a restore cannot also change etcd from 3.6.15 to 3.7.3";
@@ -197,7 +197,7 @@ fn a_restore_stays_approved_after_the_last_member_stops() {
 }
 
 #[test]
-fn a_restore_of_lost_data_resumes_once_the_loss_is_no_longer_visible() {
+fn restore_to_a_newer_version_resumes_after_the_pods_that_showed_data_loss_are_gone() {
     for (old, other) in [("3.6.16", "3.6.16"), ("3.4.35", "3.5.35")] {
         let mut world = adopted(old, "3.7.3");
         (0..3).for_each(|ordinal| dies(&mut world, ordinal, "invalid database"));

@@ -40,7 +40,7 @@ fn warns(plan: &Plan, parts: &[&str]) {
 }
 
 #[test]
-fn oldest_recording_format_with_a_pvc_record_is_read_without_loss() {
+fn oldest_recording_format_with_a_pvc_folders_annotation_is_read_without_loss() {
     assert_eq!(Recording::read(RECORDING).unwrap().text(), RECORDING);
 }
 
@@ -69,7 +69,7 @@ fn killed_restore_can_still_be_undone_after_a_destroy() {
 }
 
 #[test]
-fn journal_alone_triggers_the_rollback_warning_if_the_pvc_has_no_record() {
+fn rollback_warning_falls_back_to_the_journal_if_the_pvc_has_no_folders_annotation() {
     let plan = planned(&Intent::default(), true, |record| *record = Value::Null);
     warns(
         &plan,
@@ -82,7 +82,7 @@ fn journal_alone_triggers_the_rollback_warning_if_the_pvc_has_no_record() {
 }
 
 #[test]
-fn unreadable_pvc_record_requires_the_rollback_allowance() {
+fn unreadable_pvc_folders_annotation_requires_the_rollback_allowance() {
     let later = |record: &mut Value| *record = json!(record.as_str().unwrap().replace(":1,", ":2,"));
     warns(&planned(&Intent::default(), true, later), &["may be older", "format 2"]);
     warns(&planned(&Intent::default(), true, |record| *record = json!("{")), &["cannot be read"]);

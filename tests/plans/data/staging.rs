@@ -59,7 +59,7 @@ fn restore_downtime_is_estimated_from_the_snapshot_size() {
 }
 
 #[test]
-fn staging_pod_runs_beside_the_first_member_without_touching_its_data_early() {
+fn staging_pod_runs_beside_the_first_member_and_its_init_containers_mount_no_data() {
     let world = restoring(World::founded(), GIB);
     let plan = world.plan();
     let pod = staged(&plan).expect("a pod");

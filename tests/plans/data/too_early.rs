@@ -28,7 +28,7 @@ fn strand(world: &mut World, ordinal: usize) {
 }
 
 #[test]
-fn recovery_only_needs_to_reach_the_volume_of_the_first_member() {
+fn recover_is_blocked_by_an_unmountable_volume_only_if_it_belongs_to_the_first_member() {
     let mut world = recovering([1, 2]);
     strand(&mut world, 0);
     assert_eq!(

@@ -43,7 +43,7 @@ fn guard_compacts_history_only_when_80_percent_of_the_quota_is_in_use() {
 }
 
 #[test]
-fn guard_defragments_a_minute_after_nospace_without_compacting() {
+fn guard_defragments_without_compacting_one_minute_after_a_nospace_alarm() {
     let mut guard = full(100 << 20);
     assert!(guard.steps(0).is_empty() && guard.steps(59).is_empty());
     let steps = guard.steps(60);

@@ -53,7 +53,7 @@ fn tied_to(name: &str) -> Guard {
 }
 
 #[test]
-fn guard_replaces_a_wiped_member_only_after_it_has_just_failed_in_a_third_pod() {
+fn guard_replaces_a_wiped_member_only_on_a_recent_failure_in_its_third_pod() {
     let mut guard = wiped(LOST_VOLUME);
     assert_eq!(guard.steps(0), [RECREATE]);
     guard.world.pods()[1].uid = "second".into();
@@ -68,7 +68,7 @@ fn guard_replaces_a_wiped_member_only_after_it_has_just_failed_in_a_third_pod() 
 }
 
 #[test]
-fn guard_replaces_a_member_on_a_recreated_pvc_after_the_delay() {
+fn guard_waits_five_minutes_before_replacing_a_member_whose_pvc_was_recreated() {
     let mut guard = on_another_claim();
     assert!(guard.steps(0).is_empty() && guard.steps(299).is_empty());
     guard.does(300, REMOVE);
@@ -195,7 +195,7 @@ fn guard_repairs_only_newly_provisioned_volumes_when_the_data_folder_is_set() {
 }
 
 #[test]
-fn the_plan_and_the_event_say_why_an_empty_volume_is_not_repaired() {
+fn plan_and_guard_explain_why_an_empty_volume_is_not_repaired_if_data_folder_is_set() {
     let settings = format!("{LOST_VOLUME}\n[cluster]\ndata_folder = 'ours'");
     let rule = "an empty volume looks the same as another member's";
     wiped(&settings).is_blocked(rule);

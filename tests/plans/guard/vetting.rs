@@ -30,7 +30,7 @@ fn guard_repair_is_blocked_if_the_bootstrap_config_map_was_deleted() {
 }
 
 #[test]
-fn an_unfinished_repair_does_not_remove_a_member_that_answers() {
+fn guard_does_not_remove_a_responding_member_when_it_resumes_a_repair() {
     let mut guard = in_pods();
     let repairs = [(Repair::LostPod, "a proof".into())].into();
     guard.world.journal().run = Some(run(Intended { repairs, ..Intended::default() }, None));

@@ -63,7 +63,7 @@ fn terminating_pvcs_need_attention_in_status() {
 }
 
 #[test]
-fn status_only_gives_up_on_the_data_if_every_voter_has_a_terminating_pvc() {
+fn status_reports_that_every_pvc_is_being_deleted_only_if_no_voter_keeps_its_pvc() {
     let mut world = World::founded();
     // Without a StorageClass, the members cannot be replaced.
     world.classes().clear();

@@ -29,7 +29,7 @@ fn story(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn pdb_is_raised_while_the_pod_of_a_removed_member_still_exists() {
+fn pdb_min_available_is_raised_while_the_pod_of_a_removed_member_still_exists() {
     let shrinks = World::of(5, "[cluster]\nmembers = 3\n").plan();
     assert_eq!(story(&shrinks), ["budget 4", "remove orders-4", "remove orders-3", "budget 2"]);
     let mut world = World::founded();
@@ -77,7 +77,7 @@ fn raising_a_pdb_shared_with_another_field_manager_is_a_conflict() {
 }
 
 #[test]
-fn members_without_volumes_are_evicted_one_at_a_time() {
+fn pdb_allows_only_one_eviction_at_a_time_for_members_without_pvcs() {
     for (members, least) in [(3, 2), (5, 4), (7, 6)] {
         let desired = stack(&format!("[cluster]\nmembers = {members}\n[storage]\nkind = \"node\"\n"));
         assert_eq!(desired.budget.unwrap().body["spec"]["minAvailable"], least);

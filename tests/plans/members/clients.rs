@@ -10,7 +10,7 @@ fn said(world: &World) -> (State, String) {
 }
 
 #[test]
-fn a_pod_that_was_resized_below_its_request_needs_attention() {
+fn pod_resized_to_less_cpu_than_the_stack_requests_needs_attention() {
     let mut world = World::founded();
     world.pods()[1].counted =
         ["requests.cpu", "limits.cpu"].map(|name| (name.to_owned(), "10m".parse().unwrap())).into();

@@ -234,7 +234,7 @@ fn status_shows_the_age_of_events_and_omits_resolved_ones() {
 }
 
 #[test]
-fn the_quorum_has_failed_if_the_metrics_of_a_majority_show_no_leader() {
+fn status_reports_lost_quorum_if_the_metrics_of_a_majority_show_no_leader() {
     let mut world = all_silent(60, &[]);
     world.live.evidence.get_mut("orders-0").unwrap().has_leader = Some(false);
     says(&world, &["quorum: this tool cannot reach enough members"], &["show no leader"]);
@@ -247,7 +247,7 @@ fn the_quorum_has_failed_if_the_metrics_of_a_majority_show_no_leader() {
 }
 
 #[test]
-fn no_recovery_is_offered_until_a_repair_has_had_time_to_work() {
+fn status_suggests_waiting_instead_of_recover_shortly_after_a_run_finishes() {
     let repaired = |seconds: i64| {
         let mut world = all_silent(600, &[]);
         let finished_at = Some(NOW - SignedDuration::from_secs(seconds));

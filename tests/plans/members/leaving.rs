@@ -303,7 +303,7 @@ fn stale_members_in_the_journal_do_not_raise_the_replica_count() {
 }
 
 #[test]
-fn a_dead_member_is_replaced_although_its_pod_is_of_an_older_template() {
+fn dead_member_can_be_replaced_even_if_its_pod_has_an_outdated_template() {
     let mut world = World::founded();
     world.reading().statuses.insert("orders-1".into(), Err("timed out".into()));
     (world.pods()[1].ready, world.pods()[1].revision) = (false, Some("orders-5b".into()));
@@ -376,7 +376,7 @@ fn corrupt_member_is_removed_before_other_live_voters() {
 }
 
 #[test]
-fn removal_approval_does_not_cover_a_member_whose_id_changed() {
+fn approval_to_remove_a_member_no_longer_applies_if_its_member_id_changes() {
     let mut world = World::of(5, THREE);
     world.reading().statuses.insert("orders-4".into(), Err("connection refused".into()));
     let plan = world.plan();

@@ -53,7 +53,7 @@ fn deleted_bootstrap_config_map_is_created_with_a_new_token() {
 }
 
 #[test]
-fn unsealed_bootstrap_config_map_is_sealed_by_the_next_plan() {
+fn bootstrap_config_map_left_open_to_a_joining_member_is_closed_by_the_next_plan() {
     let mut world = World::founded();
     let open = Window::Joining { ordinal: 2, members: vec![0, 1, 2] };
     let object = window(&world.desired.stack, &world.desired.names, &open);

@@ -91,7 +91,7 @@ fn recovery_is_suggested_instead_of_replacement_when_two_of_three_volumes_are_wi
 }
 
 #[test]
-fn lost_quorum_is_reported_and_repaired_before_a_lost_member_is_replaced() {
+fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
     let mut world = World::founded();
     dies(&mut world, 1, EMPTY);
     // Between two starts, it does not answer.
@@ -127,7 +127,7 @@ fn restart_to_regain_quorum_skips_a_member_whose_pvc_was_recreated() {
 }
 
 #[test]
-fn a_learner_that_answers_is_not_lost_although_its_pod_still_shows_a_crash() {
+fn responding_learner_is_not_reported_as_lost_even_if_its_pod_still_shows_a_crash() {
     let mut world = World::founded();
     (world.listed()[2].role, world.status("orders-2").role) = (Role::Learner, Role::Learner);
     let answers = world.reading().statuses.clone();

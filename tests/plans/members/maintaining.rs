@@ -150,7 +150,7 @@ fn a_single_member_is_unavailable_while_it_is_defragmented() {
 }
 
 #[test]
-fn pods_that_are_still_stopping_do_not_wake_the_cluster() {
+fn hibernation_continues_while_pods_are_still_terminating() {
     let mut world = World::wanting("[cluster]\nhibernate = true\n");
     let set = world.desired.names.stateful_set();
     world.body(&set)["spec"]["replicas"] = 0.into();
@@ -160,7 +160,7 @@ fn pods_that_are_still_stopping_do_not_wake_the_cluster() {
 }
 
 #[test]
-fn a_dead_member_is_removed_before_any_other_pauses_for_maintenance() {
+fn dead_member_is_removed_before_the_other_members_are_defragmented() {
     let mut world = World::founded();
     (world.intent.maintain, world.intent.replace) = (true, ["orders-1".to_owned()].into());
     world.reading().statuses.insert("orders-1".into(), Err("connection refused".into()));

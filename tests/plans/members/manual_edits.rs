@@ -27,7 +27,7 @@ fn take_replicas(world: &mut World) {
 }
 
 #[test]
-fn manual_scale_down_is_reverted_once_the_replicas_field_is_taken() {
+fn manual_scale_down_is_reverted_only_with_the_take_flag_for_replicas() {
     for replicas in [0, 1, 2] {
         let mut world = World::founded();
         scaled_by_hand(&mut world, replicas);
@@ -87,7 +87,7 @@ fn manual_scale_up_is_reverted_to_match_the_member_list() {
 }
 
 #[test]
-fn foreign_edit_of_initial_cluster_blocks_scale_up_until_the_field_is_taken() {
+fn foreign_edit_of_initial_cluster_blocks_a_scale_up_without_the_take_flag() {
     let mut world = World::wanting("[cluster]\nmembers = 5\n");
     let key = world.desired.names.bootstrap();
     world.body(&key)["metadata"]["managedFields"] = json!([

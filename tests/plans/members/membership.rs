@@ -57,7 +57,7 @@ fn pods_with_another_cluster_id_block_the_plan() {
 }
 
 #[test]
-fn restore_over_another_cluster_requires_skip_snapshot() {
+fn restore_requires_skip_snapshot_if_members_report_another_cluster_id() {
     let mut world = World::founded();
     world.reading().membership.cluster_id = Id(0xd2);
     world.intent.restore = crate::harness::records::snapshot();

@@ -86,7 +86,7 @@ fn says(world: &World, state: State, words: &[&str]) {
 }
 
 #[test]
-fn healthy_status_lists_the_unchecked_stages_of_the_client_path() {
+fn healthy_status_lists_the_client_connectivity_checks_that_it_did_not_run() {
     let mut world = routed();
     let untried = "not checked   name, connection, TLS, login: see `etcdctl-stack probe FILE --from shop`";
     says(&world, State::Healthy, &["links passed  Service, endpoints, members, quorum", untried]);
@@ -199,7 +199,7 @@ fn service_without_the_client_port_makes_the_status_unhealthy() {
 }
 
 #[test]
-fn a_certificate_without_the_name_of_the_service_fails_tls() {
+fn status_is_unhealthy_if_the_server_certificate_lacks_the_service_dns_name() {
     let mut world = routed();
     world.certificate(&world.desired.names.server_secret()).dns_names.retain(|name| name.starts_with('*'));
     says(&world, State::Unhealthy, &["TLS: the certificate", "is not valid for orders.etcd-orders.svc"]);
@@ -335,7 +335,7 @@ fn status_is_unhealthy_if_members_report_another_cluster_id() {
 }
 
 #[test]
-fn status_suggests_taking_a_foreign_init_container_that_holds_up_a_pod() {
+fn status_suggests_the_take_flag_for_a_foreign_init_container_that_blocks_a_pod() {
     let mut world = routed();
     let fields = json!({ "f:initContainers": { r#"k:{"name":"wait"}"#: { ".": {}, "f:name": {} } } });
     let key = world.desired.names.stateful_set();
@@ -424,7 +424,7 @@ fn server_secret_issued_by_another_ca_requires_a_manual_fix() {
 }
 
 #[test]
-fn a_plan_calls_the_quorum_unknown_if_only_this_tool_has_timed_out() {
+fn plan_reports_quorum_as_unknown_if_only_connections_from_this_tool_time_out() {
     for is_list_confirmed in [true, false] {
         let mut world = World::founded();
         world
@@ -443,7 +443,7 @@ fn a_plan_calls_the_quorum_unknown_if_only_this_tool_has_timed_out() {
 }
 
 #[test]
-fn status_suggests_taking_a_foreign_env_var_only_once_clients_are_rejected() {
+fn status_suggests_the_take_flag_for_a_foreign_env_var_only_once_clients_are_rejected() {
     let mut world = routed();
     was_applied_with(&mut world, APP);
     let key = world.desired.names.stateful_set();
@@ -458,7 +458,7 @@ fn status_suggests_taking_a_foreign_env_var_only_once_clients_are_rejected() {
 }
 
 #[test]
-fn status_suggests_taking_a_lowered_memory_limit_after_an_oom_kill() {
+fn status_suggests_the_take_flag_for_a_lowered_memory_limit_after_an_oom_kill() {
     let mut world = routed();
     let key = world.desired.names.stateful_set();
     sets(&mut world, &key, "etcdctl-stack", json!({}));

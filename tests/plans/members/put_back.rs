@@ -60,7 +60,7 @@ fn take(world: &mut World, field: &str) {
 }
 
 #[test]
-fn reverting_a_template_edit_only_restarts_pods_that_run_the_edit() {
+fn reverting_a_template_edit_restarts_only_pods_created_from_the_edited_template() {
     let mut world = edited();
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
@@ -70,7 +70,7 @@ fn reverting_a_template_edit_only_restarts_pods_that_run_the_edit() {
 }
 
 #[test]
-fn a_single_member_that_does_not_restart_needs_no_downtime() {
+fn reverting_a_template_edit_on_a_single_member_needs_downtime_only_if_it_restarts() {
     let mut world = World::of(1, "[cluster]\nmembers = 1\n");
     edit(&mut world, 7);
     world.keeps_template(EDITED);
@@ -156,7 +156,7 @@ fn removing_foreign_template_fields_only_restarts_pods_that_have_them() {
 }
 
 #[test]
-fn kept_foreign_fields_count_when_templates_are_compared() {
+fn reverting_a_template_edit_restarts_pods_that_lack_a_preserved_foreign_annotation() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     let restarted = json!({ "f:annotations": { ".": {}, "f:kubectl.kubernetes.io/restartedAt": {} } });

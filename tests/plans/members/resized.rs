@@ -59,7 +59,7 @@ fn replica_and_label_changes_are_shown_as_one_predicted_change() {
 }
 
 #[test]
-fn sealing_the_bootstrap_config_map_is_shown_as_a_field_change() {
+fn closing_the_bootstrap_config_map_to_new_members_is_shown_as_a_field_change() {
     let mut world = World::wanting("");
     let bootstrap = world.desired.names.bootstrap();
     let open = etcdctl_stack::desired::Window::Joining { ordinal: 2, members: vec![0, 1, 2] };
@@ -88,7 +88,7 @@ fn json_output_counts_the_object_changes_of_a_scale_up() {
 }
 
 #[test]
-fn scale_down_plan_renders_its_costs_as_expected() {
+fn scale_down_plan_text_matches_the_golden_file() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n[storage]\non_scale_down = \"delete\"\n");
     world.live.target.context = "prod-eu".into();
     let connected = Some(world.listed().iter().map(|member| member.id).collect());

@@ -69,7 +69,7 @@ fn all_pods_restart_if_the_controller_has_no_revision_for_the_template_yet() {
 }
 
 #[test]
-fn requested_restart_records_pod_uids_but_keeps_them_out_of_the_digest() {
+fn requested_restart_records_pod_uids_but_keeps_them_out_of_the_plan_digest() {
     let mut world = World::founded();
     world.intent.restart = true;
     let plan = world.plan();
@@ -187,7 +187,7 @@ fn a_change_that_made_members_refuse_this_tool_can_be_reverted() {
 }
 
 #[test]
-fn lockout_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not_newer() {
+fn unreachable_member_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not_newer() {
     let mut world = World::founded();
     lock_out(&mut world, &[1]);
     world.pods()[2].revision = Some("orders-5b".into());
@@ -202,7 +202,7 @@ fn lockout_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not_newer() {
 }
 
 #[test]
-fn revert_is_suggested_while_the_stack_file_has_the_change_that_caused_a_lockout() {
+fn revert_is_suggested_while_the_stack_file_has_a_change_that_made_a_member_unreachable() {
     let suggests = |world: &World| world.plan().warnings.concat().contains("revert the change and apply");
     let mut world = World::founded();
     lock_out(&mut world, &[1]);

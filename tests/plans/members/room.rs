@@ -253,7 +253,7 @@ fn replacement_with_an_autoscaler_still_needs_a_reachable_free_volume() {
 }
 
 #[test]
-fn with_an_autoscaler_members_move_to_an_empty_pool_if_their_volumes_can_follow() {
+fn autoscaler_allows_moving_members_to_an_empty_node_pool_unless_volumes_are_local() {
     let moving = |file: &str, kind: fn(Volume) -> Volume| {
         let mut world = World::wanting(&format!("{file}node_selector = {{ pool = \"new\" }}\n"));
         world.live.volumes = Lookup::Found((1..=3).map(|number| kind(volume(number, false))).collect());

@@ -58,7 +58,7 @@ fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
 }
 
 #[test]
-fn elections_only_count_if_the_log_shows_that_they_are_recent() {
+fn status_reports_frequent_elections_only_if_the_log_shows_that_they_are_recent() {
     let after = |elections| {
         let mut recent = Recent::default();
         recent.elections = elections;

@@ -120,7 +120,7 @@ fn lost_quorum_is_blamed_on_peer_connections_if_all_members_respond() {
 }
 
 #[test]
-fn a_restart_needs_a_dry_run_of_the_unchanged_pod() {
+fn restart_is_blocked_if_a_dry_run_rejects_the_pod_even_with_an_unchanged_template() {
     let with = |answer: Proposal| {
         let mut world = World::founded();
         world.intent.restart = true;
@@ -155,7 +155,7 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
 }
 
 #[test]
-fn finalizer_blocks_deleting_its_object_unless_the_stack_file_trusts_it() {
+fn finalizer_on_a_pod_or_pvc_to_delete_blocks_the_plan_unless_the_stack_file_lists_it() {
     let held = |file: &str| {
         let mut world = World::wanting(file);
         world.claims()[1].finalizers = vec![HOLD.into()];
@@ -333,7 +333,7 @@ fn large_write_ahead_log_needs_attention_even_if_the_database_is_small() {
 }
 
 #[test]
-fn a_member_that_refuses_new_connections_is_healthy_neither_in_the_plan_nor_in_status() {
+fn member_that_refuses_new_connections_is_unhealthy_in_both_plan_and_status() {
     let mut world = World::founded();
     let said = world.handshakes.get_mut("orders-1").and_then(|said| said.get_mut(&Side::Client));
     said.expect("a handshake").refused = Some(Refused::Authority);

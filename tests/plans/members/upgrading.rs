@@ -187,7 +187,7 @@ fn version_change_is_blocked_when_its_preconditions_are_not_met() {
 }
 
 #[test]
-fn members_that_keep_their_data_in_their_pods_are_not_downgraded() {
+fn in_memory_cluster_cannot_be_downgraded() {
     let mut world = crate::members::in_pods::founded();
     let file = "[cluster]\nversion = \"3.5.35\"\n[storage]\nkind = \"memory\"\n";
     ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.6.16"));
@@ -340,7 +340,7 @@ fn clients_cannot_be_moved_to_tls_before_3_5() {
 }
 
 #[test]
-fn a_revert_that_unsets_the_version_warns_which_version_members_will_run() {
+fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run() {
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     world.members = Members::Failed("connection refused".into());
     unfinished_from(&mut world, "3.6.16");
@@ -401,7 +401,7 @@ fn there_is_no_downgrade_to_a_version_before_3_5() {
 }
 
 #[test]
-fn an_upgrade_to_3_5_is_finished_before_the_next_one() {
+fn upgrade_to_3_6_is_blocked_while_a_member_still_runs_3_4() {
     let mut world = adopted("3.5.35", "3.6.16");
     run(&mut world, "orders-0", "3.4.35");
     let reason = "etcd cannot change to 3.6.16 now: some members run 3.4 and others 3.5";
@@ -421,7 +421,7 @@ fn version_of_stopped_members_cannot_change_even_with_an_unversioned_image_tag()
 }
 
 #[test]
-fn early_3_5_cluster_can_be_adopted_and_is_pointed_to_a_recent_patch_release() {
+fn early_3_5_cluster_can_be_adopted_and_a_recent_patch_release_is_suggested() {
     let early = |mut world: World| {
         ["orders-0", "orders-1", "orders-2"].into_iter().for_each(|member| run(&mut world, member, "3.5.9"));
         world

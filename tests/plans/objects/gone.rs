@@ -40,7 +40,7 @@ fn forgotten() -> World {
 }
 
 #[test]
-fn restored_data_directory_is_not_reported_as_an_admission_change() {
+fn data_directory_set_by_a_restore_is_not_reported_as_an_admission_change() {
     let mut world = destroyed();
     world.delete(&world.desired.names.bootstrap());
     world.journal().folder = Some("data-restored".into());
@@ -73,7 +73,7 @@ fn members_are_identified_by_pvc_annotations_when_the_journal_is_deleted() {
 }
 
 #[test]
-fn recovery_from_pvc_annotations_resumes_with_a_partly_written_journal() {
+fn rebuilding_a_partly_written_journal_from_pvc_annotations_resumes() {
     let mut world = forgotten();
     let begun = Journal { cluster_id: Some(CLUSTER), ..Journal::default() };
     world.live.journal = Lookup::Found(begun);

@@ -20,7 +20,7 @@ fn server(desired: &Desired) -> &Request {
 }
 
 #[test]
-fn members_advertise_the_address_with_the_scheme_and_port_that_clients_use() {
+fn advertised_client_url_has_the_scheme_and_port_that_external_clients_use() {
     for (rest, url) in [
         ("", "https://etcd.example.com:2379"),
         (

@@ -114,7 +114,7 @@ fn inventory_drops_deleted_or_recreated_objects_but_keeps_unreadable_ones() {
 }
 
 #[test]
-fn digest_changes_when_the_secret_to_prune_has_a_new_uid() {
+fn plan_digest_covers_the_uid_of_a_secret_to_prune() {
     let (mut world, key) = with_former_user();
     let first = world.plan().digest;
     world.body(&key)["metadata"]["uid"] = json!("another");

@@ -69,7 +69,7 @@ fn recreated_stateful_set_keeps_its_replica_count_and_cluster_id() {
 }
 
 #[test]
-fn stateful_set_is_updated_then_recreated_and_its_members_restart() {
+fn size_and_template_change_updates_the_stateful_set_before_recreating_it() {
     let plan = expandable("[storage]\nsize = \"16Gi\"\n").plan();
     let titles = titles(&plan);
     assert_eq!(titles[0], "apply StatefulSet/etcd-orders/orders");
@@ -397,7 +397,7 @@ fn delete_permission_is_needed_only_for_recreated_kinds() {
 }
 
 #[test]
-fn full_disks_grow_even_without_a_quorum() {
+fn full_volumes_are_expanded_even_without_a_quorum() {
     let mut world = expandable(LARGER);
     for ordinal in [1, 2] {
         let (reason, last_words) = ("CrashLoopBackOff".into(), Some("no space left on device".into()));

@@ -46,7 +46,7 @@ fn status_suggests_a_label_that_satisfies_the_prometheus_selector() {
 }
 
 #[test]
-fn prometheus_selector_matches_the_stack_if_it_is_empty_but_not_if_it_is_null() {
+fn empty_prometheus_selector_matches_the_stack_but_a_null_selector_does_not() {
     let elsewhere = json!({ "matchLabels": { "kubernetes.io/metadata.name": "other" } });
     for (objects, namespaces, expected) in [
         (json!({}), json!({}), 0),
@@ -66,7 +66,7 @@ fn status_reports_a_missing_prometheus_only_if_listing_succeeds() {
 }
 
 #[test]
-fn openshift_thanos_ruler_is_recognized_and_the_leaf_label_is_never_suggested() {
+fn status_accepts_the_openshift_thanos_ruler_and_never_suggests_a_leaf_prometheus_label() {
     let scope = |operator: &str| {
         let key = "openshift.io/prometheus-rule-evaluation-scope";
         let expression = json!({ "key": key, "operator": operator, "values": ["leaf-prometheus"] });

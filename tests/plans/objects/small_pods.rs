@@ -14,7 +14,7 @@ const DEFRAGMENT: &str = "[maintenance]\ndefragment = '@weekly'\n";
 const RESOURCES: &str = "/spec/jobTemplate/spec/template/spec/containers/0/resources";
 
 #[test]
-fn defragmentation_has_a_cpu_limit_only_if_the_members_have_one() {
+fn defragmentation_job_has_a_cpu_limit_only_if_the_members_have_one() {
     let limit = |resources: &str| {
         let desired = stack(&format!("{DEFRAGMENT}[resources]\n{resources}"));
         desired.schedules[0].body.pointer(&format!("{RESOURCES}/limits/cpu")).cloned()

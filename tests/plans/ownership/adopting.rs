@@ -256,7 +256,7 @@ fn cannot_be_adopted(mut world: World, named: &str, why: &str) {
 }
 
 #[test]
-fn foreign_cluster_without_inherited_settings_is_blocked_even_with_adopt() {
+fn foreign_cluster_cannot_be_adopted_unless_the_stack_file_has_inherited_settings() {
     let mut world = World::with_namespace();
     let desired = stack("");
     for object in [desired.stateful_set.clone(), desired.bootstrap.clone()] {
@@ -310,7 +310,7 @@ fn adoption_reissues_a_broken_leaf_certificate_but_blocks_on_a_broken_ca() {
 }
 
 #[test]
-fn client_service_is_adopted_only_after_the_new_cluster_is_sealed() {
+fn client_service_is_adopted_only_after_the_new_cluster_has_finished_bootstrapping() {
     let mut world = World::with_namespace();
     let service: Object = world.desired.client_service.clone();
     world.store(service.clone());

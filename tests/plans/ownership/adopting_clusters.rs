@@ -101,7 +101,7 @@ fn hook(needs: Option<Needs>) -> StopHook {
 }
 
 #[test]
-fn adoption_first_saves_a_snapshot_and_records_the_cluster_and_disables_stop_hooks() {
+fn cluster_adoption_starts_with_a_snapshot_and_disables_pre_stop_hooks() {
     let mut world = theirs();
     world.live.former = helm(&[]);
     let plan = world.plan();

@@ -21,7 +21,7 @@ fn adoption_is_blocked_if_peer_tls_is_unknown_or_would_reject_the_new_ca() {
 }
 
 #[test]
-fn adoption_with_a_member_down_disables_peer_tls_only_if_it_is_self_signed() {
+fn adoption_with_a_member_down_can_disable_peer_tls_only_if_it_uses_auto_tls() {
     for (is_self_signed, expected) in [("true", vec![]), ("false", vec!["plan::peer_tls"])] {
         let mut world = interrupted();
         etcd(&mut world)["env"] = json!([{ "name": "ETCD_PEER_AUTO_TLS", "value": is_self_signed }]);
@@ -80,7 +80,7 @@ fn adoption_detects_client_certificate_requirements_from_tls_handshakes() {
 }
 
 #[test]
-fn members_keep_both_peer_urls_while_their_restarts_are_left_to_the_next_plan() {
+fn members_keep_both_peer_urls_if_their_restarts_are_deferred_to_the_next_plan() {
     let mut world = interrupted();
     world.intent.adopt.clear();
     let key = world.desired.names.stateful_set();

@@ -86,7 +86,7 @@ fn foreign_field_is_drift_only_if_added_since_the_last_apply() {
 }
 
 #[test]
-fn manual_scaling_or_unsealing_is_reported_as_drift() {
+fn manual_edit_of_replicas_or_the_bootstrap_config_map_is_reported_as_drift() {
     let mut world = World::founded();
     let key = world.desired.names.stateful_set();
     world.body(&key)["spec"]["replicas"] = json!(5);

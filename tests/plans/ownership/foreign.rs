@@ -255,7 +255,7 @@ fn merge(into: &mut Value, from: &Value) {
 }
 
 #[test]
-fn error_about_a_dangerous_field_says_who_set_it_and_what_it_does_and_how_to_take_it() {
+fn dangerous_field_error_shows_the_manager_and_the_effect_and_the_take_flag() {
     let mut world = World::founded();
     adds_env(&mut world, "ETCD_FORCE_NEW_CLUSTER", "true");
     let blocked = world.plan().blocked.remove(0);
@@ -279,7 +279,7 @@ fn error_about_a_dangerous_field_says_who_set_it_and_what_it_does_and_how_to_tak
 }
 
 #[test]
-fn digest_covers_the_manager_and_value_of_a_foreign_field_but_not_its_time() {
+fn plan_digest_includes_the_manager_and_value_of_a_foreign_field_but_not_its_timestamp() {
     let digest = |manager: &str, value: &str, time: &str| {
         let mut world = World::wanting("labels = { team = \"db\" }\n");
         let key = world.desired.names.budget();

@@ -132,7 +132,7 @@ fn image_set_by_another_manager_does_not_determine_the_etcd_version() {
 }
 
 #[test]
-fn stack_file_can_take_or_tolerate_a_conflicting_field() {
+fn field_conflict_is_resolved_by_a_take_rule_or_a_tolerate_rule_in_the_stack_file() {
     let table = |what: &str| {
         format!(
             "[[ownership.{what}]]\nobject = \"PodDisruptionBudget/orders\"\nfield = \"spec.minAvailable\"\n\

@@ -27,7 +27,7 @@ fn plan_warns_of_a_possible_rename_if_it_finds_pvcs_that_have_no_stack_file() {
 }
 
 #[test]
-fn no_rename_warning_if_the_other_stack_has_a_file_or_this_one_exists() {
+fn no_rename_warning_if_the_other_stack_has_a_file_or_this_stack_has_members() {
     let world = beside_payments();
     assert_eq!(renamed(&world.desired, &world.live, |stack| stack == "payments"), None);
     // Once it has members of its own, it is not new.

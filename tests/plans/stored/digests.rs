@@ -17,7 +17,7 @@ fn digest(world: &World) -> Digest {
 }
 
 #[test]
-fn digest_ignores_volatile_state_and_who_runs_the_plan() {
+fn plan_digest_ignores_volatile_state_and_the_kubeconfig_context() {
     let names = World::founded().desired.names;
     let table: [(&str, Change<'_>); 7] = [
         ("resource versions", &|world| {
@@ -56,7 +56,7 @@ fn digest_ignores_volatile_state_and_who_runs_the_plan() {
 }
 
 #[test]
-fn passing_time_changes_the_digest_only_when_the_plan_changes() {
+fn plan_digest_changes_over_time_only_if_the_plan_changes() {
     let world = World::wanting(FIVE);
     let plan_at =
         |at| etcdctl_stack::plan::plan(&world.desired, &world.observed(), &Intent::default(), at).digest;
@@ -65,7 +65,7 @@ fn passing_time_changes_the_digest_only_when_the_plan_changes() {
 }
 
 #[test]
-fn each_reviewable_change_alters_the_matching_parts_of_the_digest() {
+fn each_reviewable_change_alters_the_matching_parts_of_the_plan_digest() {
     let names = World::founded().desired.names;
     use Part::{Cluster, Foreign, Members, Objects, Stack, Steps};
     let table: [(&str, &[Part], Change<'_>); 16] = [

@@ -46,7 +46,7 @@ fn journal_copied_from_another_namespace_blocks_apply_and_destroy_and_release() 
 }
 
 #[test]
-fn journal_entries_that_apply_never_writes_are_ignored_with_a_warning() {
+fn journal_entries_for_objects_that_apply_cannot_create_are_ignored_with_a_warning() {
     let claim = World::founded().desired.names.claim(0);
     let journal = World::founded().desired.names.journal();
     for end in [None, Some(Ending::Destroy), Some(Ending::Release)] {

@@ -253,7 +253,7 @@ fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
 }
 
 #[test]
-fn a_journal_needs_format_1_6_only_with_a_compressed_snapshot() {
+fn journal_needs_format_1_6_only_if_it_records_a_compressed_snapshot() {
     use etcdctl_stack::world::observed::Journal;
     let text = std::fs::read_to_string("tests/fixtures/journals/1.6.json").unwrap();
     let journal: Journal = serde_json::from_str(&text).unwrap();

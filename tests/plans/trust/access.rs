@@ -99,7 +99,7 @@ fn shown(plan: &Plan) -> Vec<(String, Option<Verb>, String)> {
 }
 
 #[test]
-fn auth_is_enabled_once_every_user_has_its_roles_and_then_all_members_restart() {
+fn plan_grants_roles_then_enables_auth_then_restarts_all_members() {
     let plan = before(ORDERS).plan();
     assert_eq!(
         titles(&plan),
@@ -356,7 +356,7 @@ fn removing_the_auth_section_disables_auth_before_deleting_users() {
 }
 
 #[test]
-fn auth_that_others_enabled_stays_enabled() {
+fn externally_enabled_auth_is_not_disabled() {
     let mut world = before(&ORDERS.replace("enabled = true", "enabled = false"));
     there(&mut world).enabled = true;
     there(&mut world).users.insert(ROOT.into(), User::default());
@@ -366,7 +366,7 @@ fn auth_that_others_enabled_stays_enabled() {
 }
 
 #[test]
-fn auth_that_others_disabled_is_enabled_again_with_a_warning() {
+fn externally_disabled_auth_is_reenabled_with_a_warning() {
     let mut world = after(ORDERS);
     there(&mut world).enabled = false;
     let plan = world.plan();
@@ -424,7 +424,7 @@ fn user_changes_are_not_planned_while_etcd_cannot_be_queried() {
 }
 
 #[test]
-fn auth_waits_until_every_member_asks_clients_for_a_certificate() {
+fn auth_is_not_enabled_until_every_member_requests_client_certificates() {
     let mut world = before(ORDERS);
     let said = world.handshakes.get_mut("orders-1").expect("it runs").get_mut(&Side::Client);
     said.expect("TLS").accepts = None;

@@ -451,7 +451,7 @@ fn only_certificates(plan: &Plan, reason: IssueReason) {
 }
 
 #[test]
-fn only_certificates_are_planned_when_the_operator_certificate_is_unusable() {
+fn plan_only_issues_certificates_if_the_operator_certificate_is_expired_or_missing() {
     let mut cut_off = World::wanting("[cluster]\nmembers = 3\n");
     cut_off.members = Members::Failed("certificate has expired".into());
     let key = cut_off.desired.names.operator_secret();
@@ -511,7 +511,7 @@ fn unrelated_certificate_renewal_does_not_hide_unreachable_members() {
 }
 
 #[test]
-fn client_service_is_not_created_while_the_cluster_is_unsealed_and_unreachable() {
+fn client_service_is_not_created_while_members_are_unreachable_and_bootstrap_is_open() {
     let mut world = World::founded();
     world.members = Members::Failed("certificate has expired".into());
     let names = world.desired.names.clone();

@@ -127,7 +127,7 @@ fn without_allowed_peers(world: &mut World) {
 }
 
 #[test]
-fn existing_peer_ca_is_restricted_to_member_names_or_the_plan_warns() {
+fn existing_peer_ca_gets_an_allowed_hostname_flag_or_the_plan_warns_that_it_is_missing() {
     let options = |rest: &str| {
         let set = stack(rest).stateful_set;
         let arguments = set.etcd().expect("a container")["args"].as_array().expect("arguments").iter();
@@ -269,7 +269,7 @@ fn importing_an_unusable_ca_blocks_the_plan() {
 }
 
 #[test]
-fn digest_changes_with_the_key_of_the_imported_ca() {
+fn plan_digest_depends_on_the_key_of_the_imported_ca() {
     let other = importing(&|facts| (facts.sha256, facts.key_sha256) = ("x".into(), "y".into()));
     assert_ne!(importing(&|_| {}).plan().digest, other.plan().digest);
 }

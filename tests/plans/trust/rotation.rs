@@ -157,7 +157,7 @@ fn peer_ca_rotation_resumes_in_a_safe_order_from_each_stage() {
 }
 
 #[test]
-fn members_restart_to_unload_a_ca_dropped_by_an_interrupted_run() {
+fn members_restart_to_stop_trusting_a_ca_that_an_interrupted_run_removed() {
     let mut world = begun(Side::Peer, &[], &["old", "next"]);
     let (names, next) = (world.desired.names.clone(), authority("next"));
     let key = names.peer_authority();

@@ -35,7 +35,7 @@ fn soak_production_stack_file_passes_check_and_applies_once_it_is_filled_in() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_expiry_alert_uses_the_earliest_expiry_date_when_there_is_no_guard() {
+fn soak_certificate_alert_uses_the_earliest_expiry_date_when_there_is_no_guard() {
     let place = Place::new("dated", "");
     kinds(&place);
     for validity in ["", "[tls.validity]\nleaf_days = 400\nrenew_before_days = 380\n"] {

@@ -37,7 +37,7 @@ fn put(place: &Place) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn copied_secret_lets_a_pod_read_before_and_after_ca_rotation() {
+fn app_secret_lets_a_pod_read_from_etcd_before_and_after_ca_rotation() {
     let shop = shop();
     let place = Place::new("pg", &file(&shop));
     let address = format!("https://pg.{}.svc:2379", place.namespace);
@@ -57,7 +57,7 @@ fn copied_secret_lets_a_pod_read_before_and_after_ca_rotation() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_copied_secret_needs_consent_and_keeps_its_password_when_the_stack_is_lost() {
+fn soak_app_secret_in_another_namespace_keeps_its_password_after_the_stack_is_restored() {
     let shop = Place::new("app", "");
     let place = Place::new("pg", &file(&shop));
     let follow =

@@ -213,7 +213,7 @@ fn mutating_policy_added_after_approval_stops_the_apply() {
 /// has joined since is not replaced again.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn killed_saved_plan_resumes_without_replacing_the_member_twice() {
+fn killed_apply_of_a_saved_plan_resumes_without_replacing_the_member_twice() {
     let place = founded("goeson", 3);
     let path = place.file.with_file_name("replace.json").to_string_lossy().into_owned();
     let asked = ["--replace", "goeson-1", "--out", &path, "--allow-data-loss", "data-goeson-1"];

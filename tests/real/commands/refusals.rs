@@ -13,7 +13,7 @@ use crate::harness::kubernetes::{
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn missing_kubeconfig_and_unknown_context_and_unreachable_server_give_distinct_errors() {
+fn kubeconfig_and_context_and_connection_failures_each_give_a_distinct_error() {
     let place = Place::new("config", "[cluster]\nmembers = 1\n");
     let empty = place.file.with_file_name("home");
     fs::create_dir(&empty).expect("a writable folder");
@@ -165,7 +165,7 @@ fn sigint_stops_apply_cleanly_and_the_next_apply_resumes() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn second_sigint_exits_mid_step_and_closed_stdout_causes_no_panic() {
+fn second_sigint_stops_apply_in_the_middle_of_a_step() {
     let place =
         Place::new("twice", "[cluster]\nmembers = 1\n[image]\nrepository = \"localhost/no-such-etcd\"\n");
     let mut child = place.spawn_apply();

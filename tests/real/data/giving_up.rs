@@ -58,19 +58,19 @@ fn no_command_serves_the_snapshot_unasked(count: usize) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn interrupted_restore_of_one_member_is_not_served_without_approval() {
+fn interrupted_restore_of_one_member_needs_approval_to_serve_the_snapshot() {
     no_command_serves_the_snapshot_unasked(1);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_interrupted_restore_of_three_members_is_not_served_without_approval() {
+fn soak_interrupted_restore_of_three_members_needs_approval_to_serve_the_snapshot() {
     no_command_serves_the_snapshot_unasked(3);
 }
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_interrupted_restore_counts_as_current_data_once_it_has_served_clients() {
+fn soak_writes_made_after_an_interrupted_restore_are_protected_from_rollback() {
     let (place, file) = restored_until("served", 1, "replicas 0 -> 1");
     place.etcdctl(&["put", "key", "newest"]).expect(0);
     destroys(&place);

@@ -84,7 +84,7 @@ fn soak_cli_relays_the_snapshot_when_backup_pods_cannot_reach_the_member() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_failed_snapshot_upload_stops_a_strict_run_and_otherwise_warns() {
+fn soak_failed_snapshot_upload_is_an_error_with_strict_snapshot_and_a_warning_without() {
     if !may_break("a bucket") {
         return;
     }

@@ -246,7 +246,7 @@ fn shown(ended: Ended) -> Ended {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn move_can_be_abandoned_or_resumed_if_it_is_killed_after_blocking_writes() {
+fn move_in_killed_after_blocking_writes_can_be_abandoned_or_resumed() {
     let mut place = Place::new("moved", &format!("[cluster]\nmembers = 1\n{TRUSTED}"));
     let company = Company::beside(&place);
     company.signs_for(&place);

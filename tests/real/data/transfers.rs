@@ -214,7 +214,7 @@ impl Drop for Exclusive {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn restore_onto_a_single_pod_volume_stages_the_snapshot_before_stopping_the_member() {
+fn restore_with_read_write_once_pod_transfers_the_snapshot_before_stopping_the_member() {
     if !may_break("a volume for one pod") {
         return;
     }
@@ -242,7 +242,7 @@ fn restore_onto_a_single_pod_volume_stages_the_snapshot_before_stopping_the_memb
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn restore_is_blocked_if_the_namespace_allows_its_pod_too_little_disk_space() {
+fn restore_is_blocked_if_namespace_limits_allow_too_little_ephemeral_storage() {
     if !may_break("limits on disk") {
         return;
     }

@@ -57,7 +57,7 @@ fn copied(name: &str) -> (Streamed, tempfile::TempDir, i64) {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_restore_requires_a_choice_once_a_clone_has_diverged_from_production() {
+fn soak_restore_asks_which_timeline_to_use_once_a_clone_has_diverged_from_production() {
     if !may_break("a streamer") {
         return;
     }
@@ -151,7 +151,7 @@ fn lost_cluster_can_be_restored_after_an_empty_cluster_has_taken_its_place() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_newer_change_log_is_offered_only_until_older_volumes_are_adopted() {
+fn soak_status_stops_offering_the_newer_change_log_once_older_volumes_are_adopted() {
     if !may_break("copies of volumes") {
         return;
     }
@@ -204,7 +204,7 @@ fn soak_lagging_survivor_is_snapshotted_before_the_newer_change_log_is_restored(
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_recovery_keeps_the_last_pod_if_its_snapshot_cannot_be_decrypted() {
+fn soak_recovery_keeps_the_surviving_pod_if_its_snapshot_cannot_be_decrypted() {
     if !may_break("a streamer") {
         return;
     }
@@ -233,7 +233,7 @@ fn soak_recovery_keeps_the_last_pod_if_its_snapshot_cannot_be_decrypted() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_invalid_bucket_is_reported_and_a_stored_endpoint_gets_no_session_token() {
+fn soak_invalid_bucket_is_reported_and_session_token_is_not_sent_to_a_stored_endpoint() {
     if !may_break("a streamer") {
         return;
     }

@@ -85,7 +85,7 @@ fn apply_killed_at_any_moment_resumes_and_bootstraps_only_once() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test"]
-fn approved_digest_covers_the_resumed_run_but_no_later_change() {
+fn approved_plan_digest_covers_the_resumed_run_but_no_later_change() {
     let place = Place::new("approved", "[cluster]\nmembers = 1\n");
     let digest = place.tool("plan", &["--json"]).expect(0).json()["digest"].clone();
     let digest = digest.as_str().expect("a digest").to_owned();

@@ -42,7 +42,7 @@ fn soak_guard_cancels_its_scale_up_and_keeps_quorum_when_someone_scales_back() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_guard_keeps_a_pvc_whose_data_reappears_late_in_the_wait() {
+fn soak_guard_keeps_a_pvc_whose_data_reappears_just_before_the_repair() {
     if !may_break("a volume that is not mounted") {
         return;
     }
@@ -71,7 +71,7 @@ fn soak_guard_keeps_a_pvc_whose_data_reappears_late_in_the_wait() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_guard_bootstraps_no_empty_cluster_after_all_pods_are_lost() {
+fn soak_guard_does_not_bootstrap_an_empty_cluster_after_all_pods_are_lost() {
     if !may_break("a guard") {
         return;
     }

@@ -60,7 +60,7 @@ fn guard_respects_report_mode_and_yields_to_a_manual_apply() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_guard_with_an_invalid_mandate_or_missing_permission_writes_only_events() {
+fn soak_guard_with_invalid_configuration_or_a_missing_permission_writes_only_events() {
     if !may_break("a guard") {
         return;
     }

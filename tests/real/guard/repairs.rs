@@ -24,7 +24,7 @@ fn snapshots(place: &Place) -> usize {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn guard_replaces_a_wiped_member_once_and_opens_the_breaker_the_second_time() {
+fn guard_replaces_a_wiped_member_but_suspends_the_repair_if_it_is_wiped_again() {
     if !may_break("a wiped volume") {
         return;
     }

@@ -78,7 +78,7 @@ fn soak_peer_service_that_omits_unready_pods_is_patched() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_cluster_with_an_unexpected_id_is_kept_by_backing_it_up_and_restoring_it() {
+fn soak_backup_and_restore_keep_the_data_of_a_cluster_with_an_unexpected_id() {
     if !may_break("a wiped volume") {
         return;
     }

@@ -142,7 +142,7 @@ fn soak_status_prints_fixes_for_a_missing_pod_label_and_a_foreign_endpoint_slice
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_notes_rejected_clients_and_a_foreign_network_policy_without_failing() {
+fn soak_status_reports_rejected_clients_and_a_foreign_network_policy_but_exits_zero() {
     let shop = shop();
     let (place, _) = serving(&shop, 1, "", "");
     let host = format!("s.{}.svc", place.namespace);
@@ -251,7 +251,7 @@ fn soak_alone_full_uri_works_without_a_dns_search_list_and_the_probe_reports_a_d
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_status_notes_a_server_certificate_that_breaks_the_http_api() {
+fn soak_status_reports_a_server_certificate_that_breaks_the_http_api() {
     let existing = "[tls.existing]\nclient_secret = \"srv\"\noperator_secret = \"op\"\n";
     let place = Place::new("s", &format!("[cluster]\nmembers = 1\n{existing}"));
     let script = r#"

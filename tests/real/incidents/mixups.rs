@@ -93,7 +93,7 @@ fn soak_member_with_data_of_another_cluster_is_stopped_before_it_is_replaced() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_recovery_uses_the_original_member_when_two_volumes_are_from_another_cluster() {
+fn soak_recovery_uses_the_intact_member_when_two_volumes_are_from_another_cluster() {
     if !may_break("foreign volumes") {
         return;
     }

@@ -38,7 +38,7 @@ fn soak_status_suggests_an_mtu_problem_when_large_packets_are_dropped() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_status_reports_a_stalled_log_when_the_container_runtime_is_frozen() {
+fn soak_alone_status_reports_stalled_log_output_when_the_container_runtime_is_frozen() {
     if !may_break("a frozen runtime") {
         return;
     }
@@ -109,7 +109,7 @@ fn soak_rolling_restart_stops_at_the_first_member_that_cannot_dial_its_peers() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_status_suggests_restarting_the_kubelet_if_members_on_unready_nodes_vote() {
+fn soak_alone_status_suggests_a_kubelet_restart_if_a_not_ready_node_has_a_working_voter() {
     if !may_break("frozen kubelets") {
         return;
     }

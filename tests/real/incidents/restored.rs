@@ -65,7 +65,7 @@ fn restored_namespace_is_adopted_and_pvc_metadata_follows_the_stack_file() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_namespace_restored_under_another_name_or_with_other_field_managers_is_recovered() {
+fn soak_namespace_restored_with_a_new_name_or_new_field_managers_can_be_recovered() {
     if !may_break("copies of volumes") {
         return;
     }

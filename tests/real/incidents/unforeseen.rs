@@ -78,7 +78,7 @@ fn soak_recovery_from_two_locked_databases_loses_no_writes() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_alone_step_timeout_and_status_both_report_a_dns_outage() {
+fn soak_alone_dns_outage_is_reported_by_status_and_by_the_step_timeout_error() {
     if !may_break("the cluster's DNS") {
         return;
     }

@@ -84,7 +84,7 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_restore_undone_by_an_earlier_release_is_not_served_without_approval() {
+fn soak_data_from_a_restore_that_an_earlier_release_undid_needs_approval_to_be_served() {
     let mut place = restored("undone", 1);
     let current = std::mem::replace(&mut place.program, binary("e6660dd"));
     place.apply(&[&["--restore", "previous"], &ALLOWED[..]].concat());

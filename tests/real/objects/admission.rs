@@ -185,7 +185,7 @@ fn digest(place: &Place, more: &[&str]) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn new_policy_or_recreated_object_invalidates_the_approved_digest() {
+fn new_admission_policy_or_recreated_object_invalidates_the_approved_plan() {
     let place = limited("meanwhile", "[cluster]\nmembers = 1\n");
     place.tool("apply", &["--auto-approve"]).expect(0);
     place.write("[cluster]\nmembers = 1\n[service]\nannotations = { note = \"new\" }\n");

@@ -116,7 +116,7 @@ fn conflicting_foreign_fields_are_reported_and_taken_individually() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn ownership_rules_tolerate_or_take_a_foreign_field_on_every_apply() {
+fn tolerate_rule_keeps_a_foreign_value_and_take_rule_overwrites_it_on_every_apply() {
     let place = founded("left", 1);
     edits(&place, "pdb", "left", &json!({ "spec": { "minAvailable": 0 } }));
     let left = |table: &str| {

@@ -54,7 +54,7 @@ fn plan_writes_nothing_and_repeated_apply_writes_only_the_lease_and_journal() {
 /// prevent that, and an entry that has left the stack file must.
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
-fn unchanged_plan_skips_dry_runs_but_removed_settings_are_detected() {
+fn plan_skips_dry_runs_if_nothing_changed_but_still_detects_removed_settings() {
     let removable = [
         "enable-pprof = \"true\"\n",
         ", \"kubernetes.io/os\" = \"linux\"",

@@ -109,7 +109,7 @@ proptest! {
 }
 
 #[test]
-fn older_snapshots_are_thinned_to_one_a_day_and_a_gap_expires_only_one_day() {
+fn keep_daily_keeps_one_snapshot_per_day_and_ignores_days_without_backups() {
     use Reason::{Keep, KeepDaily, OtherHistory};
     let retention = Retention { keep: Some(2), keep_daily: Some(3), since: None };
     let mut bucket = vec![snapshot(2, 1)];

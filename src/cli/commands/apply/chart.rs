@@ -218,7 +218,7 @@ mod tests {
     use crate::{desired::desired, stack::parse_and_check, world::recording::Recording};
 
     #[test]
-    fn refused_rollback_suggests_restoring_previous_or_resuming() {
+    fn refused_helm_rollback_suggests_undoing_or_resuming_the_restore() {
         let file = "[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n[cluster]\nmembers = 1\n";
         let desired = desired(&parse_and_check("orders.toml", file).unwrap().stack);
         // A restore of `monday.db` was killed before its member started, and then the stack was destroyed.

@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_signal_is_passed_on_and_then_the_command_may_finish() {
+    async fn signal_is_forwarded_and_the_command_exits_with_its_own_code() {
         let folder = tempfile::tempdir().unwrap();
         let ready = folder.path().join("ready");
         let script = format!("trap 'exit 9' TERM; : > {}; while :; do sleep 0.02; done", ready.display());

@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_owner_can_read_the_folder_and_nothing_is_left_behind() {
+    fn credentials_folder_is_private_and_is_deleted_on_close() {
         let files = Files::in_folder(&credentials()).unwrap();
         let path = files.folder.as_ref().unwrap().path().to_owned();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_folder_of_a_killed_process_is_removed() {
+    fn cleanup_removes_only_credentials_folders_left_by_killed_processes() {
         let parent = tempfile::tempdir().unwrap();
         let folder = |name: &str, key: &str| {
             let path = parent.path().join(name);

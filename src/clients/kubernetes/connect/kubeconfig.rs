@@ -219,7 +219,7 @@ users: [{name: me, user: {}}]
     }
 
     #[test]
-    fn files_of_a_list_that_do_not_exist_are_skipped() {
+    fn missing_files_in_the_kubeconfig_variable_are_skipped() {
         let folder = tempfile::tempdir().unwrap();
         let existing = folder.path().join("config");
         std::fs::write(&existing, CONFIG).unwrap();

@@ -303,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn stateful_set_inside_a_list_may_be_etcd() {
+    fn manifest_with_a_stateful_set_inside_a_list_may_hide_etcd() {
         let names = Names::for_tests();
         let release = release(&names, &["---\nkind: List\nitems: [{ kind: StatefulSet }]\n".to_owned()]);
         assert!(Manifest::of(&release, &names).may_hide_etcd());

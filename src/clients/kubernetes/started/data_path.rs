@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn open_database_overrides_options_and_unresolved_paths_stay_relative() {
+    fn data_directory_comes_from_the_open_database_file_or_else_from_the_options() {
         let open = "lrwx------ 1 0 0 64 Jan  1 10:00 9 -> /real place/member/snap/db\n";
         let working = "lrwxrwxrwx 1 0 0 0 Jan  1 10:00 /proc/1/cwd -> /\n";
         let direct = json!({ "command": ["etcd"], "workingDir": "/data/" });
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_volume_is_recognised_behind_a_link_but_not_by_its_name_alone() {
+    fn data_path_is_mapped_to_a_volume_mount_only_if_the_mount_path_is_a_symlink() {
         let etcd = json!({ "volumeMounts": [{ "name": "data", "mountPath": "/var/run/etcd" }] });
         for (mounted, expected) in
             [("/run/etcd", "/var/run/etcd/a.etcd"), ("/var/run/etcd", "/run/etcd/a.etcd")]

@@ -70,7 +70,7 @@ fn etcd_process_is_distinguished_from_its_start_script() {
 }
 
 #[test]
-fn log_gives_options_only_if_it_includes_the_startup() {
+fn etcd_options_are_read_from_the_log_only_if_it_has_the_startup_line() {
     let used = |name: &str, value: &str| json!({ "msg": "recognized and used environment variable", "variable-name": name, "variable-value": value });
     let running = json!({ "msg": "Running: ", "args": ["etcd", "--data-dir=/db"] });
     let options = |lines: &[&Value]| {
@@ -158,7 +158,7 @@ fn values_from_secrets_are_hidden_even_if_the_secret_has_changed() {
 }
 
 #[test]
-fn a_file_is_found_in_its_volume_unless_it_has_changed() {
+fn mounted_file_is_read_from_its_config_map_unless_the_config_map_has_changed() {
     let file = |mount: Value, volume: Value, time: &str| {
         let mut pod = pod(json!({ "volumeMounts": [{ "name": "other", "mountPath": "/etc" }, mount] }));
         pod["spec"]["volumes"] = json!([volume]);

@@ -39,7 +39,7 @@ fn check_approval(digest: &str, plan: &Plan, live: &Live) -> Result<String, NotA
 }
 
 #[test]
-fn resuming_a_run_is_approved_only_by_the_digest_of_that_run() {
+fn resuming_a_run_is_approved_only_by_its_original_plan_digest() {
     let (plan, live) = interrupted_run();
     assert_eq!(check_approval("aa", &plan, &live), Ok("aaaa".to_owned()));
     assert_eq!(check_approval("cc", &plan, &live), Err(NotApproved::Changed));

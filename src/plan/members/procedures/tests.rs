@@ -163,14 +163,14 @@ fn a_learner_that_is_no_longer_wanted_leaves_without_a_snapshot() {
 }
 
 #[test]
-fn a_replacement_that_is_no_longer_wanted_need_not_start_first() {
+fn scale_down_removes_an_unstarted_member_without_starting_it() {
     let mut state = healthy_cluster(5, 3);
     state.members.insert(3, Listed::Invited);
     assert_eq!(planned_moves(state), "Save Remove(3) Retire(4) Retire(3)");
 }
 
 #[test]
-fn cluster_left_unsealed_by_an_interrupted_run_is_sealed() {
+fn bootstrap_list_left_open_by_an_interrupted_run_is_closed() {
     let window = Some(Window::Joining { ordinal: 2, members: vec![0, 1, 2] });
     assert_eq!(planned_moves(State { window, ..healthy_cluster(3, 3) }), "Seal");
 }

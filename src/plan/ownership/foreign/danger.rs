@@ -101,7 +101,7 @@ mod tests {
     use super::shadows_etcd_directory;
 
     #[test]
-    fn mount_at_inside_or_above_an_etcd_directory_shadows_it() {
+    fn mount_that_overlaps_an_etcd_directory_shadows_it() {
         let hiding = [
             "/var/lib/etcd",
             "/var//lib/./etcd/data",

@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn mount_is_dropped_if_its_path_only_resembles_an_option() {
+    fn mount_is_dropped_if_its_path_is_only_a_substring_of_a_path_in_an_option() {
         let mut options = [row("auth-token", r#""jwt,priv-key=/database/keys/key.pem""#, "")];
         assert!(convert(&[("a", "/data"), ("b", "/keys")], &mut options).is_empty());
     }

@@ -100,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn next_action_depends_on_both_progress_and_task() {
+    fn next_action_for_a_restore_pod_depends_on_its_task_and_progress() {
         let [damaged, unknown] = ["checksum error", "input/output error"].map(str::to_owned);
         for (task, progress, to_send, next) in [
             (Task::Store, Progress::Receives, ToSend::Snapshot, Next::Send),

@@ -110,7 +110,7 @@ fn timelines_are_linked_chronologically_unless_the_cluster_has_branches() {
 }
 
 #[test]
-fn only_the_restored_cluster_contains_the_restored_snapshot() {
+fn restored_snapshot_counts_as_included_only_in_the_cluster_restored_from_it() {
     let saved = snapshot("a.db", 100, 0);
     let mut all = backups(std::slice::from_ref(&saved), &[]);
     all.ancestry.choice = Some(choice(2, JUMP + 100, Some("a.db"), &[("a", 100)]));
@@ -126,7 +126,7 @@ fn duplicate_backup_name_resolves_to_the_higher_revision() {
 }
 
 #[test]
-fn restoring_keys_abandons_earlier_snapshots_but_keeping_volumes_does_not() {
+fn restoring_a_snapshot_abandons_other_snapshots_but_keeping_volumes_does_not() {
     let all = backups(&[snapshot("a.db", 100, 0)], &[]);
     let left = |source| {
         Vec::from_iter(

@@ -66,7 +66,7 @@ fn stopping_all_members_on_autoscaled_local_volumes_needs_an_allowance_or_a_buck
 }
 
 #[test]
-fn skipping_the_snapshot_needs_an_allowance_if_pvcs_are_at_risk_even_with_a_bucket() {
+fn skip_snapshot_on_autoscaled_local_volumes_needs_an_allowance_even_with_a_bucket() {
     let mut world = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}{BUCKET}"), HOST);
     world.intent.skip_snapshot = true;
     let plan = world.plan();
@@ -78,7 +78,7 @@ fn skipping_the_snapshot_needs_an_allowance_if_pvcs_are_at_risk_even_with_a_buck
 }
 
 #[test]
-fn only_kept_local_volumes_on_autoscaled_nodes_are_at_risk() {
+fn autoscaler_warning_applies_only_to_local_volumes_that_the_plan_keeps() {
     let mut deleted = on_volumes(&format!("{AUTOSCALER}[storage]\non_destroy = \"delete\"\n"), HOST);
     deleted.intent.end = Some(Ending::Destroy);
     let zonal = on_volumes(&format!("{AUTOSCALER}{HIBERNATE}"), "topology.kubernetes.io/zone");

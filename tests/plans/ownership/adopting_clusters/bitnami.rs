@@ -69,14 +69,14 @@ fn unknown_parent_chart_gets_the_etcd_address_but_no_upgrade_command() {
 }
 
 #[test]
-fn no_values_are_printed_if_two_known_charts_could_be_the_parent() {
+fn external_etcd_values_are_not_suggested_if_two_known_charts_could_be_the_parent() {
     let mut world = helm_release_of("apisix-2.14.0");
     former(&mut world).charts.insert("milvus-5.0.19".to_owned());
     assert!(!world.plan().warnings.concat().contains("externalEtcd"));
 }
 
 #[test]
-fn network_policies_are_protected_from_pruning_or_reported_as_unread() {
+fn adoption_steps_protect_network_policies_from_pruning_or_say_that_listing_failed() {
     let mut world =
         owned_by(Some("argocd.argoproj.io/instance"), Some(GitOps::Applies("git/shop".into())), None);
     assert!(told(&world).contains("NetworkPolicies could not be listed"));
@@ -86,7 +86,7 @@ fn network_policies_are_protected_from_pruning_or_reported_as_unread() {
 }
 
 #[test]
-fn network_policy_of_the_old_chart_is_reported_as_an_adoption_leftover() {
+fn old_chart_network_policy_is_recognized_by_its_pod_selector_and_blocks_the_plan() {
     let mut world = World::applied(&format!("{INHERITED}[network]\npolicy = true\n"));
     let key = world.desired.network_policy.as_ref().unwrap().key.clone();
     world.body(&key)["metadata"]["labels"] = json!({ "app.kubernetes.io/managed-by": "Helm" });
@@ -173,7 +173,7 @@ fn releasing_an_unfinished_adoption_restores_the_peer_urls_first() {
 }
 
 #[test]
-fn release_keeps_peer_urls_once_the_adoption_has_restarted_a_member() {
+fn releasing_a_stack_keeps_peer_urls_once_the_adoption_has_restarted_a_member() {
     let mut world = going_back("http://POD.orders:2380");
     world.pods()[2].foreign = None;
     let plan = world.plan();

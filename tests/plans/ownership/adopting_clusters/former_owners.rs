@@ -105,7 +105,7 @@ fn helm_manifest_decides_whether_flux_still_manages_the_cluster() {
 
 /// Format 1.3 added both.
 #[test]
-fn plans_and_recordings_in_format_1_3_that_adopt_a_subchart_can_still_be_read() {
+fn format_1_3_plan_and_recording_of_a_subchart_adoption_remain_readable() {
     assert!(
         Saved::read(include_str!("../../../fixtures/saved/1.3.json"))
             .unwrap()

@@ -36,7 +36,7 @@ fn replicas(place: &Place) -> serde_json::Value {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_helm_changes_a_release_only_with_the_expected_plan() {
+fn soak_helm_changes_a_release_only_if_the_plan_matches_the_expected_digest() {
     let place = place("shop");
     let upgrade = |members, expect: &str| {
         place.helm(&format!(
@@ -64,7 +64,7 @@ fn soak_helm_changes_a_release_only_with_the_expected_plan() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_helm_upgrade_that_needs_a_second_plan_needs_a_second_digest() {
+fn soak_helm_upgrade_that_takes_two_plans_needs_the_digest_of_each_plan() {
     let place = place("shop");
     let chart = chart(&place, 1, "");
     place.helm(&format!("install shop {chart}")).expect(0);

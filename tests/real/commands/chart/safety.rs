@@ -165,7 +165,7 @@ fn soak_helm_4_upgrades_from_the_first_chart_version_without_a_restart() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_helm_upgrade_refuses_to_roll_back_data_and_records_a_command_that_fixes_it() {
+fn soak_helm_upgrade_that_would_roll_back_data_fails_and_records_a_working_fix() {
     let place = place("shop");
     let release = format!("shop {CHART} --wait --set tool.image={IMAGE},cluster.members=1,storage.size=1Gi");
     place.helm(&format!("install {release}")).expect(0);

@@ -26,7 +26,7 @@ fn while_waiting(fleet: &Fleet, line: &str, meanwhile: impl FnOnce(), code: i32)
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn plan_that_changes_while_apply_waits_for_the_lock_needs_auto_approve_and_allowances() {
+fn plan_that_changes_during_the_lock_wait_is_applied_only_if_the_flags_approve_it() {
     let fleet = Fleet::new("changed");
     let file = "stacks/eu/orders.toml";
     let label = |round: u8| fleet.stack("eu", "orders", &format!("labels = {{ round = \"{round}\" }}\n"));

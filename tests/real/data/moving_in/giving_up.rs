@@ -41,7 +41,7 @@ fn and_interrupts(stop: &str) -> String {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_move_is_blocked_if_the_source_restarts_and_can_start_over_after_destroy() {
+fn soak_move_in_is_blocked_if_the_source_restarts_and_can_be_retried_after_destroy() {
     let (place, company, mut source) = before("again");
     moves(&place, &and_interrupts(&kill(&source))).expect(143);
     says(&shown(place.tool("apply", &["--abandon", "--auto-approve"])).expect(3), &["destroy"]);
@@ -78,7 +78,7 @@ fn soak_interrupted_move_in_reports_no_downtime_once_the_member_accepts_writes()
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_resumed_move_rechecks_the_stack_file_and_keeps_a_restorable_snapshot() {
+fn soak_resumed_move_in_rechecks_the_stack_file_and_keeps_a_restorable_snapshot() {
     let (place, company, source) = before("edited");
     moves(&place, "false").expect(5);
     for (edit, reason) in [
@@ -119,7 +119,7 @@ fn soak_plan_reports_the_alarm_left_on_the_source_if_a_stack_is_deleted_during_a
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_destroy_keeps_migrated_data_if_its_alarm_was_disarmed_manually() {
+fn soak_destroy_keeps_migrated_data_if_the_corrupt_alarm_was_disarmed_manually() {
     let (place, company, mut source) = before("disarmed");
     let mut child = place
         .apply_command()

@@ -69,7 +69,7 @@ fn with_certificates(place: &Place) -> Company {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_move_in_connects_wherever_etcdctl_does_or_reports_the_cause() {
+fn soak_move_in_reaches_the_source_with_etcdctl_settings_or_reports_why_it_cannot() {
     let place = Place::new("reached", "");
     let company = with_certificates(&place);
     for (flags, scheme, variables, is_readable, words) in SETUPS {

@@ -119,7 +119,7 @@ fn soak_move_in_warns_about_source_settings_missing_from_the_stack_file() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_move_in_compares_users_first_and_renews_an_expired_auth_token() {
+fn soak_move_in_checks_etcd_users_before_blocking_writes_to_the_source() {
     let (mut place, _company, source) = before("users", "", "--auth-token-ttl=1 --max-request-bytes=4194304");
     place.types("head -c 1800000 /dev/zero | etcdctl put /large").expect(0);
     enable_auth(&mut place);

@@ -65,7 +65,7 @@ fn wiping_two_of_three_volumes_blocks_apply_and_leaves_the_third_intact() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_voter_wiped_while_another_member_joins_stays_out_until_replaced() {
+fn soak_voter_wiped_during_a_scale_up_does_not_rejoin_until_it_is_replaced() {
     if !may_break("a wiped volume") {
         return;
     }

@@ -68,7 +68,7 @@ fn soak_cluster_managed_by_argo_cd_with_prune_and_self_heal_is_adopted() {
 /// As when they run in another Kubernetes cluster.
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
-fn soak_adoption_steps_remove_tracking_metadata_if_the_gitops_tool_is_unreachable() {
+fn soak_printed_adoption_steps_remove_gitops_metadata_if_the_controller_is_unreachable() {
     for (manager, mark) in [
         ("argocd-controller", "annotations: { argocd.argoproj.io/tracking-id: 'shop:apps/StatefulSet:kv' }"),
         (

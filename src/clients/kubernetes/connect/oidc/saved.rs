@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_but_the_token_is_replaced() {
+    fn replacing_an_oidc_token_changes_nothing_else_in_the_kubeconfig() {
         let text = |token: &str| {
             format!(
                 "users: # mine\n- name: me\n  user: {{ auth-provider: {{ config: {{ id-token: {token} }} }} }}"
