@@ -29,8 +29,8 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
     let prefix = format!(".{name}.");
     let file =
         tempfile::Builder::new().prefix(&prefix).suffix(SUFFIX).make_in(folder, |path| private.open(path))?;
-    // If the file system does not support locks, `delete_abandoned_partial_files` cannot lock the file either and leaves it
-    // alone.
+    // If the file system does not support locks, `delete_abandoned_partial_files` cannot lock the file either and
+    // leaves it alone.
     let _unsupported = file.as_file().try_lock();
     Ok(file)
 }

@@ -40,7 +40,7 @@ impl<W: World> Run<'_, W> {
     /// Waits up to `KEEPS_UP` for a member to apply the Raft entry `entry`, and returns its latest status. A timeout
     /// is not an error, so the caller must check the applied index.
     ///
-    /// This runs for several voters concurrently, so it cannot use `until`, which needs `&mut self`.
+    /// This runs for several voters concurrently, so it cannot use `poll_until_done`, which needs `&mut self`.
     pub(super) async fn wait_until_applied(&self, ordinal: usize, entry: u64) -> Result<Status, Failure> {
         let began = self.world.now();
         loop {

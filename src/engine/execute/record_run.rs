@@ -186,7 +186,7 @@ impl<W: World> Run<'_, W> {
 
     /// Writes the journal without updating any annotations. Retries up to five times if the outcome is unknown.
     async fn write_journal_without_annotations(&mut self) -> Result<(), Halt> {
-        // Do not use `until` here. It gives up when the run is aborted, but completed work must still be recorded.
+        // `poll_until_done` gives up when the run is aborted, but completed work must still be recorded.
         for _ in 0..5 {
             match self.world.write_journal(&self.journal).await {
                 Err(Failure::Unknown(_)) => self.world.sleep(SECOND).await,

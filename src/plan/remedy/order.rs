@@ -4,7 +4,8 @@
 //! discard data, and finally faults whose cause is less certain.
 //!
 //! For example, the node of `orders-1` is cordoned, so its pod is Pending and its volume is out of reach. Both
-//! `nodes::unschedulable` and `advise_repair` have advice. The first says to uncordon the node. The second would delete the PVC.
+//! `nodes::advise_on_unschedulable_pods` and `advise_repair` have advice. The first says to uncordon the node. The
+//! second would delete the PVC.
 
 use self::Rule::{Conditional, Plain};
 use super::{
@@ -68,8 +69,8 @@ const RULES: &[Rule] = &[
     Plain(edits::revert_lowered_memory_limit),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Plain(causes::raise_limits),
-    // This abandons the current cluster, so all fixable causes come first. It precedes `advise_repair` because replacing a
-    // member needs a quorum.
+    // This abandons the current cluster, so all fixable causes come first. It precedes `advise_repair` because
+    // replacing a member needs a quorum.
     Conditional(advise_after_quorum_loss),
     // Replace a member that is known to be lost before the later rules guess why it is unresponsive.
     Conditional(advise_repair),

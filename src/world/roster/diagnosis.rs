@@ -273,8 +273,8 @@ impl Known<'_> {
             || matches!(self.cause_from_evidence(), Some(Cause::LooksIn(_)))
     }
 
-    /// Whether to advise the user to replace the member. This needs less evidence than `proof_of_data_loss`, because the
-    /// user makes the final decision.
+    /// Whether to advise the user to replace the member. This needs less evidence than `proof_of_data_loss`, because
+    /// the user makes the final decision.
     pub(crate) fn should_be_replaced(&self) -> bool {
         let is_stuck = self.is_volume_unreachable() || self.is_full_and_unexpandable();
         self.cannot_start_again() || self.recorded_pvc_problem().is_some() || is_stuck || self.is_corrupt()

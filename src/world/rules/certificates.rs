@@ -31,7 +31,7 @@ pub fn usable(secret: Option<&SecretFacts>, now: Timestamp) -> Result<&Facts, Fl
     if facts.not_after < now { Err(Flaw::Expired) } else { Ok(facts) }
 }
 
-/// The certificate in a Secret, if the Secret also has the matching key and the CA that signed it. Unlike `require_usable`,
+/// The certificate in a Secret, if the Secret also has the matching key and the CA that signed it. Unlike `usable`,
 /// this accepts a certificate that has expired.
 pub fn require_complete(secret: &SecretFacts) -> Result<&Facts, Flaw> {
     let unusable = |why: &str| Err(Flaw::Unusable(why.to_owned()));
