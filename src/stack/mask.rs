@@ -8,7 +8,8 @@ use super::{finding::path_contains, invisible::normalize_odd_characters, places:
 use crate::value::recipient::without_private_keys;
 
 /// Keys whose values, and everything inside them, are secret.
-const SECRET_KEYS: [&str; 2] = ["cluster.token", "etcd.extra_env"];
+const SECRET_KEYS: [&str; 2] = ["cluster.token", SECRET_TABLE];
+const SECRET_TABLE: &str = "etcd.extra_env";
 
 /// Returns true if the value at this key path must never be printed.
 pub(super) fn is_secret_key_path(path: &str) -> bool {
@@ -84,6 +85,9 @@ fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
         };
         let Some(from) = from else { continue };
         let value = &content[from..];
+        if opens_secret_table(content) {
+            SECRET_TABLE.clone_into(&mut section);
+        }
         open_quotes = match open_quotes {
             Some(end) => Some(end).filter(|end| !value.contains(end)),
             None => ["\"\"\"", "'''"].into_iter().find(|quotes| value.matches(quotes).count() == 1),
@@ -92,6 +96,16 @@ fn scan_for_secrets(text: &str) -> Vec<Range<usize>> {
         found.push(at + from..at + content.len());
     }
     found
+}
+
+/// Whether the secret table's entries follow this line, as they do after `extra_env:` or `extra_env = {`.
+fn opens_secret_table(line: &str) -> bool {
+    let without_comment = line.split('#').next().unwrap_or_default();
+    let Some(start) = inline_secret_start(without_comment) else { return false };
+    let (key, value) = without_comment.split_at(start);
+    let names_the_table = SECRET_TABLE.rsplit('.').next().is_some_and(|name| key.contains(name));
+    let has_open_brace = value.matches('{').count() > value.matches('}').count();
+    names_the_table && (value.trim().is_empty() || has_open_brace)
 }
 
 /// Returns the table's name if the line is a table header.
@@ -150,6 +164,12 @@ mod tests {
             ("[etcd]\nextra_env.A = b\nquota = 1 1\n", "[etcd]\nextra_env.A = *\nquota = 1 1\n"),
             ("\u{200b}[etcd.extra_env]\nA\u{a0}= b\n", "\u{200b}[etcd.extra_env]\nA\u{a0}= *\n"),
             ("x y\nendpoint = \"s://u:p@h\"\n", "x y\nendpoint = \"*********\"\n"),
+            (
+                "[etcd]\nextra_env:\n  A = b\n  C=d\n[stack]\nname = x\n",
+                "[etcd]\nextra_env:\n  A = *\n  C=*\n[stack]\nname = x\n",
+            ),
+            ("[etcd]\nextra_env = {\n  A = b\n", "[etcd]\nextra_env = *\n  A = *\n"),
+            ("[etcd]\n# no extra_env\nquota = 1 1\n", "[etcd]\n# no extra_env\nquota = 1 1\n"),
             ("etcd = { extra_env = { A = b } }\n", "etcd = { extra_env = ***********\n"),
             (
                 "[cluster]\ntoken = \"\"\"\na = b\n\"\"\"\nx = y\n",

@@ -178,6 +178,7 @@ fn secrets_stay_hidden_if_the_equals_sign_is_missing() {
     let values = ["TOPSECRET", "\"TOPSECRET\"", "TOPSECRET==", "\"TOPSECRET==\""];
     for separator in [": ", ":", " "] {
         let mut mistakes = vec![format!("[backup]\nendpoint{separator}\"https://user:TOPSECRET@host\"")];
+        mistakes.push(format!("[etcd]\nextra_env{separator}\n  PASSWORD = \"TOPSECRET\""));
         for key in keys {
             mistakes.extend(values.map(|value| format!("{key}{separator}{value}")));
         }
