@@ -75,6 +75,11 @@ mod of_fb603f9 {
     include!("fb603f9/library.rs");
 }
 
+mod of_530aeec {
+    use super::*;
+    include!("530aeec/library.rs");
+}
+
 /// A struct may gain fields, but a private one would end this way to build it.
 fn structs_are_built_from_others() {
     use lib::world::roster::Known;
