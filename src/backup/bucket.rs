@@ -347,7 +347,8 @@ impl Bucket {
             );
             let admitted = limit::BUCKET_LIST.admit((folders.len() + objects.len()).max(pages * 100) as u64);
             admitted.map_err(|exceeded| Error::Refused { what: what(), reason: exceeded.to_string() })?;
-            page_token = next;
+            // Some servers end a listing with an empty token instead of none.
+            page_token = next.filter(|token| !token.is_empty());
             if page_token.is_none() {
                 break;
             }

@@ -166,6 +166,20 @@ fn endless_response_from_a_bucket_or_gitlab_is_rejected() {
 }
 
 #[test]
+fn empty_continuation_token_ends_a_bucket_listing() {
+    let url = server(|stream, _| {
+        let body = "<ListBucketResult><NextContinuationToken></NextContinuationToken></ListBucketResult>";
+        write!(stream, "HTTP/1.1 200 OK\r\nconnection: close\r\n\r\n{body}")
+    });
+    let backups = format!(
+        "printf '[backup]\\nbucket = \"s3://b\"\\nendpoint = \"{url}\"\\n' >> good.toml; \
+         AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b tool backups good.toml"
+    );
+    let (code, said) = script(folder().path(), &backups);
+    assert!(code == Some(0) && said.contains("0 snapshots"), "{code:?} {said}");
+}
+
+#[test]
 fn utf_16_input_is_rejected_and_a_utf_8_byte_order_mark_is_skipped() {
     let folder = folder();
     let text = fs::read_to_string(folder.path().join("good.toml")).expect("it is there");
