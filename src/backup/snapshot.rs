@@ -40,6 +40,7 @@ mod kept;
 pub(super) mod partial;
 mod passing;
 pub(crate) mod records;
+pub(crate) mod size_limit;
 
 pub use contents::contents;
 pub(super) use contents::contents_of;

@@ -28,7 +28,10 @@ use zstd::stream::{
 };
 
 use super::{Described, Error};
-use crate::{backup::snapshot, stack::Address, value::limit};
+use crate::{
+    backup::snapshot::{self, size_limit::SizeLimit},
+    stack::Address,
+};
 
 /// The fastest regular level. `tests/bench/compression` compares it with the default level, and with gzip.
 const LEVEL: i32 = 1;
@@ -107,7 +110,7 @@ pub fn decompress<'a>(from: &Address, pieces: Pieces<'a>) -> Result<Pieces<'a>, 
         decoder,
         input: Bytes::new(),
         is_frame_complete: false,
-        bytes_written: 0,
+        size_limit: SizeLimit::default(),
     };
     let output = stream::try_unfold(decompressor, |mut decompressor| async move {
         Ok(decompressor.next().await?.map(|piece| (piece, decompressor)))
@@ -122,7 +125,7 @@ struct Decompressor<'a> {
     /// The part of the last piece that the decoder has not consumed.
     input: Bytes,
     is_frame_complete: bool,
-    bytes_written: u64,
+    size_limit: SizeLimit,
 }
 
 impl Decompressor<'_> {
@@ -141,10 +144,9 @@ impl Decompressor<'_> {
             let status = status.map_err(|error| damaged_snapshot_error(&self.from, error))?;
             self.input.advance(status.bytes_read);
             self.is_frame_complete = status.remaining == 0;
-            self.bytes_written += status.bytes_written as u64;
-            limit::UNPACKED
-                .admit(self.bytes_written)
-                .map_err(|exceeded| damaged_snapshot_error(&self.from, exceeded))?;
+            self.size_limit
+                .admit(&output[..status.bytes_written])
+                .map_err(|too_large| damaged_snapshot_error(&self.from, too_large))?;
             if status.bytes_written > 0 {
                 return Ok(Some(Bytes::from(output).slice(..status.bytes_written)));
             }
@@ -190,6 +192,14 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, decompressed(&stored, 100).await.unwrap()).unwrap();
         assert_eq!(parse_description(&stored), Some(Described::from_file(file.path()).unwrap()));
+    }
+
+    #[tokio::test]
+    async fn download_of_a_padded_snapshot_stops_soon_after_the_declared_size() {
+        let mut stored = std::fs::read("tests/fixtures/snapshots/1.db.zst").unwrap();
+        stored.extend(zstd::encode_all(&vec![0; 64 << 20][..], LEVEL).unwrap());
+        let error = decompressed(&stored, 100).await.map(|read| read.len()).unwrap_err();
+        assert!(error.to_string().contains("that its database declares"), "{error}");
     }
 
     #[test]

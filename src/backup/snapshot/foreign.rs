@@ -11,8 +11,7 @@ use std::{
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;
 
-use super::{BUFFER, TRAILER, bolt::Database, partial, require_trailer};
-use crate::value::{canonical::hex, limit};
+use super::{BUFFER, TRAILER, bolt::Database, partial, require_trailer, size_limit::SizeLimit};
 
 /// Why a file cannot be converted. Each message is printed after the file's name.
 #[derive(Debug, Error)]
@@ -121,15 +120,15 @@ fn save_unpacked(mut from: impl Read, folder: &Path, checksum: Checksum) -> Resu
     let mut file = partial::open(&folder.join("unpacked.db"))?;
     let mut piece = vec![0; BUFFER];
     let mut hash = Sha256::new();
+    let mut size_limit = SizeLimit::default();
     while let length @ 1.. = from.read(&mut piece).map_err(unpack_error)? {
         if file.stream_position()? == 0 {
             partial::require_free_space(file.as_file(), &piece[..length])?;
         }
+        size_limit.admit(&piece[..length]).map_err(unpack_error)?;
         file.write_all(&piece[..length])?;
         hash.update(&piece[..length]);
-        let written = file.stream_position()?;
-        limit::UNPACKED.admit(written).map_err(io::Error::from)?;
-        if written > 4096 && matches!(check_length(file.as_file()), Err(Unfit::Other)) {
+        if file.stream_position()? > 4096 && matches!(check_length(file.as_file()), Err(Unfit::Other)) {
             return Err(Unfit::Other);
         }
     }
@@ -137,7 +136,9 @@ fn save_unpacked(mut from: impl Read, folder: &Path, checksum: Checksum) -> Resu
         Err(Unfit::Bare) if checksum == Checksum::Optional => file.write_all(&hash.finalize())?,
         checked => checked?,
     }
-    let path = folder.join(format!("unpacked-{}.db", &hex(&super::tail(file.path())?)[..16]));
+    // Verify the file while it is still temporary, so that a damaged snapshot leaves nothing behind.
+    let sha256 = super::sha256(file.path()).map_err(unpack_error)?;
+    let path = folder.join(format!("unpacked-{}.db", &sha256[..16]));
     fs::rename(file.path(), &path)?;
     Ok(path)
 }
@@ -158,6 +159,21 @@ mod tests {
             packed.write_all(bytes).unwrap();
         }
         packed.finish().unwrap().into_inner()
+    }
+
+    #[test]
+    fn padded_snapshot_is_refused_early_and_leaves_no_file() {
+        let whole = zstd::decode_all(File::open("tests/fixtures/snapshots/1.db.zst").unwrap()).unwrap();
+        for (padding, words) in
+            [(1 << 20, "but the checksum stored in it"), (1 << 30, "its database declares")]
+        {
+            let folder = tempfile::tempdir().unwrap();
+            let mut padded = whole.chain(io::repeat(0).take(padding));
+            let error = save_unpacked(&mut padded, folder.path(), Checksum::Required).unwrap_err();
+            assert!(error.to_string().contains(words), "{error}");
+            assert!(padding - padded.get_ref().1.limit() < 20 << 20);
+            assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
+        }
     }
 
     #[test]

@@ -38,16 +38,12 @@ pub fn open(path: &Path) -> io::Result<NamedTempFile> {
 /// Checks that the disk has room for the database that starts with these bytes. The first page records the
 /// database's size, so we can fail before a download or an archive fills the disk.
 pub fn require_free_space(file: &File, start: &[u8]) -> io::Result<()> {
-    let read = |at: u64, into: &mut [u8]| {
-        into.copy_from_slice(start.get(usize::try_from(at).ok()?..)?.get(..into.len())?);
-        Some(())
-    };
     // Some FUSE file systems report a size of zero.
     let disk = rustix::fs::fstatvfs(file).ok().filter(|disk| disk.f_blocks > 0);
     let free = disk.map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
-    match Database::open(&read).zip(free) {
-        Some((database, free)) if database.size > free => {
-            let [needs, free] = [database.size, free].map(Quantity::in_mebibytes);
+    match Database::declared_size(start).zip(free) {
+        Some((size, free)) if size > free => {
+            let [needs, free] = [size, free].map(Quantity::in_mebibytes);
             let why = format!("no space left for the snapshot: it needs {needs}, but only {free} is free");
             Err(io::Error::new(io::ErrorKind::StorageFull, why))
         }
