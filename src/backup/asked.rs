@@ -85,16 +85,19 @@ impl FromStr for Snapshot {
             _ if Cloud::of(typed).is_some() => {
                 typed.parse().map(Snapshot::Address).map_err(|why| format!("`{typed}` {why}"))
             }
-            _ if typed.ends_with(ENCRYPTED) => {
-                let file = quoted(typed);
-                let plain = quoted(typed.trim_end_matches(ENCRYPTED));
-                Err(format!(
-                    "a local snapshot must be decrypted first: `age -d -i KEY_FILE -o {plain} {file}`"
-                ))
-            }
-            _ => Ok(Snapshot::File(typed.into())),
+            _ => require_decrypted(typed).map(|()| Snapshot::File(typed.into())),
         }
     }
+}
+
+/// Fails if a local file is encrypted, with the command that decrypts it.
+fn require_decrypted(path: &str) -> Result<(), String> {
+    let Some(plain) = path.strip_suffix(ENCRYPTED) else { return Ok(()) };
+    Err(format!(
+        "a local snapshot must be decrypted first: `age -d -i KEY_FILE -o {} {}`",
+        quoted(plain),
+        quoted(path)
+    ))
 }
 
 impl fmt::Display for Data {

@@ -35,7 +35,7 @@ pub(crate) use connect::has_credentials;
 use connect::{Purpose, Server, Settings};
 use encryption::{Keys, is_encrypted};
 pub(crate) use relay::Relay;
-pub use snapshots::Described;
+pub use snapshot::described::Described;
 pub(crate) use snapshots::plain_name;
 pub(crate) use stored::require_safe_for_snapshots;
 

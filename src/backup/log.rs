@@ -38,7 +38,7 @@ use jiff::Timestamp;
 
 use super::{
     bucket::{self, Bucket, plain_name},
-    snapshot::{self, Kept},
+    snapshot::{self, Kept, listing::Listing},
 };
 use crate::{stack::Address, world::observed::ancestry::Choice};
 use catalog::Catalog;
@@ -103,6 +103,16 @@ impl Error {
     }
 }
 
+/// Returns the name of the folder that holds a stack's change log and its recorded choices.
+pub fn folder_name(namespace: &str, stack: &str) -> String {
+    format!("{namespace}_{stack}.changes")
+}
+
+/// Picks the name of the newest recorded choice among the names in a change log's folder.
+pub fn newest_choice(names: impl Iterator<Item = String>) -> Option<String> {
+    names.filter(|name| name.starts_with(CHOICE_PREFIX)).max()
+}
+
 /// A handle to one stack's change log.
 pub struct Log<'a> {
     pub bucket: &'a Bucket,
@@ -128,7 +138,7 @@ impl<'a> Log<'a> {
     }
 
     fn folder(&self) -> Address {
-        self.below.below(&format!("{}_{}.changes", self.namespace, self.stack))
+        self.below.below(&folder_name(&self.namespace, &self.stack))
     }
 
     /// Returns the address to upload a segment to.
@@ -148,13 +158,15 @@ impl<'a> Log<'a> {
 
     /// Lists the stack's snapshots and timelines.
     pub async fn catalog(&self) -> Result<Catalog, bucket::Error> {
-        self.catalog_from_snapshots(self.bucket.kept(&self.below, &self.namespace, &self.stack).await?).await
+        let Listing { snapshots, skipped } =
+            self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?;
+        Ok(Catalog { skipped, ..self.catalog_from_snapshots(snapshots).await? })
     }
 
     /// Like `catalog`, but cheaper: does not read which snapshots have been verified.
     pub async fn catalog_without_proofs(&self) -> Result<Catalog, bucket::Error> {
         let listed = self.bucket.list_without_proofs(&self.below, &self.namespace, &self.stack).await?;
-        self.catalog_from_snapshots(listed.into_iter().map(|(kept, _)| kept).collect()).await
+        self.catalog_from_snapshots(listed.snapshots.into_iter().map(|entry| entry.kept).collect()).await
     }
 
     async fn catalog_from_snapshots(&self, snapshots: Vec<Kept>) -> Result<Catalog, bucket::Error> {
@@ -163,9 +175,7 @@ impl<'a> Log<'a> {
         let all = stream::iter(names).map(|name| self.list_timeline(name)).buffered(CONCURRENT_LISTINGS);
         let mut timelines: Vec<Timeline> = all.try_collect::<Vec<_>>().await?.into_iter().flatten().collect();
         self.note_shared_histories(&mut timelines).await;
-        let newest_choice =
-            objects.into_iter().map(|(name, _)| name).filter(|name| name.starts_with(CHOICE_PREFIX)).max();
-        let choice = match newest_choice {
+        let choice = match newest_choice(objects.into_iter().map(|(name, _)| name)) {
             Some(name) => self.bucket.read(&self.folder().below(&name)).await?,
             None => None,
         };

@@ -21,11 +21,9 @@ use super::{
     snapshot::{self, Place, Saved},
 };
 use crate::{
-    clients::input,
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
     value::{
-        limit,
         member::Id,
         point::Point,
         quantity::count,
@@ -35,6 +33,7 @@ use crate::{
     world::observed::{KnownSnapshot, Snapshots, ancestry::Choice, journal::Snapshot},
 };
 
+mod directory;
 mod location;
 pub mod pod;
 
@@ -387,10 +386,8 @@ impl<'a> Store<'a> {
         let Store { namespace, stack, .. } = *self;
         match &self.place {
             Location::Local(folder) => {
-                let kept = snapshot::kept(Place { folder, namespace, stack });
-                let kept = kept.map_err(|error| Error::Folder { folder: folder.clone(), error })?;
-                let choice = input::file(self.choice_path(folder), limit::BUCKET_REPLY).ok();
-                Ok(Catalog::new(kept, Vec::new(), choice.and_then(|json| serde_json::from_slice(&json).ok())))
+                let catalog = directory::catalog(Place { folder, namespace, stack });
+                catalog.map_err(|error| Error::Folder { folder: folder.clone(), error })
             }
             Location::Bucket(below) | Location::Point(below, _) => {
                 let bucket = self.open(below).await?;
@@ -400,16 +397,12 @@ impl<'a> Store<'a> {
         }
     }
 
-    fn choice_path(&self, folder: &Path) -> PathBuf {
-        folder.join(format!("{}_{}.choice.v1.json", self.namespace, self.stack))
-    }
-
     /// Records which data the user chose to continue with. The record is stored next to the backups.
     pub async fn record(&self, choice: &Choice) -> Result<(), Error> {
         let Location::Local(folder) = &self.place else {
             return self.with_log(async |log| Ok(log.record(choice).await?)).await;
         };
-        let path = self.choice_path(folder);
+        let path = directory::choice_path(Place { folder, namespace: self.namespace, stack: self.stack });
         let written = snapshot::partial::replace(&path, serde_json::json!(choice).to_string().as_bytes());
         written.map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into()))
     }

@@ -8,7 +8,7 @@ use std::{
 use jiff::Timestamp;
 use thiserror::Error;
 
-use super::{Asked, Data, Snapshot};
+use super::{Asked, Data, Snapshot, require_decrypted};
 use crate::{
     backup::{
         bucket::Described,
@@ -23,7 +23,7 @@ use crate::{
     desired::Names,
     plan::{Restore, is_key_restore},
     stack::Stack,
-    value::{key::Key, point::Point},
+    value::{key::Key, point::Point, snapshot_name::is_compressed},
     world::{observed::KnownSnapshot, rules::way_back::Judge},
 };
 
@@ -47,6 +47,8 @@ pub struct Finder<'a> {
     pub rescued: Option<Timestamp>,
     /// Collects notes for the user who reviews the plan.
     pub notes: Vec<String>,
+    /// The compressed local snapshot that was located, if the location is an unpacked copy of it.
+    pub unpacked_from: Option<PathBuf>,
 }
 
 /// Why the data was not found.
@@ -60,6 +62,8 @@ pub enum Error {
     File { path: PathBuf, error: io::Error },
     #[error("{0}")]
     NoLatest(String),
+    #[error("{0}")]
+    Encrypted(String),
     #[error("a local snapshot has no timestamps or change log, so only a revision can follow `@`")]
     NoLogInFile,
     #[error("{0}")]
@@ -77,6 +81,7 @@ impl Error {
                 "`etcdctl-stack backups FILE` lists the stack's snapshots"
             }
             Error::Unfit(_, why) => why.help(),
+            Error::Encrypted(_) => "then run this command again",
             Error::NoLatest(_) => {
                 "`etcdctl-stack backups FILE` lists all snapshots; specify which snapshot to restore"
             }
@@ -202,6 +207,7 @@ impl<'a> Finder<'a> {
         let plain = foreign::convert_to_snapshot(file, &folder, checksum)
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain != file {
+            self.unpacked_from = is_compressed(&file.to_string_lossy()).then(|| file.to_owned());
             self.notes.push(format!(
                 "`{named}` was converted to the snapshot `{}`, which will be kept",
                 plain.display()
@@ -215,9 +221,12 @@ impl<'a> Finder<'a> {
         // If the stack has a bucket, search only there. The local directory is just the download target.
         let store = Store::in_bucket(self.stack).map_or_else(|| self.store(), Ok)?;
         let catalog = store.catalog().await?;
-        let not_found =
-            || Error::NoLatest(format!("there is no proven snapshot of this stack in `{}`", store.place()));
+        let not_found = || {
+            let none = format!("there is no proven snapshot of this stack in `{}`", store.place());
+            Error::NoLatest([&[none], &catalog.skipped[..]].concat().join("; "))
+        };
         let latest = catalog.resolve_latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
+        self.notes.extend(catalog.skipped.iter().cloned());
         let judge = Judge::of(&catalog.known);
         let newer_logs = judge
             .candidates_not_contained_in(&latest.path)
@@ -228,7 +237,18 @@ impl<'a> Finder<'a> {
                 "the change log has newer writes, up to revision {revision}; use `--restore {path}` to include them"
             ));
         }
-        Ok(Location::named(&latest.path)?)
+        self.locate_listed(&latest.path)
+    }
+
+    /// Locates a snapshot by its path in a catalog. A local snapshot is unpacked if it is compressed.
+    pub fn locate_listed(&mut self, path: &str) -> Result<Location, Error> {
+        match Location::named(path)? {
+            Location::Local(file) => {
+                require_decrypted(path).map_err(Error::Encrypted)?;
+                self.unpack_if_needed(&Snapshot::File(file.clone()), &file)
+            }
+            in_bucket => Ok(in_bucket),
+        }
     }
 
     /// Builds a snapshot of an earlier revision from the history in a local snapshot file.

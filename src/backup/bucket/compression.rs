@@ -5,11 +5,10 @@
 //!
 //! ```text
 //! zstd frame        the snapshot as etcd sent it
-//! skippable frame   "etcdctl-stack/1 ", and the snapshot's description as JSON
+//! skippable frame   the snapshot's description; see `snapshot::described`
 //! ```
 //!
 //! The `zstd` program ignores the second frame. Planning reads only that frame, so it also detects a truncated file.
-//! <https://www.rfc-editor.org/rfc/rfc8878#section-3.1.2>
 
 use std::{
     fmt::Display,
@@ -35,12 +34,6 @@ use crate::{
 
 /// The fastest regular level. `tests/bench/compression` compares it with the default level, and with gzip.
 const LEVEL: i32 = 1;
-/// The magic number of a skippable frame.
-const SKIPPABLE: u32 = 0x184D_2A50;
-/// Precedes the description. The number is the version of this format.
-const MARKER: &[u8] = b"etcdctl-stack/1 ";
-/// How many bytes to read from the end of an object to find its description.
-pub const MAX_DESCRIPTION_BYTES: usize = 16 << 10;
 /// How much is decompressed at a time.
 const CHUNK: usize = 128 << 10;
 
@@ -58,7 +51,7 @@ impl Compressor {
         // The checksum lets `zstd --test` find damage, and the declared size appears in `zstd --list`.
         encoder.include_checksum(true)?;
         encoder.set_pledged_src_size(Some(described.bytes))?;
-        Ok(Compressor { encoder, description: [MARKER, &serde_json::to_vec(described)?].concat() })
+        Ok(Compressor { encoder, description: described.to_frame()? })
     }
 
     /// Takes the next piece of the snapshot, and returns the output that is ready.
@@ -71,28 +64,9 @@ impl Compressor {
     pub(crate) fn finish(&mut self, piece: &[u8]) -> io::Result<Vec<u8>> {
         self.encoder.write_all(piece)?;
         self.encoder.do_finish()?;
-        let length = u32::try_from(self.description.len()).map_err(io::Error::other)?;
-        let output = self.encoder.get_mut();
-        output.extend(SKIPPABLE.to_le_bytes());
-        output.extend(length.to_le_bytes());
-        output.extend(&self.description);
+        self.encoder.get_mut().extend(&self.description);
         Ok(mem::take(self.encoder.get_mut()))
     }
-}
-
-/// Parses the description in the last bytes of an object; `None` if the object does not end with one.
-pub fn parse_description(tail: &[u8]) -> Option<Described> {
-    let start = tail.windows(MARKER.len()).rposition(|window| window == MARKER)?;
-    serde_json::from_slice(&tail[start + MARKER.len()..]).ok()
-}
-
-/// Whether the last bytes of an object have the marker of a later version of this format.
-pub fn has_newer_format(tail: &[u8]) -> bool {
-    let unversioned = b"etcdctl-stack/";
-    tail.windows(8 + MARKER.len()).any(|frame| {
-        let marker = &frame[8..];
-        frame.starts_with(&SKIPPABLE.to_le_bytes()) && marker.starts_with(unversioned) && marker != MARKER
-    })
 }
 
 /// Returns the error for a corrupt compressed snapshot. Callers do not retry this error over another network path.
@@ -180,7 +154,7 @@ mod tests {
     #[tokio::test]
     async fn data_survives_however_the_download_is_split() {
         let (described, stored) = compressed(&data());
-        assert_eq!(parse_description(&stored), Some(described));
+        assert_eq!(Described::from_last_bytes(&stored), Ok(described));
         for piece_size in [1, 7, stored.len()] {
             assert!(decompressed(&stored, piece_size).await.unwrap() == data(), "{piece_size}");
         }
@@ -191,7 +165,7 @@ mod tests {
         let stored = std::fs::read("tests/fixtures/snapshots/1.db.zst").unwrap();
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, decompressed(&stored, 100).await.unwrap()).unwrap();
-        assert_eq!(parse_description(&stored), Some(Described::from_file(file.path()).unwrap()));
+        assert_eq!(Described::from_last_bytes(&stored), Ok(Described::from_file(file.path()).unwrap()));
     }
 
     #[tokio::test]
@@ -202,21 +176,12 @@ mod tests {
         assert!(error.to_string().contains("that its database declares"), "{error}");
     }
 
-    #[test]
-    fn a_newer_format_is_not_mistaken_for_damage() {
-        let (_, mut stored) = compressed(&data());
-        assert!(!has_newer_format(&stored));
-        let marker = stored.windows(MARKER.len()).rposition(|window| window == MARKER).unwrap();
-        stored[marker + MARKER.len() - 2] = b'2';
-        assert!(has_newer_format(&stored));
-    }
-
     #[tokio::test]
     async fn truncated_compressed_snapshot_has_no_metadata_and_never_yields_partial_data() {
         let data = data();
         let (_, stored) = compressed(&data);
         for length in 0..stored.len() {
-            assert_eq!(parse_description(&stored[..length]), None, "{length}");
+            assert!(Described::from_last_bytes(&stored[..length]).is_err(), "{length}");
             match decompressed(&stored[..length], 100).await {
                 // The file was truncated exactly between the two frames.
                 Ok(read) => assert!(read == data, "{length}"),

@@ -7,49 +7,26 @@ use std::{
 };
 
 use futures::{StreamExt as _, TryStreamExt as _, stream};
-use serde::{Deserialize, Serialize};
 
-use super::{Bucket, Error, compression, is_encrypted};
+use super::{Bucket, Described, Error, compression, is_encrypted};
 use crate::{
-    backup::snapshot::{self, Kept, PROOF, Proof, TRAILER},
+    backup::snapshot::{
+        self, Kept, PROOF, TRAILER,
+        described::{MAX_DESCRIPTION_BYTES, Undescribed},
+        listing::{DESCRIPTION, Entry, Identifier, Listing, find_snapshots, metadata_name},
+    },
     stack::{Address, Cloud},
     value::{
         canonical::hex,
-        member::Contents,
-        recipient::ENCRYPTED,
         snapshot_name::{self, is_compressed},
     },
 };
 
-/// The extension of the file that describes an encrypted snapshot.
-const DESCRIPTION_EXTENSION: &str = "about.json";
 /// How many proofs are read at once.
 const CONCURRENT_PROOF_READS: usize = 8;
 /// The size of each range request when looking up values in a remote database.
 const BLOCK_SIZE: u64 = 64 << 10;
 const MAX_BLOCKS: usize = 64;
-
-/// A snapshot's metadata. It is stored as JSON next to an encrypted snapshot, and at the end of a compressed
-/// snapshot.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Described {
-    /// The SHA-256 in the snapshot's trailer. It is not verified until the whole snapshot is read.
-    pub sha256: String,
-    /// The snapshot's size before compression and encryption.
-    pub bytes: u64,
-    /// The cluster's state as recorded in the snapshot.
-    pub contents: Contents,
-}
-
-impl Described {
-    /// Describes a local snapshot file.
-    pub(crate) fn from_file(file: &Path) -> Result<Self, snapshot::Error> {
-        let in_file = |reason| snapshot::Error::File { path: file.to_owned(), reason };
-        let tail = snapshot::tail(file).map_err(in_file)?;
-        let found = file.metadata().map_err(in_file)?;
-        Ok(Described { sha256: hex(&tail), bytes: found.len(), contents: snapshot::contents(file) })
-    }
-}
 
 impl Bucket {
     /// Reads the few parts of a snapshot that a plan needs.
@@ -72,10 +49,9 @@ impl Bucket {
             return self.read_description(snapshot).await;
         }
         if is_compressed(&snapshot.path) {
-            let why = "the metadata at the end of the file is missing. If another tool compressed the snapshot, \
-                 download it and pass the local file instead";
             let described = self.read_trailing_description(snapshot, bytes).await?;
-            return described.ok_or_else(|| compression::damaged_snapshot_error(snapshot, why));
+            return described
+                .ok_or_else(|| compression::damaged_snapshot_error(snapshot, Undescribed::NoFrame));
         }
         snapshot::require_trailer(bytes)?;
         let sha256 = hex(&self.read_suffix(snapshot, bytes, TRAILER).await?);
@@ -106,14 +82,8 @@ impl Bucket {
     }
 
     async fn read_description(&self, encrypted: &Address) -> Result<Described, Error> {
-        let description = metadata_address(encrypted, DESCRIPTION_EXTENSION);
-        let described = self.read(&description).await?.and_then(|json| serde_json::from_slice(&json).ok());
-        let reason = "this metadata file is missing or damaged; download the snapshot, decrypt it with `age -d`, \
-             and pass the decrypted file instead";
-        described.ok_or_else(|| Error::Refused {
-            what: format!("reading {description}"),
-            reason: reason.to_owned(),
-        })
+        let json = self.read(&metadata_address(encrypted, DESCRIPTION)).await?;
+        Described::from_json(&json.unwrap_or_default()).map_err(|why| undescribed_error(encrypted, &why))
     }
 
     /// Reads the description at the end of a compressed snapshot. Returns `None` if the snapshot is truncated.
@@ -122,13 +92,10 @@ impl Bucket {
         snapshot: &Address,
         size: u64,
     ) -> Result<Option<Described>, Error> {
-        let tail = self.read_suffix(snapshot, size, compression::MAX_DESCRIPTION_BYTES).await?;
-        if compression::has_newer_format(&tail) {
-            let reason =
-                "the snapshot was written by a later release of etcdctl-stack; upgrade to read it".to_owned();
-            return Err(Error::Refused { what: format!("reading {snapshot}"), reason });
+        match Described::from_last_bytes(&self.read_suffix(snapshot, size, MAX_DESCRIPTION_BYTES).await?) {
+            Err(why @ Undescribed::NewerFormat) => Err(undescribed_error(snapshot, &why)),
+            described => Ok(described.ok()),
         }
-        Ok(compression::parse_description(&tail))
     }
 
     /// Returns a snapshot's SHA-256 without verifying it. If an unencrypted snapshot is truncated, the result
@@ -161,7 +128,7 @@ impl Bucket {
         if !is_encrypted(to) {
             return self.put(file, to).await;
         }
-        let description = metadata_address(to, DESCRIPTION_EXTENSION);
+        let description = metadata_address(to, DESCRIPTION);
         self.write(serde_json::json!(Described::from_file(file)?).to_string().as_bytes(), &description)
             .await?;
         let stored = self.put(file, to).await;
@@ -203,38 +170,62 @@ impl Bucket {
     ///
     /// If the server refuses to list them.
     pub async fn kept(&self, below: &Address, namespace: &str, stack: &str) -> Result<Vec<Kept>, Error> {
-        let snapshots = self.list_without_proofs(below, namespace, stack).await?;
-        let with_proof =
-            async |(kept, address): (Kept, Address)| match self.read_proof(&address, kept.bytes).await {
-                Ok(proof) => kept.with_proof(proof),
-                // The snapshot may have moved to archive storage. That should not hide the other snapshots.
-                Err(error) => Kept { unreadable: Some(error.to_string()), ..kept },
-            };
-        Ok(stream::iter(snapshots).map(with_proof).buffered(CONCURRENT_PROOF_READS).collect().await)
+        Ok(self.list_snapshots(below, namespace, stack).await?.snapshots)
     }
 
-    /// Like [`Self::kept`], but does not read the proofs.
+    /// Like [`Self::kept`], but also mentions the objects that only look like snapshots.
+    pub(crate) async fn list_snapshots(
+        &self,
+        below: &Address,
+        namespace: &str,
+        stack: &str,
+    ) -> Result<Listing<Kept>, Error> {
+        let Listing { snapshots, skipped } = self.list_without_proofs(below, namespace, stack).await?;
+        let snapshots = stream::iter(snapshots).map(|entry| self.read_entry(below, entry));
+        Ok(Listing { snapshots: snapshots.buffered(CONCURRENT_PROOF_READS).collect().await, skipped })
+    }
+
+    /// Like [`Self::list_snapshots`], but reads no object.
     pub(crate) async fn list_without_proofs(
         &self,
         below: &Address,
         namespace: &str,
         stack: &str,
-    ) -> Result<Vec<(Kept, Address)>, Error> {
-        let snapshot = |(name, bytes): (String, u64)| {
-            let address = below.below(&name);
-            let kept = snapshot::named(namespace, stack, plain_name(&address))?;
-            Some((Kept { path: PathBuf::from(address.to_string()), bytes, ..kept }, address))
-        };
-        let mut all: Vec<(Kept, Address)> =
-            self.list_one_level(below).await?.1.into_iter().filter_map(snapshot).collect();
-        all.sort_by_key(|(kept, _)| std::cmp::Reverse((kept.saved_at, kept.revision)));
-        Ok(all)
+    ) -> Result<Listing<Entry>, Error> {
+        let (_, objects) = self.list_one_level(below).await?;
+        let mut listing = find_snapshots(namespace, stack, &objects.into_iter().collect());
+        for entry in &mut listing.snapshots {
+            entry.kept.path = below.below(&entry.name).to_string().into();
+        }
+        Ok(listing)
     }
 
-    /// Reads a snapshot's proof. Returns `None` if it is missing or was written for a different SHA-256.
-    async fn read_proof(&self, address: &Address, size: u64) -> Result<Option<Proof>, Error> {
-        let Some(proof) = self.read(&metadata_address(address, PROOF)).await? else { return Ok(None) };
-        Ok(Proof::of(&proof, &self.sha256(address, size).await?))
+    async fn read_entry(&self, below: &Address, entry: Entry) -> Kept {
+        let Some(identifier) = entry.identifier() else { return entry.kept };
+        match self.read_identifier_and_proof(below, &entry, identifier).await {
+            Ok((identifier, proof)) => entry.complete(&identifier, &proof),
+            // For example, the snapshot has moved to archive storage.
+            Err(error) => entry.into_unreadable(error.to_string()),
+        }
+    }
+
+    async fn read_identifier_and_proof(
+        &self,
+        below: &Address,
+        entry: &Entry,
+        identifier: Identifier,
+    ) -> Result<(Vec<u8>, Vec<u8>), Error> {
+        let proof = match &entry.proof {
+            Some(name) => self.read(&below.below(name)).await?.unwrap_or_default(),
+            None => Vec::new(),
+        };
+        let identifier = match identifier {
+            Identifier::File(name) => self.read(&below.below(&name)).await?.unwrap_or_default(),
+            Identifier::LastBytes(length) => {
+                self.read_suffix(&below.below(&entry.name), entry.kept.bytes, length).await?
+            }
+        };
+        Ok((identifier, proof))
     }
 
     /// Deletes a snapshot. The proof is deleted first, so an interruption leaves the snapshot unproven.
@@ -246,7 +237,7 @@ impl Bucket {
         self.delete(&metadata_address(address, PROOF)).await?;
         self.delete(address).await?;
         if is_encrypted(address) {
-            self.delete(&metadata_address(address, DESCRIPTION_EXTENSION)).await
+            self.delete(&metadata_address(address, DESCRIPTION)).await
         } else {
             Ok(())
         }
@@ -286,6 +277,9 @@ pub(crate) fn plain_name(address: &Address) -> &str {
 
 /// Returns the address of a snapshot's proof or description.
 fn metadata_address(snapshot: &Address, extension: &str) -> Address {
-    let path = Path::new(snapshot.path.trim_end_matches(ENCRYPTED)).with_extension(extension);
-    Address { path: path.display().to_string(), ..snapshot.clone() }
+    Address { path: metadata_name(&snapshot.path, extension), ..snapshot.clone() }
+}
+
+fn undescribed_error(snapshot: &Address, why: &Undescribed) -> Error {
+    Error::Refused { what: format!("reading {snapshot}"), reason: why.to_string() }
 }

@@ -25,6 +25,8 @@ pub struct Catalog {
     pub timelines: Vec<Timeline>,
     /// The snapshots and timelines, converted for `Judge`. Each timeline keeps the index that it has in `timelines`.
     pub known: Snapshots,
+    /// A message for each file that looks like a backup of the stack, but is not listed.
+    pub skipped: Vec<String>,
 }
 
 /// Returns the snapshot's name without its folder or extensions.
@@ -50,7 +52,7 @@ impl Catalog {
                     notes.iter().any(|note| matches!(note, Note::Proven(_, to) if *to == kept.revision));
             }
         }
-        let mut catalog = Catalog { snapshots, timelines, known };
+        let mut catalog = Catalog { snapshots, timelines, known, skipped: Vec::new() };
         catalog.add_timeline_ends();
         catalog
     }
@@ -59,7 +61,7 @@ impl Catalog {
     /// `Judge` then picks the end of a timeline, that backup's path is shortened to `@end`.
     fn add_timeline_ends(&mut self) {
         for (index, timeline) in self.timelines.iter().enumerate() {
-            let Some(bytes) = timeline.bases.first().map(|base| base.bytes) else { continue };
+            let Some(bytes) = timeline.bases.first().map(Kept::restored_bytes) else { continue };
             let path = self.format_point_with_snapshot(timeline, Point::End);
             let (revision, saved_at) = timeline.end();
             let cluster_id = timeline.name.cluster_id;
@@ -298,7 +300,8 @@ impl Catalog {
 }
 
 fn known_snapshot(snapshot: &Kept) -> Option<KnownSnapshot> {
-    let Kept { revision, saved_at, bytes, .. } = *snapshot;
+    let Kept { revision, saved_at, .. } = *snapshot;
+    let bytes = snapshot.restored_bytes();
     let path = snapshot.path.display().to_string();
     let cluster_id = snapshot.cluster_id.parse().ok()?;
     Some(KnownSnapshot { path, cluster_id, revision, saved_at, bytes })

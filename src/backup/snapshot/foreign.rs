@@ -12,6 +12,7 @@ use sha2::{Digest as _, Sha256};
 use thiserror::Error;
 
 use super::{BUFFER, TRAILER, bolt::Database, partial, require_trailer, size_limit::SizeLimit};
+use crate::value::snapshot_name::{is_compressed, plain};
 
 /// Why a file cannot be converted. Each message is printed after the file's name.
 #[derive(Debug, Error)]
@@ -70,9 +71,11 @@ pub fn convert_to_snapshot(path: &Path, folder: &Path, checksum: Checksum) -> Re
         return Ok(path.to_owned());
     };
     let mut start = [0; 2];
+    let name = path.file_name().and_then(|name| name.to_str()).filter(|name| is_compressed(name)).map(plain);
+    let save_unpacked = |from: &mut dyn Read| save_unpacked(from, folder, name, checksum);
     match file.read_exact_at(&mut start, 0).map(|()| start) {
-        Ok(GZIP) => save_unpacked(flate2::read::MultiGzDecoder::new(file), folder, checksum),
-        Ok(ZSTD) => save_unpacked(zstd::Decoder::new(file)?, folder, checksum),
+        Ok(GZIP) => save_unpacked(&mut flate2::read::MultiGzDecoder::new(file)),
+        Ok(ZSTD) => save_unpacked(&mut zstd::Decoder::new(file)?),
         Ok(ZIP) => {
             let mut archive = zip::ZipArchive::new(file).map_err(unpack_error)?;
             // RKE adds its cluster state to the archive, and macOS adds metadata files.
@@ -85,12 +88,12 @@ pub fn convert_to_snapshot(path: &Path, folder: &Path, checksum: Checksum) -> Re
                     .is_ok_and(|entry| is_extra(&String::from_utf8_lossy(entry.name_raw())))
             });
             match files.collect::<Vec<_>>()[..] {
-                [only] => save_unpacked(archive.by_index(only).map_err(unpack_error)?, folder, checksum),
+                [only] => save_unpacked(&mut archive.by_index(only).map_err(unpack_error)?),
                 ref several => Err(Unfit::Files(several.len())),
             }
         }
         _ => match check_length(&file) {
-            Err(Unfit::Bare) if checksum == Checksum::Optional => save_unpacked(file, folder, checksum),
+            Err(Unfit::Bare) if checksum == Checksum::Optional => save_unpacked(&mut &file),
             Ok(()) | Err(Unfit::Other) => Ok(path.to_owned()),
             Err(unfit) => Err(unfit),
         },
@@ -114,8 +117,16 @@ fn check_length(file: &File) -> Result<(), Unfit> {
     }
 }
 
-/// Saves the unpacked snapshot. Its name comes from its checksum, so that `plan` and `apply` use the same path.
-fn save_unpacked(mut from: impl Read, folder: &Path, checksum: Checksum) -> Result<PathBuf, Unfit> {
+/// Saves the unpacked snapshot. Its path comes from its checksum, so that `plan` and `apply` use the same path.
+///
+/// One of our own compressed snapshots keeps its `name`, by which a plan recognises it among the stack's backups. The
+/// file goes into a subdirectory, so that the snapshot is not listed twice.
+fn save_unpacked(
+    from: &mut dyn Read,
+    folder: &Path,
+    name: Option<&str>,
+    checksum: Checksum,
+) -> Result<PathBuf, Unfit> {
     let folder = path::absolute(folder)?;
     let mut file = partial::open(&folder.join("unpacked.db"))?;
     let mut piece = vec![0; BUFFER];
@@ -138,7 +149,9 @@ fn save_unpacked(mut from: impl Read, folder: &Path, checksum: Checksum) -> Resu
     }
     // Verify the file while it is still temporary, so that a damaged snapshot leaves nothing behind.
     let sha256 = super::sha256(file.path()).map_err(unpack_error)?;
-    let path = folder.join(format!("unpacked-{}.db", &sha256[..16]));
+    let unpacked = folder.join(format!("unpacked-{}", &sha256[..16]));
+    let path = name.map_or_else(|| unpacked.with_extension("db"), |name| unpacked.join(name));
+    fs::create_dir_all(partial::parent_folder(&path))?;
     fs::rename(file.path(), &path)?;
     Ok(path)
 }
@@ -169,7 +182,7 @@ mod tests {
         {
             let folder = tempfile::tempdir().unwrap();
             let mut padded = whole.chain(io::repeat(0).take(padding));
-            let error = save_unpacked(&mut padded, folder.path(), Checksum::Required).unwrap_err();
+            let error = save_unpacked(&mut padded, folder.path(), None, Checksum::Required).unwrap_err();
             assert!(error.to_string().contains(words), "{error}");
             assert!(padding - padded.get_ref().1.limit() < 20 << 20);
             assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);

@@ -1,4 +1,4 @@
-//! Lists the snapshots in a directory, and reads and writes their proofs.
+//! A stored snapshot, its name and its proof.
 //!
 //! A snapshot's name identifies its stack, cluster, revision and time. Its proof is a small file next to it that
 //! records a successful drill. The proof contains the snapshot's hash, so it does not apply to a different file
@@ -13,11 +13,8 @@ use std::{
 use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 
-use super::{Place, TRAILER};
-use crate::{
-    clients::input,
-    value::{canonical::hex, limit},
-};
+use super::TRAILER;
+use crate::value::canonical::hex;
 
 /// A snapshot of a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -32,6 +29,9 @@ pub struct Kept {
     pub cluster_id: String,
     /// The file's size.
     pub bytes: u64,
+    /// The size of a compressed snapshot once it is unpacked. `None` if it is not compressed, or cannot be read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uncompressed_bytes: Option<u64>,
     /// When the snapshot passed a drill; `None` if it never has.
     pub proven_at: Option<Timestamp>,
     /// The error, if the snapshot or its proof cannot be read.
@@ -43,6 +43,11 @@ pub struct Kept {
 }
 
 impl Kept {
+    /// Returns the disk space that the snapshot needs in order to be restored.
+    pub(crate) fn restored_bytes(&self) -> u64 {
+        self.uncompressed_bytes.unwrap_or(self.bytes)
+    }
+
     /// Fills in the fields that come from the snapshot's proof.
     pub(crate) fn with_proof(self, proof: Option<Proof>) -> Self {
         let proves_log = proof.as_ref().is_some_and(|proof| proof.proves_log);
@@ -71,22 +76,6 @@ impl Proof {
 pub(crate) const PROOF: &str = "proof.json";
 
 pub(crate) const TIME: &str = "%Y%m%dT%H%M%SZ";
-
-/// Lists a stack's snapshots in a directory, newest first.
-///
-/// # Errors
-///
-/// If the folder exists and cannot be read.
-pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
-    let files = match fs::read_dir(place.folder) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-        files => files?,
-    };
-    let mut all: Vec<Kept> =
-        files.flatten().filter_map(|file| read_snapshot_metadata(place, &file.path())).collect();
-    all.sort_by_key(|snapshot| std::cmp::Reverse(snapshot.saved_at));
-    Ok(all)
-}
 
 /// Returns the snapshots that are older than the `keep` newest proven snapshots. Snapshots of an earlier cluster
 /// with the same name are never returned, because they cannot be taken again.
@@ -143,17 +132,11 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
         revision: revision.parse().ok()?,
         cluster_id: cluster_id.to_owned(),
         bytes: 0,
+        uncompressed_bytes: None,
         proven_at: None,
         unreadable: None,
         proves_log: false,
     })
-}
-
-fn read_snapshot_metadata(place: Place<'_>, path: &Path) -> Option<Kept> {
-    let kept = named(place.namespace, place.stack, path.file_name()?.to_str()?)?;
-    let proof = input::file(proof_of(path), limit::PROOF).ok();
-    let proven_at = proof.and_then(|proof| proven_at(&proof, &tail(path).ok()?));
-    Some(Kept { path: path.to_owned(), bytes: fs::metadata(path).ok()?.len(), proven_at, ..kept })
 }
 
 /// Reads the SHA-256 in a snapshot's trailer, without verifying it.
@@ -186,6 +169,7 @@ mod tests {
             revision: day,
             cluster_id: cluster_id.to_owned(),
             bytes: 1,
+            uncompressed_bytes: None,
             proven_at: None,
         }
     }
@@ -237,35 +221,5 @@ mod tests {
     fn a_hyphen_in_a_name_does_not_mix_up_two_stacks() {
         let name = format!("{}9f1e-812-20261220T030000Z.db", file_name_prefix("shop", "eu-orders"));
         assert!(named("shop", "eu-orders", &name).is_some() && named("shop-eu", "orders", &name).is_none());
-    }
-
-    #[test]
-    fn listing_matches_snapshots_by_name_and_proofs_by_hash() {
-        let home = tempfile::tempdir().unwrap();
-        let file = |name: &str| {
-            let path = home.path().join(name);
-            fs::write(&path, [7; 64]).unwrap();
-            path
-        };
-        let old = file("shop_orders-9f1e-812-20261220T030000Z.db");
-        let new = file("shop_orders-9f1e-2528-20261221T030000Z.db");
-        for other in
-            ["shop_orders-2-9f1e-1-20261222T030000Z.db", "shop_users-9f1e-1-20261222T030000Z.db", "a.db"]
-        {
-            file(other);
-        }
-        let place = Place { folder: home.path(), namespace: "shop", stack: "orders" };
-        let listed = || {
-            let all = kept(place).unwrap();
-            all.into_iter()
-                .map(|snapshot| (snapshot.path, snapshot.revision, snapshot.proven_at.is_some()))
-                .collect::<Vec<_>>()
-        };
-        record_proof(&old, &"07".repeat(32), Timestamp::UNIX_EPOCH).unwrap();
-        assert_eq!(listed(), [(new.clone(), 2528, false), (old.clone(), 812, true)]);
-        fs::write(&old, [8; 64]).unwrap();
-        assert_eq!(listed(), [(new, 2528, false), (old, 812, false)]);
-        let none = Place { folder: Path::new("/nowhere"), ..place };
-        assert_eq!(kept(none).unwrap(), []);
     }
 }

@@ -87,12 +87,10 @@ async fn run_drill(
         snapshots::finder(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     finder.allows_bare = arguments.skip_hash_check;
     let location = match &arguments.snapshot {
-        Some(data) => with_progress(finder.locate(data), output)
-            .await
-            .map_err(|error| snapshots::report_backup_not_found(&error, output))?,
-        None => Location::named(&newest_snapshot_path(loaded, &arguments.folder, output).await?)
-            .map_err(|error| snapshots::report_store_error(&error, output))?,
+        Some(data) => with_progress(finder.locate(data), output).await,
+        None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?),
     };
+    let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
     finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
     let display_path = location.to_string();
     // Verify a local file first, so that damage is reported even if the cluster is unreachable.
@@ -105,6 +103,10 @@ async fn run_drill(
     let mut runner = InterruptibleWork::new(&cluster, &desired, arguments.how.step_timeout, global, output);
     let Stored { revision, sha256, proven_at, .. } =
         runner.run(async |work| work.drill(location, local_sha256).await).await?;
+    if let Some((file, proven_at)) = finder.unpacked_from.zip(proven_at) {
+        snapshot::record_proof(&file, &sha256, proven_at)
+            .map_err(|reason| report_failure(&Failure::ProofNotWritten { file, reason }, output))?;
+    }
     if arguments.how.json {
         let value =
             json!({ "path": display_path, "revision": revision, "sha256": sha256, "proven_at": proven_at });

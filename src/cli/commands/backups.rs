@@ -45,7 +45,7 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
         None
     };
     let mut reasons = reasons.into_iter().flatten();
-    let Catalog { snapshots, timelines, known } = catalog;
+    let Catalog { snapshots, timelines, known, skipped } = catalog;
     let all =
         Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow { snapshot, kept_for: reasons.next() }));
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
@@ -63,6 +63,9 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
         }
     };
     let printed = output.print_result(&text);
+    for note in &skipped {
+        output.say(&output.progress.wrap("! ", 2, note));
+    }
     let is_recent_and_tested = |snapshot: &Kept| {
         let age =
             SignedDuration::try_from(arguments.max_age.unwrap_or_default()).unwrap_or(SignedDuration::MAX);
@@ -207,6 +210,9 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
         ];
         let path = snapshot.path.display().to_string();
         let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, &path));
+        if let Some(why) = &snapshot.unreadable {
+            let _infallible = writeln!(text, "{}", style.wrap("  ", 4, why));
+        }
         if let Some(reasons) = kept_for {
             let _infallible = writeln!(text, "{}", style.wrap("  ", 4, &describe_reasons(reasons)));
         }

@@ -184,6 +184,7 @@ pub fn finder<'a>(stack: &'a Stack, snapshot_dir: Option<&Path>, output: &Output
         allows_bare: false,
         rescued: None,
         notes: Vec::new(),
+        unpacked_from: None,
     }
 }
 

@@ -34,7 +34,7 @@ pub struct KnownSnapshot {
     pub revision: i64,
     /// When the snapshot was saved.
     pub saved_at: Timestamp,
-    /// The snapshot's size.
+    /// The snapshot's size, before any compression.
     pub bytes: u64,
 }
 

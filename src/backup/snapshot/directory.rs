@@ -1,0 +1,154 @@
+//! Lists the snapshots in a directory on this machine.
+
+use std::{
+    collections::BTreeMap,
+    fs::{self, File},
+    io,
+    os::unix::fs::FileExt as _,
+    path::Path,
+};
+
+use super::{
+    Kept, Place,
+    listing::{Entry, Identifier, Listing, find_snapshots},
+};
+use crate::{clients::input, value::limit};
+
+/// Lists a stack's snapshots in a directory, newest first.
+///
+/// # Errors
+///
+/// If the folder exists and cannot be read.
+pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
+    Ok(list(place)?.snapshots)
+}
+
+/// Like [`kept`], but also mentions the files that only look like snapshots.
+pub(crate) fn list(Place { folder, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
+    let Listing { snapshots, skipped } = find_snapshots(namespace, stack, &files_in(folder)?);
+    Ok(Listing { snapshots: snapshots.into_iter().map(|entry| read_entry(folder, entry)).collect(), skipped })
+}
+
+/// Returns the name and size of each file in a directory. A directory that does not exist has no files.
+pub(crate) fn files_in(folder: &Path) -> io::Result<BTreeMap<String, u64>> {
+    let entries = match fs::read_dir(folder) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(BTreeMap::new()),
+        entries => entries?,
+    };
+    let mut files = BTreeMap::new();
+    for entry in entries {
+        let entry = entry?;
+        let bytes = fs::metadata(entry.path()).map_or(0, |metadata| metadata.len());
+        files.insert(entry.file_name().to_string_lossy().into_owned(), bytes);
+    }
+    Ok(files)
+}
+
+fn read_entry(folder: &Path, mut entry: Entry) -> Kept {
+    let path = folder.join(&entry.name);
+    entry.kept.path.clone_from(&path);
+    // Opening a pipe would block.
+    if !path.is_file() {
+        return entry.into_unreadable(format!("`{}` is not a regular file", path.display()));
+    }
+    let Some(identifier) = entry.identifier() else { return entry.kept };
+    let read_small_file = |name: &str| match input::file(folder.join(name), limit::PROOF) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        read => read,
+    };
+    let identifier = match identifier {
+        Identifier::File(name) => read_small_file(&name),
+        Identifier::LastBytes(length) => read_last_bytes(&path, entry.kept.bytes, length),
+    };
+    let proof = entry.proof.as_deref().map_or(Ok(Vec::new()), read_small_file);
+    match (identifier, proof) {
+        (Ok(identifier), Ok(proof)) => entry.complete(&identifier, &proof),
+        (Err(error), _) | (_, Err(error)) => {
+            entry.into_unreadable(format!("`{}` or its proof cannot be read: {error}", path.display()))
+        }
+    }
+}
+
+fn read_last_bytes(path: &Path, size: u64, length: usize) -> io::Result<Vec<u8>> {
+    let mut bytes = vec![0; length.min(usize::try_from(size).unwrap_or(usize::MAX))];
+    let start = size - bytes.len() as u64;
+    File::open(path)?.read_exact_at(&mut bytes, start)?;
+    Ok(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use jiff::Timestamp;
+
+    use super::{
+        super::{described::Described, record_proof},
+        *,
+    };
+
+    const NAME: &str = "shop_orders-9f1e-812-20261220T030000Z";
+
+    fn list_orders(folder: &Path) -> Listing<Kept> {
+        list(Place { folder, namespace: "shop", stack: "orders" }).unwrap()
+    }
+
+    #[test]
+    fn listing_matches_snapshots_by_name_and_proofs_by_hash() {
+        let home = tempfile::tempdir().unwrap();
+        let file = |name: &str| {
+            let path = home.path().join(name);
+            fs::write(&path, [7; 544]).unwrap();
+            path
+        };
+        let old = file(&format!("{NAME}.db"));
+        let new = file("shop_orders-9f1e-2528-20261221T030000Z.db");
+        for other in
+            ["shop_orders-2-9f1e-1-20261222T030000Z.db", "shop_users-9f1e-1-20261222T030000Z.db", "a.db"]
+        {
+            file(other);
+        }
+        let listed = || {
+            let Listing { snapshots, skipped } = list_orders(home.path());
+            assert_eq!(skipped, [""; 0]);
+            let summary = |kept: Kept| (kept.path, kept.revision, kept.proven_at.is_some());
+            snapshots.into_iter().map(summary).collect::<Vec<_>>()
+        };
+        record_proof(&old, &"07".repeat(32), Timestamp::UNIX_EPOCH).unwrap();
+        assert_eq!(listed(), [(new.clone(), 2528, false), (old.clone(), 812, true)]);
+        fs::write(&old, [8; 544]).unwrap();
+        assert_eq!(listed(), [(new, 2528, false), (old, 812, false)]);
+        assert_eq!(list_orders(Path::new("/nowhere")).snapshots, []);
+    }
+
+    #[test]
+    fn compressed_snapshot_keeps_its_proof_when_it_is_unpacked_in_place() {
+        let home = tempfile::tempdir().unwrap();
+        let packed = fs::read("tests/fixtures/snapshots/1.db.zst").unwrap();
+        let described = Described::from_last_bytes(&packed).unwrap();
+        let compressed = home.path().join(format!("{NAME}.db.zst"));
+        let unpacked = home.path().join(format!("{NAME}.db"));
+        fs::write(&compressed, &packed).unwrap();
+        fs::write(&unpacked, zstd::decode_all(&packed[..]).unwrap()).unwrap();
+        record_proof(&compressed, &described.sha256, Timestamp::UNIX_EPOCH).unwrap();
+        let summary = |kept: Kept| (kept.path, kept.proven_at.is_some(), kept.uncompressed_bytes);
+        assert_eq!(
+            Vec::from_iter(list_orders(home.path()).snapshots.into_iter().map(summary)),
+            [(compressed, true, Some(described.bytes)), (unpacked, true, None)]
+        );
+    }
+
+    #[test]
+    fn files_that_only_look_like_snapshots_are_mentioned() {
+        for (ending, words) in [
+            (".db.zst", "the metadata at the end of the file is missing"),
+            (".db.zst.age", "`.about.json` file is missing"),
+            (".db.gz", "renamed or repacked"),
+            (" (1).db", "renamed or repacked"),
+        ] {
+            let home = tempfile::tempdir().unwrap();
+            fs::write(home.path().join(format!("{NAME}{ending}")), "half").unwrap();
+            let Listing { snapshots, mut skipped } = list_orders(home.path());
+            skipped.extend(snapshots.into_iter().filter_map(|kept| kept.unreadable));
+            assert!(skipped.len() == 1 && skipped[0].contains(words), "{ending}: {skipped:?}");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! Interprets the files in a backup location. Directories, buckets and PVCs all use these rules, so a copy of a
+//! bucket lists the same snapshots as the bucket. Does no I/O.
+//!
+//! These files belong to the snapshot `NAME`:
+//!
+//! ```text
+//! NAME.db[.zst][.age]     the snapshot
+//! NAME[.db].proof.json    its proof; with `.db` if the snapshot was compressed when it was proven
+//! NAME[.db].about.json    its description, if it is encrypted; with `.db` if it is compressed
+//! ```
+
+use std::{cmp::Reverse, collections::BTreeMap, path::Path};
+
+use super::{
+    Kept, PROOF, Proof, TRAILER,
+    described::{Described, MAX_DESCRIPTION_BYTES},
+    kept::file_name_prefix,
+    named, require_trailer,
+};
+use crate::value::{
+    canonical::hex,
+    member::Id,
+    recipient::ENCRYPTED,
+    shell::backquoted,
+    snapshot_name::{is_compressed, plain},
+};
+
+/// The extension of the file that describes an encrypted snapshot.
+pub(crate) const DESCRIPTION: &str = "about.json";
+
+/// The snapshots of a stack in one location.
+#[derive(Default)]
+pub(crate) struct Listing<T> {
+    /// Newest first.
+    pub snapshots: Vec<T>,
+    /// A message for each file that looks like a backup of the stack, but is not listed.
+    pub skipped: Vec<String>,
+}
+
+/// A snapshot of which only the names of its files are known.
+pub(crate) struct Entry {
+    /// The snapshot's file name.
+    pub name: String,
+    /// The file name of its proof, if there is one.
+    pub proof: Option<String>,
+    /// What the name says about the snapshot. The caller replaces `path`, which is only the file name.
+    pub kept: Kept,
+}
+
+/// The bytes that identify a snapshot's contents.
+pub(crate) enum Identifier {
+    /// The whole file with this name.
+    File(String),
+    /// This many bytes at the end of the snapshot.
+    LastBytes(usize),
+}
+
+/// Finds a stack's snapshots among files, which are given as names with sizes.
+pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<String, u64>) -> Listing<Entry> {
+    let entry = |(name, bytes): (&String, &u64)| {
+        let kept =
+            named(namespace, stack, plain(name)).filter(|kept| kept.cluster_id.parse::<Id>().is_ok())?;
+        let proof = proof_names(name).into_iter().find(|proof| files.contains_key(proof));
+        Some(Entry { name: name.clone(), proof, kept: Kept { bytes: *bytes, ..kept } })
+    };
+    let mut snapshots: Vec<Entry> = files.iter().filter_map(entry).collect();
+    // If a snapshot was unpacked in place, the shortest name is the easiest to restore. `latest` picks the last one.
+    snapshots.sort_by_key(|entry| Reverse((entry.kept.saved_at, entry.kept.revision, entry.name.len())));
+    let prefix = file_name_prefix(namespace, stack);
+    let is_listed =
+        |name: &str| snapshots.iter().any(|entry| name.starts_with(&format!("{}.", stem(&entry.name))));
+    let unlisted = files.keys().filter(|name| looks_like_snapshot(name, &prefix) && !is_listed(name));
+    let skipped = unlisted.map(|name| {
+        format!(
+            "{} looks like a snapshot of this stack, but is not listed, because it was renamed or \
+             repacked. To use it, pass its path to `--restore`",
+            backquoted(name)
+        )
+    });
+    Listing { skipped: skipped.collect(), snapshots }
+}
+
+/// Whether a name starts like a snapshot's name, up to the date, and has `.db` in it. Temporary files of an upload
+/// to a PVC, which contain `#`, do not count.
+fn looks_like_snapshot(name: &str, prefix: &str) -> bool {
+    let time = name.strip_prefix(prefix).and_then(|rest| rest.splitn(3, '-').nth(2));
+    let has_date = time.and_then(|time| time.split_once('T')).is_some_and(|(date, _)| date.len() == 8);
+    has_date && name.contains(".db") && !name.ends_with(".json") && !name.contains('#')
+}
+
+/// Returns a snapshot's file name without any extension.
+fn stem(name: &str) -> &str {
+    plain(name).trim_end_matches(".db")
+}
+
+/// Returns the name under which a snapshot's proof or description is written.
+pub(crate) fn metadata_name(snapshot: &str, extension: &str) -> String {
+    Path::new(snapshot.trim_end_matches(ENCRYPTED)).with_extension(extension).display().to_string()
+}
+
+/// Returns the names that a snapshot's proof can have, in order of preference. The proof keeps its name if a user
+/// unpacks the snapshot.
+fn proof_names(snapshot: &str) -> [String; 2] {
+    let other_form = if is_compressed(snapshot) { "" } else { ".db" };
+    [metadata_name(snapshot, PROOF), format!("{}{other_form}.{PROOF}", stem(snapshot))]
+}
+
+impl Entry {
+    /// Says what to read for [`Entry::complete`]. Returns `None` if the listing already tells everything.
+    pub fn identifier(&self) -> Option<Identifier> {
+        let is_compressed = is_compressed(&self.name);
+        if self.proof.is_none() && !is_compressed {
+            None
+        } else if self.name.ends_with(ENCRYPTED) {
+            Some(Identifier::File(metadata_name(&self.name, DESCRIPTION)))
+        } else {
+            Some(Identifier::LastBytes(if is_compressed { MAX_DESCRIPTION_BYTES } else { TRAILER }))
+        }
+    }
+
+    /// Returns the snapshot with its proof and its uncompressed size. A missing file is passed as no bytes.
+    pub fn complete(self, identifier: &[u8], proof: &[u8]) -> Kept {
+        match self.sha256_and_size(identifier) {
+            Ok((sha256, bytes)) => Kept {
+                uncompressed_bytes: is_compressed(&self.name).then_some(bytes),
+                ..self.kept.with_proof(Proof::of(proof, &sha256))
+            },
+            Err(why) => {
+                let reason = format!("{} cannot be used: {why}", backquoted(&self.name));
+                self.into_unreadable(reason)
+            }
+        }
+    }
+
+    /// Returns the snapshot, marked as unreadable. One such snapshot must not hide the others.
+    pub fn into_unreadable(self, reason: String) -> Kept {
+        Kept { unreadable: Some(reason), ..self.kept }
+    }
+
+    fn sha256_and_size(&self, identifier: &[u8]) -> Result<(String, u64), String> {
+        let described = if self.name.ends_with(ENCRYPTED) {
+            Described::from_json(identifier)
+        } else if is_compressed(&self.name) {
+            Described::from_last_bytes(identifier)
+        } else {
+            require_trailer(self.kept.bytes).map_err(|_| "it is truncated")?;
+            return Ok((hex(identifier), self.kept.bytes));
+        };
+        described.map(|described| (described.sha256, described.bytes)).map_err(|why| why.to_string())
+    }
+}

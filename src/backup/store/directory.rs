@@ -1,0 +1,39 @@
+//! Builds the catalog of a directory on this machine, which may be a copy of a bucket's prefix.
+
+use std::{io, path::PathBuf};
+
+use crate::{
+    backup::{
+        log::{self, catalog::Catalog, names::TimelineName},
+        snapshot::{Place, directory, listing::Listing},
+    },
+    clients::input,
+    value::limit,
+    world::observed::ancestry::Choice,
+};
+
+/// Lists the directory's snapshots, and reads which data the user last chose to continue with.
+pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
+    let Listing { snapshots, mut skipped } = directory::list(place)?;
+    // Only a copy of a bucket or a PVC has this folder.
+    let log_folder = place.folder.join(log::folder_name(place.namespace, place.stack));
+    let log_files = directory::files_in(&log_folder)?;
+    if log_files.keys().any(|name| TimelineName::parse(name).is_some()) {
+        skipped.push(format!(
+            "the change log in `{}` may have newer writes, but it can only be read from a bucket",
+            log_folder.display()
+        ));
+    }
+    let copied_choice = log::newest_choice(log_files.into_keys()).map(|name| log_folder.join(name));
+    let choices = [choice_path(place)].into_iter().chain(copied_choice).filter_map(read_choice);
+    Ok(Catalog { skipped, ..Catalog::new(snapshots, Vec::new(), choices.max_by_key(|choice| choice.at)) })
+}
+
+/// Returns the file in which a stack without a bucket records the user's choice.
+pub fn choice_path(Place { folder, namespace, stack }: Place<'_>) -> PathBuf {
+    folder.join(format!("{namespace}_{stack}.choice.v1.json"))
+}
+
+fn read_choice(path: PathBuf) -> Option<Choice> {
+    serde_json::from_slice(&input::file(path, limit::BUCKET_REPLY).ok()?).ok()
+}
