@@ -8,6 +8,7 @@
 //! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
 //! asked.rs        parses and resolves the argument of `--restore` and `drill`
+//! install.rs      finds out which install a new backup belongs to
 //! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
 //! follow.rs       runs a backup or drill pod, and reports its progress
 //! keys.rs         compares the keys under a prefix; changes.rs lists their history
@@ -25,6 +26,7 @@ mod failure;
 mod follow;
 pub mod image;
 pub(crate) mod in_pod;
+pub(crate) mod install;
 pub(crate) mod keys;
 pub(crate) mod log;
 mod on_request;
@@ -249,13 +251,20 @@ impl Source<'_> {
         let names = &self.desired.names;
         let (ordinal, member) = self.connect_to_follower(observed).await?;
         let place = Place { folder, namespace: &names.namespace, stack: &names.stack };
-        match Backup::save_from_member(&member, names.member(ordinal), Confirmed::ByQuorum, place, now).await
-        {
+        let saved = Backup::save_from_member(&member, names.member(ordinal), Confirmed::ByQuorum, place, now);
+        let backup = match saved.await {
             Err(error @ snapshot::Error::Member(_)) => {
-                Err(self.wait_for_oom_kill(ordinal, now).await.map_or(error.into(), Error::Killed))
+                return Err(self.wait_for_oom_kill(ordinal, now).await.map_or(error.into(), Error::Killed));
             }
-            result => Ok(result?),
-        }
+            result => result?,
+        };
+        self.mark_local_snapshot(&backup.saved.path).await?;
+        Ok(backup)
+    }
+
+    /// Records next to a new local snapshot that it belongs to this install.
+    pub(crate) async fn mark_local_snapshot(&self, file: &Path) -> Result<(), snapshot::Error> {
+        snapshot::marks::record(file, &install::read(&self.reader, self.desired).await)
     }
 
     /// Waits briefly for the kubelet to report that the member was OOM-killed after `since`, and describes the

@@ -8,6 +8,7 @@ pub mod claim_metadata;
 pub mod crash_log;
 pub mod field;
 pub(crate) mod git_ops;
+pub(crate) mod install;
 pub mod key;
 pub mod limit;
 pub mod link;

@@ -12,7 +12,7 @@ use super::{
     store::{Location, Stored},
 };
 use crate::{
-    desired::{Desired, Saving, snapshot_save_pod, snapshot_upload_pod},
+    desired::{Desired, Saving, install, snapshot_save_pod, snapshot_upload_pod},
     value::{
         member::DataHash,
         object::{Object, ObjectKey},
@@ -57,8 +57,8 @@ impl Source<'_> {
         if saving.is_proven {
             self.require_etcdutl().map_err(|error| Error::NeedsHelp(error.to_string()))?;
         }
-        let pod = &snapshot_save_pod(&self.desired.stack, &self.desired.names, key, saving)
-            .ok_or_else(missing_image_error)?;
+        let pod = snapshot_save_pod(&self.desired.stack, &self.desired.names, key, saving);
+        let pod = &self.with_install_id(pod.ok_or_else(missing_image_error)?).await;
         let reported = async |found: &Object| {
             let reported = result(found).and_then(|json| serde_json::from_str::<Reported>(json).ok());
             let missing_report =
@@ -80,8 +80,15 @@ impl Source<'_> {
         let file = saved.path.file_name().unwrap_or_default().to_string_lossy();
         let pod = snapshot_upload_pod(stack, names, &file, saved.bytes).zip(stack.backup.as_ref());
         let (pod, backup) = pod.ok_or_else(missing_image_error)?;
+        let pod = self.with_install_id(pod).await;
         let run = PodRun { task: Task::Store, pod: &pod, unsent: Some(&saved.path), time };
         self.run_pod(run, async |_| Ok(Some(Location::Bucket(backup.new_snapshot_address(&file))))).await
+    }
+
+    async fn with_install_id(&self, mut pod: Object) -> Object {
+        let journal = self.reader.object(&self.desired.names.journal()).await;
+        install::set_id(&mut pod, journal.found().and_then(Object::uid));
+        pod
     }
 }
 

@@ -14,14 +14,16 @@ use super::{
     Backup, Failure, Members,
     bucket::{self, Bucket},
     log::{self, recipe::Recipe, upkeep::Verdict},
-    snapshot::{self, Confirmed, Place},
+    snapshot::{self, Confirmed, Place, marks},
     store::{self, Location, Store, Stored, bucket_ca_path},
 };
 use crate::{
     clients::{input, kubernetes::Clock},
     desired::{PROGRESS_PORT, SHARED, SNAPSHOT, received_snapshot_path, signal_file_path},
     stack::Address,
-    value::{canonical::hex, limit, member::DataHash, snapshot_name::Encoding, transfer::Mark},
+    value::{
+        canonical::hex, install::Install, limit, member::DataHash, snapshot_name::Encoding, transfer::Mark,
+    },
     world::{observed::ancestry::Choice, rules::way_back::Judge},
 };
 
@@ -61,10 +63,12 @@ pub async fn save(
 pub async fn store(
     store: &Store<'_>,
     members: Option<&Members<'_>>,
+    install: &Install,
     clock: &Clock,
     say: impl FnMut(&str),
 ) -> Result<Stored, Failure> {
     let backup = read_handover()?;
+    marks::record(&backup.saved.path, install).map_err(bucket::Error::from)?;
     let proven_at = match members {
         Some(members) => Some(verify_restore_and_record_proof(members, &backup, clock).await?),
         None => None,
@@ -155,12 +159,12 @@ pub async fn fetch(from: &Address, sha256: &str) -> Result<(), Failure> {
 }
 
 /// Verifies the snapshot that the receiver saved, and uploads it.
-pub async fn forward(to: &Address, encoding: Encoding<'_>) -> Result<(), Failure> {
+pub async fn forward(to: &Address, encoding: Encoding<'_>, install: &Install) -> Result<(), Failure> {
     let file = PathBuf::from(received_snapshot_path());
     snapshot::sha256(&file).map_err(bucket::Error::from)?;
     Ok(Bucket::open(to, None, Some(&bucket_ca_path()))?
         .with_encoding(encoding)
-        .upload_snapshot_to(&file, to)
+        .upload_snapshot_to(&file, to, marks::for_new_snapshot(to.name(), install).as_slice())
         .await?)
 }
 

@@ -131,7 +131,7 @@ impl<'a> Log<'a> {
     /// cannot be parsed, for example because the snapshot was renamed.
     pub fn for_snapshot(bucket: &'a Bucket, snapshot: &Address) -> Option<(Self, Kept)> {
         let name = plain_name(snapshot);
-        let (namespace, stack) = name.rsplitn(4, '-').nth(3)?.split_once('_')?;
+        let (namespace, stack) = snapshot::stack_of_snapshot(name)?;
         let kept = Kept { path: snapshot.to_string().into(), ..snapshot::named(namespace, stack, name)? };
         let path = snapshot.path.rsplit_once('/').map_or("", |(folder, _)| folder).to_owned();
         Some((Log::of(bucket, &Address { path, ..snapshot.clone() }, namespace, stack), kept))

@@ -40,6 +40,7 @@ pub(crate) mod directory;
 pub(crate) mod foreign;
 mod kept;
 pub(crate) mod listing;
+pub(crate) mod marks;
 pub(super) mod partial;
 mod passing;
 pub(crate) mod records;
@@ -50,7 +51,7 @@ pub(super) use contents::contents_of;
 pub(crate) use contents::{has_fence, read_auth};
 pub use directory::kept;
 pub use kept::{Kept, named, outdated, proof_of, proven_at, record_proof, tail};
-pub(crate) use kept::{PROOF, Proof, TIME};
+pub(crate) use kept::{PROOF, Proof, TIME, stack_of_snapshot};
 use partial::{open, parent_folder, rename_and_sync, require_free_space};
 pub(crate) use passing::{SavedAndSent, save_and_send};
 

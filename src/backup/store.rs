@@ -24,6 +24,7 @@ use crate::{
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
     value::{
+        install::Install,
         member::Id,
         point::Point,
         quantity::count,
@@ -433,17 +434,13 @@ impl<'a> Store<'a> {
         listed.map_err(|_| "it does not answer".to_owned())?.map_err(|error| error.to_string())
     }
 
-    /// Moves a local snapshot and its proof to the bucket. The files stay in place if the upload fails, or if this
+    /// Moves a local snapshot, its proof and its mark to the bucket. The files stay in place if the upload fails, or if this
     /// is a local store.
     pub async fn move_to_bucket(&self, file: &Path, mut say: impl FnMut(&str)) -> Result<Location, Error> {
         let Location::Bucket(below) = &self.place else { return Ok(Location::Local(file.to_owned())) };
         let stored = self.open(below).await?.store(file, below).await;
         let stored = stored.map_err(|error| Error::NotStored { file: file.to_owned(), error })?;
-        let deleted = fs::remove_file(file).and_then(|()| match fs::remove_file(snapshot::proof_of(file)) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
-            _ => Ok(()),
-        });
-        if let Err(error) = deleted {
+        if let Err(error) = snapshot::directory::delete(file) {
             say(&format!(
                 "`{}` was uploaded, but the local files could not be deleted: {error}",
                 file.display()
@@ -454,22 +451,28 @@ impl<'a> Store<'a> {
 
     /// Deletes the snapshots and change log segments that `retention` does not keep. Failures are only reported
     /// through `say`, because a locked bucket may refuse every deletion.
-    pub async fn prune(&self, newest: &Location, retention: Retention, mut say: impl FnMut(&str)) {
+    pub async fn prune(
+        &self,
+        newest: &Location,
+        retention: Retention,
+        install: &Install,
+        mut say: impl FnMut(&str),
+    ) {
         let Location::Bucket(newest) = newest else { return };
         if retention.keep.is_none() && retention.since.is_none() {
             return;
         }
         let pruned = self.with_log(async |log| {
-            for snapshot in retention.outdated(&log.catalog().await?, newest.name()) {
+            for snapshot in retention.outdated(&log.catalog().await?, newest.name(), install) {
                 let shown = snapshot.path.display().to_string();
                 let Ok(address) = shown.parse::<Address>() else { continue };
-                match log.bucket.delete_snapshot(&address).await {
+                match log.bucket.delete_marked_snapshot(&address, &snapshot.marks).await {
                     Ok(()) => say(&format!("Deleted {shown}")),
                     Err(error) => say(&error.to_string()),
                 }
             }
             match retention.since {
-                Some(since) => Ok(log.prune(since).await?),
+                Some(since) => Ok(log.prune(since, install).await?),
                 None => Ok(0),
             }
         });

@@ -40,7 +40,7 @@ use super::{
 use crate::{
     clients::{input, kubernetes::Clock},
     stack::Address,
-    value::{limit, streamer::Health},
+    value::{install::Install, limit, streamer::Health},
 };
 pub use finder::Finder;
 use spool::Spool;
@@ -59,6 +59,7 @@ pub struct Streamer<'a> {
     below: &'a Address,
     /// Where snapshots and segments are kept on disk until they are uploaded.
     place: Place<'a>,
+    install: Install,
     clock: &'a Clock,
     say: &'a dyn Fn(&str),
     spool: RefCell<Spool>,
@@ -80,6 +81,7 @@ impl<'a> Streamer<'a> {
         bucket: &'a bucket::Bucket,
         below: &'a Address,
         place: Place<'a>,
+        install: Install,
         clock: &'a Clock,
         say: &'a dyn Fn(&str),
     ) -> Result<Self, String> {
@@ -94,6 +96,7 @@ impl<'a> Streamer<'a> {
             log,
             below,
             place,
+            install,
             clock,
             say,
             spool: spool.into(),

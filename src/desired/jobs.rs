@@ -3,6 +3,7 @@
 pub mod backup;
 pub mod disk;
 pub mod drill;
+pub mod install;
 pub mod maintenance;
 pub mod probe;
 pub mod read;

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::{
     Names, guard,
-    jobs::{append, backup, disk, schedule, tool},
+    jobs::{append, backup, disk, install, schedule, tool},
     labels,
 };
 use crate::{
@@ -44,6 +44,7 @@ pub fn deployment(stack: &Stack, names: &Names) -> Option<Object> {
     pod["spec"]["volumes"] =
         json!([{ "name": "incoming", "emptyDir": {} }, schedule::operator_volume(stack, names)]);
     tool::add_bucket_access(&mut pod, &mut container, backup, &pods);
+    install::add_variables(&mut container, stack, names);
     guard::configure_long_running(&mut container);
     container["readinessProbe"]["periodSeconds"] = json!(2);
     let spec = &mut pod["spec"];

@@ -99,10 +99,16 @@ impl<'a> Inputs<'a> {
     }
 }
 
-pub fn apply(inputs: &Inputs<'_>, object: &Object, fill: Vec<Fill>) -> Action {
-    let key = &object.key;
+/// Applies an object. The install's ID is always left to the executor, so that the action stays the same when a run
+/// creates the journal and is then resumed.
+pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Action {
+    let mut object = object.clone();
+    if desired::install::id_pointer(&object.body).is_some() {
+        desired::install::set_id(&mut object, None);
+        fill.push(Fill::Install);
+    }
     let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
-    Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), fill, take }
+    Action::Apply { expects: expected_identity(inputs, &object.key), object, fill, take }
 }
 
 /// Issues a certificate.

@@ -33,3 +33,8 @@ pub fn plain(name: &str) -> &str {
     let decrypted = name.trim_end_matches(ENCRYPTED);
     if is_compressed(name) { decrypted.trim_end_matches(COMPRESSED) } else { decrypted }
 }
+
+/// Returns the name of a snapshot without any of its extensions.
+pub fn stem(name: &str) -> &str {
+    plain(name).trim_end_matches(".db")
+}

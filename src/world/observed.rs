@@ -144,6 +144,10 @@ pub struct Live {
     pub rights: Vec<Permission>,
     /// What earlier runs recorded.
     pub journal: Lookup<Journal>,
+    /// The UID of the journal's ConfigMap, which marks the stack's backups. `None` if there is no journal, or if the
+    /// UID is unknown. Not serialized.
+    #[serde(skip)]
+    pub install_id: Option<String>,
     /// Whether this machine has the complete snapshot that the last run saved.
     pub has_snapshot: bool,
     /// The stack's snapshots. Only listed if a restore may be needed.
@@ -236,6 +240,7 @@ impl Live {
             quotas: unread(),
             rights: Vec::new(),
             journal: unread(),
+            install_id: None,
             has_snapshot: false,
             snapshots: Snapshots::default(),
             keys: None,

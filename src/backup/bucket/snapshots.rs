@@ -13,11 +13,13 @@ use crate::{
     backup::snapshot::{
         self, Kept, PROOF, TRAILER,
         described::{MAX_DESCRIPTION_BYTES, Undescribed},
-        listing::{DESCRIPTION, Entry, Identifier, Listing, find_snapshots, metadata_name},
+        listing::{DESCRIPTION, Entry, Identifier, Listing, files_to_delete, find_snapshots, metadata_name},
+        marks,
     },
     stack::{Address, Cloud},
     value::{
         canonical::hex,
+        install::InstallMark,
         snapshot_name::{self, is_compressed},
     },
 };
@@ -123,32 +125,48 @@ impl Bucket {
         }
     }
 
-    /// Uploads a snapshot to `to`. An encrypted snapshot's description is uploaded first.
-    pub(crate) async fn upload_snapshot_to(&self, file: &Path, to: &Address) -> Result<(), Error> {
-        if !is_encrypted(to) {
-            return self.put(file, to).await;
+    /// Uploads a snapshot to `to`. Its marks and its description are uploaded first, so that the snapshot is never
+    /// listed without them.
+    pub(crate) async fn upload_snapshot_to(
+        &self,
+        file: &Path,
+        to: &Address,
+        marks: &[InstallMark],
+    ) -> Result<(), Error> {
+        let mark_address = |mark| Address { path: marks::file_name(&to.path, mark), ..to.clone() };
+        let mut metadata = Vec::new();
+        if is_encrypted(to) {
+            let description = serde_json::json!(Described::from_file(file)?).to_string();
+            metadata.push((metadata_address(to, DESCRIPTION), description.into_bytes()));
         }
-        let description = metadata_address(to, DESCRIPTION);
-        self.write(serde_json::json!(Described::from_file(file)?).to_string().as_bytes(), &description)
-            .await?;
-        let stored = self.put(file, to).await;
-        // After a failed upload, delete the description only on a PVC. A server might still complete the upload, and
-        // the snapshot would then need its description.
+        metadata.extend(marks.iter().map(|mark| (mark_address(mark), marks::CONTENTS.to_vec())));
+        let upload = async {
+            for (address, contents) in &metadata {
+                self.write(contents, address).await?;
+            }
+            self.put(file, to).await
+        };
+        let stored = upload.await;
+        // After a failed upload, delete the metadata only on a PVC. A server might still complete the upload, and the
+        // snapshot would then need its metadata.
         if stored.is_err() && to.cloud == Cloud::Claim && matches!(self.size(to).await, Ok(None)) {
-            drop(self.delete(&description).await);
+            for (address, _) in &metadata {
+                drop(self.delete(address).await);
+            }
         }
         stored
     }
 
-    /// Uploads a snapshot, and its proof if it has one.
+    /// Uploads a snapshot, with the proof and the marks that lie next to it.
     ///
     /// # Errors
     ///
-    /// Fails if either upload fails.
+    /// Fails if any upload fails.
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
         let to =
             below.below(&self.name_with_suffixes(&file.file_name().unwrap_or_default().to_string_lossy()));
-        self.upload_snapshot_to(file, &to).await?;
+        let marks = marks::read(file).map_err(|reason| Error::File { path: file.to_owned(), reason })?;
+        self.upload_snapshot_to(file, &to, &marks).await?;
         if snapshot::proof_of(file).exists() {
             self.store_proof(&to, file).await?;
         }
@@ -234,13 +252,19 @@ impl Bucket {
     ///
     /// Fails if the server rejects a deletion.
     pub async fn delete_snapshot(&self, address: &Address) -> Result<(), Error> {
-        self.delete(&metadata_address(address, PROOF)).await?;
-        self.delete(address).await?;
-        if is_encrypted(address) {
-            self.delete(&metadata_address(address, DESCRIPTION)).await
-        } else {
-            Ok(())
+        self.delete_marked_snapshot(address, &[]).await
+    }
+
+    /// Like [`Self::delete_snapshot`], but also deletes these marks of the snapshot.
+    pub(crate) async fn delete_marked_snapshot(
+        &self,
+        address: &Address,
+        marks: &[InstallMark],
+    ) -> Result<(), Error> {
+        for path in files_to_delete(&address.path, marks) {
+            self.delete(&Address { path, ..address.clone() }).await?;
         }
+        Ok(())
     }
 
     /// Downloads a snapshot to a local directory, unless an intact copy is already there.

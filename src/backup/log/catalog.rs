@@ -39,7 +39,11 @@ impl Catalog {
     pub fn new(mut snapshots: Vec<Kept>, mut timelines: Vec<Timeline>, choice: Option<Choice>) -> Self {
         timelines.sort_by_key(|timeline| Reverse((timeline.end().1, timeline.name)));
         snapshots.retain(|snapshot| known_snapshot(snapshot).is_some());
-        let ancestry = Ancestry { timelines: timelines.iter().map(known_timeline).collect(), choice };
+        let snapshot_marks =
+            snapshots.iter().map(|snapshot| (name(snapshot).to_owned(), snapshot.marks.clone()));
+        let timeline_marks = timelines.iter().map(|timeline| (timeline.name.to_string(), timeline.marks()));
+        let marks = snapshot_marks.chain(timeline_marks).filter(|(_, marks)| !marks.is_empty()).collect();
+        let ancestry = Ancestry { timelines: timelines.iter().map(known_timeline).collect(), choice, marks };
         let found = snapshots.iter().filter_map(known_snapshot).collect();
         let known = Snapshots { found, ancestry, ..Snapshots::default() };
         for (kept, copy) in snapshots.iter_mut().zip(&Lineage::of(&known, None).copies[timelines.len()..]) {
@@ -316,7 +320,7 @@ fn known_timeline(timeline: &Timeline) -> KnownTimeline {
             Note::Began(why) => origin = origin.or(Some(why)),
             Note::Same(other, revision) => same.push((other, revision)),
             Note::Saved(snapshot) => saved.push(snapshot),
-            Note::Proven(..) | Note::Broken(..) => {}
+            Note::Install(_) | Note::Proven(..) | Note::Broken(..) => {}
         }
     }
     let name = timeline.name.to_string();

@@ -4,6 +4,7 @@
 //! ```text
 //! first, branch, gap.TIMELINE   why the timeline began
 //! saved.SNAPSHOT                the timeline's streamer saved SNAPSHOT
+//! install.v1.ID                 that install's streamer has written to the timeline
 //! same.TIMELINE.REVISION        this timeline and TIMELINE have the same changes at REVISION
 //! proven.FROM.TO                replaying the log on a snapshot at FROM gave the hash that a member had at TO
 //! broken.FROM.TO                that replay gave a different hash, or the stored data was unusable
@@ -11,12 +12,13 @@
 
 use std::fmt;
 
-use crate::world::observed::ancestry::Origin;
+use crate::{value::install::InstallMark, world::observed::ancestry::Origin};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Note {
     Began(Origin),
     Saved(String),
+    Install(InstallMark),
     Same(String, i64),
     Proven(i64, i64),
     Broken(i64, i64),
@@ -32,7 +34,7 @@ impl Note {
             ["same", timeline, revision] => Note::Same(timeline.to_owned(), revision.parse().ok()?),
             ["proven", from, to] => Note::Proven(from.parse().ok()?, to.parse().ok()?),
             ["broken", from, to] => Note::Broken(from.parse().ok()?, to.parse().ok()?),
-            _ => return None,
+            _ => Note::Install(InstallMark::parse(name)?),
         })
     }
 }
@@ -44,6 +46,7 @@ impl fmt::Display for Note {
             Note::Began(Origin::Branch) => f.write_str("branch"),
             Note::Began(Origin::Gap(timeline)) => write!(f, "gap.{timeline}"),
             Note::Saved(snapshot) => write!(f, "saved.{snapshot}"),
+            Note::Install(mark) => mark.fmt(f),
             Note::Same(timeline, revision) => write!(f, "same.{timeline}.{revision}"),
             Note::Proven(from, to) => write!(f, "proven.{from}.{to}"),
             Note::Broken(from, to) => write!(f, "broken.{from}.{to}"),

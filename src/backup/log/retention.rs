@@ -2,17 +2,23 @@
 //!
 //! For example, take a backup every six hours with `keep = 4` and `keep_daily = 3`. After Wednesday's last backup, six
 //! snapshots remain: all four from Wednesday, the last from Tuesday and the last from Monday.
+//!
+//! An install only deletes its own backups, and only counts those towards `keep`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::{Timestamp, civil::Date, tz::TimeZone};
+use jiff::{SignedDuration, Timestamp, civil::Date, tz::TimeZone};
 use serde::Serialize;
 
 use super::catalog::{Catalog, name};
 use crate::{
     backup::snapshot::{self, Kept},
+    value::{install::Install, member::Id},
     world::rules::way_back::{Lineage, snapshot_base_name},
 };
+
+/// The clock skew that we allow for between nodes.
+pub(super) const MAX_CLOCK_SKEW: SignedDuration = SignedDuration::from_mins(10);
 
 /// What the stack file asks to keep.
 #[derive(Clone, Copy, Debug, Default)]
@@ -37,26 +43,32 @@ pub enum Reason {
     Continuous,
     /// The snapshot is not a known ancestor of the newest snapshot, so it could have writes that exist nowhere else.
     OtherHistory,
+    /// Another install saved the snapshot. Always accompanies `OtherHistory`.
+    OtherInstall,
+    /// The snapshot has no mark, and another install may have had its cluster ID. Always accompanies `OtherHistory`.
+    Unmarked,
     /// The snapshot or its proof cannot be read.
     Unreadable,
 }
 
 impl Retention {
     /// Returns the snapshots that can be deleted now that the snapshot named `newest` exists.
-    pub fn outdated(self, catalog: &Catalog, newest: &str) -> Vec<Kept> {
-        let judged = catalog.snapshots.iter().zip(self.reasons(catalog, newest));
+    pub fn outdated(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Kept> {
+        let judged = catalog.snapshots.iter().zip(self.reasons(catalog, newest, install));
         judged.filter(|(_, reasons)| reasons.is_empty()).map(|(snapshot, _)| snapshot.clone()).collect()
     }
 
     /// Returns the reasons to keep each snapshot, in the order of the catalog.
-    pub fn reasons(self, catalog: &Catalog, newest: &str) -> Vec<Vec<Reason>> {
-        let history = snapshot_and_ancestors(catalog, newest);
+    pub fn reasons(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Vec<Reason>> {
+        let install = &with_recorded_random_ids(install, catalog);
+        let mut history = snapshot_and_ancestors(catalog, newest);
+        history.retain(|snapshot| is_owned(snapshot, install));
         let Some(newest) = history.iter().find(|snapshot| name(snapshot) == snapshot_base_name(newest))
         else {
             return catalog
                 .snapshots
                 .iter()
-                .map(|snapshot| vec![reason_to_keep_non_ancestor(snapshot)])
+                .map(|snapshot| reasons_outside_history(snapshot, install))
                 .collect();
         };
         let mut beyond_keep = snapshot::outdated(&history, &newest.cluster_id, self.keep.unwrap_or(0));
@@ -68,7 +80,7 @@ impl Retention {
         });
         let reasons = |snapshot: &Kept| {
             if !history.contains(snapshot) {
-                return vec![reason_to_keep_non_ancestor(snapshot)];
+                return reasons_outside_history(snapshot, install);
             }
             let rules = [
                 (Reason::Keep, !beyond_keep.contains(&snapshot)),
@@ -81,8 +93,42 @@ impl Retention {
     }
 }
 
-fn reason_to_keep_non_ancestor(snapshot: &Kept) -> Reason {
-    if snapshot.unreadable.is_some() { Reason::Unreadable } else { Reason::OtherHistory }
+fn reasons_outside_history(snapshot: &Kept, install: &Install) -> Vec<Reason> {
+    if snapshot.unreadable.is_some() {
+        vec![Reason::Unreadable]
+    } else if is_owned(snapshot, install) {
+        vec![Reason::OtherHistory]
+    } else if snapshot.marks.is_empty() {
+        vec![Reason::OtherHistory, Reason::Unmarked]
+    } else {
+        vec![Reason::OtherHistory, Reason::OtherInstall]
+    }
+}
+
+fn is_owned(snapshot: &Kept, install: &Install) -> bool {
+    snapshot.cluster_id.parse().is_ok_and(|cluster| install.owns_snapshot(cluster, &snapshot.marks))
+}
+
+/// Adds the cluster IDs that the install's own marks record as random. The cluster no longer shows that after a restore,
+/// or after `destroy` has deleted its token.
+pub(super) fn with_recorded_random_ids(install: &Install, catalog: &Catalog) -> Install {
+    let recorded = catalog.snapshots.iter().filter(|snapshot| {
+        snapshot.marks.iter().any(|mark| mark.has_random_cluster_id && install.made(mark))
+    });
+    let mut install = install.clone();
+    install.random_cluster_ids.extend(recorded.filter_map(|snapshot| snapshot.cluster_id.parse::<Id>().ok()));
+    install
+}
+
+/// Returns the install's newest proven snapshot. Snapshots that are dated in the future are ignored, because the clock
+/// must have been wrong.
+pub fn newest_proven<'a>(catalog: &'a Catalog, install: &Install, now: Timestamp) -> Option<&'a Kept> {
+    let install = with_recorded_random_ids(install, catalog);
+    catalog.snapshots.iter().find(|snapshot| {
+        snapshot.proven_at.is_some()
+            && snapshot.saved_at.duration_since(now) <= MAX_CLOCK_SKEW
+            && is_owned(snapshot, &install)
+    })
 }
 
 /// Returns `newest` and its ancestors. Retention only ever deletes snapshots from this list.

@@ -3,5 +3,6 @@
 
 mod choosing;
 mod histories;
+mod installs;
 mod reading;
 mod retention;

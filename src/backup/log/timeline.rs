@@ -8,7 +8,7 @@ use super::{
 use crate::{
     backup::snapshot::Kept,
     stack::Address,
-    value::{member::Id, point::Point},
+    value::{install::InstallMark, member::Id, point::Point},
     world::observed::ancestry::{Moment, Origin},
 };
 
@@ -53,6 +53,12 @@ impl Timeline {
     /// Returns the last revision, and the time at which the newest segment was closed.
     pub fn end(&self) -> Moment {
         (self.newest.name.last, self.newest.name.closed)
+    }
+
+    /// Returns the marks of the installs that have written to the timeline.
+    pub fn marks(&self) -> Vec<InstallMark> {
+        let mark = |note: &Note| if let Note::Install(mark) = note { Some(mark.clone()) } else { None };
+        self.notes.iter().filter_map(mark).collect()
     }
 
     pub fn covers(&self, point: Point) -> bool {

@@ -3,23 +3,26 @@
 use std::{path::Path, time::Duration};
 
 use futures::{TryStreamExt as _, stream};
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 
 use super::{
-    Error, Log, catalog::Catalog, names::hour_folder_name, notes::Note, recipe::Recipe,
-    retention::oldest_needed_snapshot, timeline::Timeline,
+    Error, Log,
+    catalog::Catalog,
+    names::hour_folder_name,
+    notes::Note,
+    recipe::Recipe,
+    retention::{MAX_CLOCK_SKEW, oldest_needed_snapshot, with_recorded_random_ids},
+    timeline::Timeline,
 };
 use crate::{
     backup::{bucket, snapshot::Kept},
     stack::Address,
-    value::member::DataHash,
+    value::{install::Install, member::DataHash},
     world::rules::way_back::Lineage,
 };
 
 /// How many times to check, a second apart, whether the log has caught up with a new snapshot.
 const CATCH_UP_ATTEMPTS: usize = 20;
-/// The clock skew that we allow for between nodes.
-const MAX_CLOCK_SKEW: SignedDuration = SignedDuration::from_mins(10);
 /// How many objects are deleted concurrently.
 const CONCURRENT_DELETES: usize = 16;
 
@@ -99,9 +102,9 @@ impl Log<'_> {
         verdict
     }
 
-    /// Deletes the hourly folders that are not needed to restore any point from `since` on. Returns the number of
-    /// segments deleted.
-    pub async fn prune(&self, since: Timestamp) -> Result<usize, bucket::Error> {
+    /// Deletes the install's hourly folders that are not needed to restore any point from `since` on. Returns the
+    /// number of segments deleted.
+    pub async fn prune(&self, since: Timestamp, install: &Install) -> Result<usize, bucket::Error> {
         // A snapshot may be unreadable only temporarily, so keep its log too.
         let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
         let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
@@ -115,7 +118,7 @@ impl Log<'_> {
                 }
             }
         }
-        for timeline in &catalog.timelines {
+        for timeline in own_timelines(&catalog, install) {
             let hours = outdated_hours(&catalog, timeline, since);
             for hour in hours {
                 let all = self.list_segments_in_hour(&timeline.name, hour).await?;
@@ -136,6 +139,13 @@ impl Log<'_> {
         }
         Ok(deleted)
     }
+}
+
+/// Returns the timelines that the install may prune.
+pub fn own_timelines<'a>(catalog: &'a Catalog, install: &Install) -> Vec<&'a Timeline> {
+    let install = with_recorded_random_ids(install, catalog);
+    let is_own = |timeline: &&Timeline| install.owns_timeline(timeline.name.cluster_id, &timeline.marks());
+    catalog.timelines.iter().filter(is_own).collect()
 }
 
 /// Returns the hourly folders that are not needed to restore any point from `since` on.

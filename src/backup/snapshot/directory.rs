@@ -1,4 +1,4 @@
-//! Lists the snapshots in a directory on this machine.
+//! Lists and deletes the snapshots in a directory on this machine.
 
 use std::{
     collections::BTreeMap,
@@ -10,7 +10,8 @@ use std::{
 
 use super::{
     Kept, Place,
-    listing::{Entry, Identifier, Listing, find_snapshots},
+    listing::{Entry, Identifier, Listing, files_to_delete, find_snapshots},
+    marks,
 };
 use crate::{clients::input, value::limit};
 
@@ -27,6 +28,17 @@ pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
 pub(crate) fn list(Place { folder, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
     let Listing { snapshots, skipped } = find_snapshots(namespace, stack, &files_in(folder)?);
     Ok(Listing { snapshots: snapshots.into_iter().map(|entry| read_entry(folder, entry)).collect(), skipped })
+}
+
+/// Deletes a snapshot, and the files that belong to it.
+pub(crate) fn delete(file: &Path) -> io::Result<()> {
+    for path in files_to_delete(&file.to_string_lossy(), &marks::read(file)?) {
+        match fs::remove_file(path) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// Returns the name and size of each file in a directory. A directory that does not exist has no files.

@@ -14,7 +14,7 @@ use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 
 use super::TRAILER;
-use crate::value::canonical::hex;
+use crate::value::{canonical::hex, install::InstallMark};
 
 /// A snapshot of a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -40,6 +40,9 @@ pub struct Kept {
     /// Whether the change log was verified from the previous snapshot up to this snapshot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub proves_log: bool,
+    /// Which install saved the snapshot. Empty if an earlier release saved it.
+    #[serde(skip)]
+    pub marks: Vec<InstallMark>,
 }
 
 impl Kept {
@@ -120,6 +123,11 @@ pub(super) fn file_name_prefix(namespace: &str, stack: &str) -> String {
     format!("{namespace}_{stack}-")
 }
 
+/// Returns the namespace and the stack in a snapshot's file name.
+pub(crate) fn stack_of_snapshot(name: &str) -> Option<(&str, &str)> {
+    name.rsplitn(4, '-').nth(3)?.split_once('_')
+}
+
 /// Parses `<namespace>_<stack>-<cluster id>-<revision>-<time>.db`. Returns `None` if the name has another format or
 /// belongs to another stack.
 pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
@@ -136,6 +144,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
         proven_at: None,
         unreadable: None,
         proves_log: false,
+        marks: Vec::new(),
     })
 }
 
@@ -164,6 +173,7 @@ mod tests {
         Kept {
             unreadable: None,
             proves_log: false,
+            marks: Vec::new(),
             path: PathBuf::from(format!("{cluster_id}-{day}")),
             saved_at: Timestamp::from_second(day * 86_400).unwrap(),
             revision: day,

@@ -7,6 +7,7 @@
 //! NAME.db[.zst][.age]     the snapshot
 //! NAME[.db].proof.json    its proof; with `.db` if the snapshot was compressed when it was proven
 //! NAME[.db].about.json    its description, if it is encrypted; with `.db` if it is compressed
+//! NAME.install.v1.ID      the mark of the install that saved it
 //! ```
 
 use std::{cmp::Reverse, collections::BTreeMap, path::Path};
@@ -15,14 +16,15 @@ use super::{
     Kept, PROOF, Proof, TRAILER,
     described::{Described, MAX_DESCRIPTION_BYTES},
     kept::file_name_prefix,
-    named, require_trailer,
+    marks, named, require_trailer,
 };
 use crate::value::{
     canonical::hex,
+    install::InstallMark,
     member::Id,
     recipient::ENCRYPTED,
     shell::backquoted,
-    snapshot_name::{is_compressed, plain},
+    snapshot_name::{is_compressed, plain, stem},
 };
 
 /// The extension of the file that describes an encrypted snapshot.
@@ -61,7 +63,11 @@ pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<Stri
         let kept =
             named(namespace, stack, plain(name)).filter(|kept| kept.cluster_id.parse::<Id>().is_ok())?;
         let proof = proof_names(name).into_iter().find(|proof| files.contains_key(proof));
-        Some(Entry { name: name.clone(), proof, kept: Kept { bytes: *bytes, ..kept } })
+        Some(Entry {
+            name: name.clone(),
+            proof,
+            kept: Kept { bytes: *bytes, marks: marks::find(name, files), ..kept },
+        })
     };
     let mut snapshots: Vec<Entry> = files.iter().filter_map(entry).collect();
     // If a snapshot was unpacked in place, the shortest name is the easiest to restore. `latest` picks the last one.
@@ -88,11 +94,6 @@ fn looks_like_snapshot(name: &str, prefix: &str) -> bool {
     has_date && name.contains(".db") && !name.ends_with(".json") && !name.contains('#')
 }
 
-/// Returns a snapshot's file name without any extension.
-fn stem(name: &str) -> &str {
-    plain(name).trim_end_matches(".db")
-}
-
 /// Returns the name under which a snapshot's proof or description is written.
 pub(crate) fn metadata_name(snapshot: &str, extension: &str) -> String {
     Path::new(snapshot.trim_end_matches(ENCRYPTED)).with_extension(extension).display().to_string()
@@ -103,6 +104,18 @@ pub(crate) fn metadata_name(snapshot: &str, extension: &str) -> String {
 fn proof_names(snapshot: &str) -> [String; 2] {
     let other_form = if is_compressed(snapshot) { "" } else { ".db" };
     [metadata_name(snapshot, PROOF), format!("{}{other_form}.{PROOF}", stem(snapshot))]
+}
+
+/// Returns the files to delete with a snapshot, including the snapshot itself, in a safe order. If the deletion is
+/// interrupted, what remains is at worst an unproven snapshot that still has its mark.
+pub(crate) fn files_to_delete(snapshot: &str, marks: &[InstallMark]) -> Vec<String> {
+    let mut files = Vec::from(proof_names(snapshot));
+    files.push(snapshot.to_owned());
+    if snapshot.ends_with(ENCRYPTED) {
+        files.push(metadata_name(snapshot, DESCRIPTION));
+    }
+    files.extend(marks.iter().map(|mark| marks::file_name(snapshot, mark)));
+    files
 }
 
 impl Entry {

@@ -9,7 +9,7 @@ use crate::{
     backup::{
         bucket,
         log::{names::TimelineName, notes::Note},
-        snapshot::{self, Confirmed, Place},
+        snapshot::{self, Confirmed, Place, marks},
     },
     value::member::Id,
     world::rules::way_back::snapshot_base_name,
@@ -81,12 +81,13 @@ impl Streamer<'_> {
         let belongs_to_timeline = self.spool.borrow().timeline() == Some(timeline)
             && file.contains(&timeline.cluster_id.to_string());
         let address = self.below.below(&bucket.name_with_suffixes(&file));
+        let mark = marks::for_new_snapshot(&file, &self.install);
         let store = async || {
             if belongs_to_timeline {
                 self.log.upload_note(&timeline, &Note::Saved(snapshot_base_name(&file).to_owned())).await?;
             }
             if !matches!(bucket.size(&address).await, Ok(Some(_))) {
-                bucket.upload_snapshot_to(&path, &address).await?;
+                bucket.upload_snapshot_to(&path, &address, mark.as_slice()).await?;
             }
             Ok::<_, bucket::Error>(())
         };

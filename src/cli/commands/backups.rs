@@ -1,6 +1,6 @@
 //! The `backups` command, which lists a stack's snapshots and the timelines of its change log.
 
-use std::{fmt::Write as _, time::Duration};
+use std::{collections::BTreeSet, fmt::Write as _, time::Duration};
 
 use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
@@ -8,9 +8,10 @@ use serde_json::json;
 
 use crate::{
     backup::{
+        install,
         log::{
             catalog::{Catalog, name},
-            retention::{Reason, Retention},
+            retention::{Reason, Retention, newest_proven},
             timeline::Timeline,
         },
         snapshot::Kept,
@@ -21,9 +22,11 @@ use crate::{
         files::{applied, snapshots},
         terminal::output::Output,
     },
+    desired::desired,
+    engine::stack_file::StackFile,
     output::render::{Style, count, size, when},
     stack::{Cloud, Stack},
-    value::{member::Id, point::format_utc_seconds},
+    value::{install::Install, member::Id, point::format_utc_seconds},
     world::{
         observed::ancestry::{KnownTimeline, Origin},
         rules::way_back::Judge,
@@ -39,15 +42,18 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     let (catalog, place) = snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     let now = output.now();
     // Retention only applies to buckets. Local snapshots are never deleted.
-    let reasons = if Cloud::of(&place).is_some() {
-        reasons_to_keep(&loaded.checked.stack, &catalog, now)
-    } else {
-        None
+    let retention = retention_of(&loaded.checked.stack, now).filter(|_| Cloud::of(&place).is_some());
+    let reasons = match retention.filter(|retention| retention.keep.is_some()) {
+        Some(retention) => reasons_to_keep(retention, &catalog, read_install(&loaded, global).await, now),
+        None => None,
     };
     let mut reasons = reasons.into_iter().flatten();
     let Catalog { snapshots, timelines, known, skipped } = catalog;
-    let all =
-        Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow { snapshot, kept_for: reasons.next() }));
+    let all = Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow {
+        snapshot,
+        install: snapshot.marks.first().map(|mark| mark.install.as_str()),
+        kept_for: reasons.next(),
+    }));
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
     let timelines: Vec<TimelineSummary> = judged
         .map(|((timeline, known), abandoned)| TimelineSummary::of(timeline, known, abandoned))
@@ -80,42 +86,70 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
 struct SnapshotRow<'a> {
     #[serde(flatten)]
     snapshot: &'a Kept,
+    /// The install that saved the snapshot. `None` if the snapshot has no mark.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    install: Option<&'a str>,
     /// Why the snapshot is kept. Empty if it is due to be deleted, and `None` if no retention policy applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     kept_for: Option<Vec<Reason>>,
 }
 
-/// When looking for the newest snapshot, we ignore snapshots dated more than this far in the future.
-const CLOCK_SKEW: Duration = Duration::from_secs(600);
+/// How long to wait for the Kubernetes cluster, which may be the very thing that was lost.
+const CLUSTER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Returns why each snapshot is kept. Returns `None` if `backup.keep` is unset or no snapshot has passed a
-/// drill.
-fn reasons_to_keep(stack: &Stack, catalog: &Catalog, now: Timestamp) -> Option<Vec<Vec<Reason>>> {
+/// Returns the retention of the stack's scheduled backups, or `None` if it has no schedule.
+fn retention_of(stack: &Stack, now: Timestamp) -> Option<Retention> {
     let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
-    let retention = Retention {
-        keep: Some(schedule.keep? as usize),
+    Some(Retention {
+        keep: schedule.keep.map(|keep| keep as usize),
         keep_daily: schedule.keep_daily.map(|days| days as usize),
         since: schedule.continuous.map(|seconds| now - Duration::from_secs(seconds)),
+    })
+}
+
+/// Reads which install the stack is. Returns `None` if the stack does not exist or cannot be reached.
+async fn read_install(loaded: &StackFile, global: &Global) -> Option<Install> {
+    let read = async {
+        let reader = global.cluster_for(loaded).await.ok()?.reader();
+        Some(install::read(&reader, &desired(&loaded.checked.stack)).await)
     };
-    let newest = catalog
-        .snapshots
-        .iter()
-        .find(|snapshot| snapshot.proven_at.is_some() && snapshot.saved_at <= now + CLOCK_SKEW)?;
-    Some(retention.reasons(catalog, name(newest)))
+    let install = tokio::time::timeout(CLUSTER_TIMEOUT, read).await.ok()?;
+    install.filter(|install| install.id.is_some())
+}
+
+/// Returns why each snapshot is kept, or `None` if no snapshot has passed a drill. Without an `install`, the reasons are
+/// those of the install that saved the newest proven snapshot.
+fn reasons_to_keep(
+    retention: Retention,
+    catalog: &Catalog,
+    install: Option<Install>,
+    now: Timestamp,
+) -> Option<Vec<Vec<Reason>>> {
+    let newest = catalog.snapshots.iter().find(|snapshot| snapshot.proven_at.is_some())?;
+    let install = install.unwrap_or_else(|| match newest.marks.first() {
+        Some(mark) => Install { id: Some(mark.install.clone()), random_cluster_ids: Vec::new() },
+        // Earlier releases take every cluster ID for random.
+        None => Install { id: None, random_cluster_ids: newest.cluster_id.parse().into_iter().collect() },
+    });
+    let own_newest = newest_proven(catalog, &install, now).map_or("", name);
+    Some(retention.reasons(catalog, own_newest, &install))
 }
 
 fn describe_reasons(reasons: &[Reason]) -> String {
-    if reasons.is_empty() {
-        return "expired: the next scheduled backup deletes it".to_owned();
-    }
-    let described = reasons.iter().map(|reason| match reason {
+    let describe = |reason: &Reason| match reason {
         Reason::Keep => "among the newest (`keep`)",
         Reason::KeepDaily => "the last of its day (`keep_daily`)",
         Reason::Continuous => "needed by the change log (`continuous`)",
         Reason::OtherHistory => "it may have writes that the newest proven snapshot lacks",
+        Reason::OtherInstall => "another install of this stack saved it",
+        Reason::Unmarked => "an earlier release saved it, possibly for another install of this stack",
         Reason::Unreadable => "it cannot be read",
-    });
-    format!("kept: {}", Vec::from_iter(described).join(", "))
+    };
+    match reasons {
+        [] => "expired: the next scheduled backup deletes it".to_owned(),
+        [Reason::OtherHistory, more_specific] => format!("kept: {}", describe(more_specific)),
+        reasons => format!("kept: {}", Vec::from_iter(reasons.iter().map(describe)).join(", ")),
+    }
 }
 
 /// The range of revisions that can be restored from one timeline.
@@ -195,19 +229,23 @@ fn format_timelines(all: &[TimelineSummary], style: Style) -> String {
 fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style: Style) -> String {
     let parts = [style.bold(&count(all.len(), "snapshot")), folder.to_owned()];
     let mut text = format!("{}\n", style.join(2, &parts));
-    for SnapshotRow { snapshot, kept_for } in all {
+    let installs: BTreeSet<&str> = all.iter().filter_map(|row| row.install).collect();
+    for SnapshotRow { snapshot, install, kept_for } in all {
         let proven = match snapshot.proven_at {
             Some(at) => style.good(&format!("restore tested {}", when(at))),
             None if snapshot.unreadable.is_some() => style.bad("cannot be read"),
             None => style.mind("no drill has tested it"),
         };
-        let first = [
+        let mut first = vec![
             style.bold(&when(snapshot.saved_at)),
             format_age(now.duration_since(snapshot.saved_at)),
             format!("revision {}", snapshot.revision),
             size(snapshot.bytes),
             proven,
         ];
+        if installs.len() > 1 {
+            first.extend(install.map(|id| format!("install {id}")));
+        }
         let path = snapshot.path.display().to_string();
         let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, &path));
         if let Some(why) = &snapshot.unreadable {

@@ -3,6 +3,7 @@
 //! Users normally see this output only when a job fails and Kubernetes shows the last lines in the pod's
 //! status.
 
+mod install;
 mod reporting;
 mod streaming;
 
@@ -17,7 +18,7 @@ use crate::{
         Failure, Members, Reported, in_pod,
         log::retention::Retention,
         read_certificate,
-        snapshot::{Confirmed, Place},
+        snapshot::{Confirmed, Place, stack_of_snapshot},
         store::Store,
     },
     cli::{
@@ -114,7 +115,10 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             return Ok(Reported { built, ..Reported::default() });
         }
         Scheduled::Forward { to, storing } => {
-            in_pod::forward(to, storing.encoding()).await.map_err(failed)?
+            let (namespace, stack) = stack_of_snapshot(to.name()).unwrap_or_default();
+            in_pod::forward(to, storing.encoding(), &install::from_environment(namespace, stack))
+                .await
+                .map_err(failed)?
         }
         Scheduled::Save { of, no_quorum } => {
             let credentials = load_credentials(of, output)?;
@@ -130,7 +134,9 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
             let members =
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             let store = Store::for_cron_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
-            let stored = in_pod::store(&store, members.as_ref(), clock, say).await.map_err(failed)?;
+            let install = install::from_environment(&of.namespace, &of.stack);
+            let stored =
+                in_pod::store(&store, members.as_ref(), &install, clock, say).await.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
             let since = continuous.map(|seconds| clock.now() - SignedDuration::from_secs(seconds.into()));
@@ -138,7 +144,7 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
                 say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
             }
             let retention = Retention { keep: *keep, keep_daily: *keep_daily, since };
-            store.prune(&stored.location, retention, say).await;
+            store.prune(&stored.location, retention, &install, say).await;
             return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }
     }

@@ -29,9 +29,13 @@ use crate::{
 const KNOWN_FORMATS: [&str; 7] =
     [FIRST_FORMAT, SECOND_FORMAT, THIRD_FORMAT, FOURTH_FORMAT, FIFTH_FORMAT, SIXTH_FORMAT, FORMAT_VERSION];
 
-/// The resource version of the journal's ConfigMap.
+/// The version of the journal's ConfigMap that was read or written.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Version(String);
+pub struct Version {
+    resource_version: String,
+    /// The ConfigMap's UID, which identifies the install.
+    pub(crate) uid: String,
+}
 
 impl Reader {
     /// Reads the journal.
@@ -183,15 +187,15 @@ impl Writer {
                 let path = path::collection(Kind::ConfigMap, key.namespace.as_deref());
                 self.http.send(Method::POST, &path, Content::Json(&body)).await?
             }
-            Some(Version(version)) => {
-                body["metadata"]["resourceVersion"] = json!(version);
+            Some(version) => {
+                body["metadata"]["resourceVersion"] = json!(version.resource_version);
                 self.http
                     .send(Method::PUT, &path::object(&key), Content::Json(&body))
                     .await
                     .map_err(Error::stale_if_not_found)?
             }
         };
-        Ok(parse_resource_version(&response.body))
+        Ok(parse_version(&response.body))
     }
 }
 
@@ -216,12 +220,13 @@ fn describe_invalid_journal(key: &ObjectKey, reason: &str) -> String {
     )
 }
 
-fn parse_resource_version(body: &Value) -> Version {
-    Version(body["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_owned())
+fn parse_version(body: &Value) -> Version {
+    let metadata = |field: &str| body["metadata"][field].as_str().unwrap_or_default().to_owned();
+    Version { resource_version: metadata("resourceVersion"), uid: metadata("uid") }
 }
 
 fn parse_journal(body: &Value) -> Result<(Journal, Version), String> {
     let text = body.pointer("/data/journal").and_then(Value::as_str).ok_or("it has no key `journal`")?;
     let journal = serde_json::from_str(text).map_err(|error| error.to_string())?;
-    Ok((journal, parse_resource_version(body)))
+    Ok((journal, parse_version(body)))
 }

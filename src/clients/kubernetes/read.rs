@@ -107,7 +107,9 @@ impl Reader {
             self.journal(names),
             self.read_lease_state(names)
         );
-        let journal = journal?.map(|(journal, _)| journal);
+        let journal = journal?;
+        let install_id = journal.found().map(|(_, version)| version.uid.clone());
+        let journal = journal.map(|(journal, _)| journal);
         let leftovers = self.get_all(inventory_keys_to_read(names, &journal, &keys)).await;
         let objects: Vec<_> = objects.into_iter().chain(leftovers).collect();
         let provided: Vec<ObjectKey> = names.provided().into_keys().chain(names.imported()).collect();
@@ -136,6 +138,7 @@ impl Reader {
             claims: if names.data_in_pods { pods.clone().map(in_pods) } else { claims },
             pods,
             journal,
+            install_id,
             lease,
             pause,
             failed_backup_test,

@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 use super::{
     SHARED, append, disk,
     drill::{RestoredCluster, copy},
+    install,
     receive::{self, key},
     schedule::{self, CLIENT_TLS, endpoints},
     tool,
@@ -122,6 +123,7 @@ pub fn snapshot_upload_pod(stack: &Stack, names: &Names, name: &str, bytes: u64)
     let mut store = tool::container(stack, &pods, "forward", arguments.collect());
     store["name"] = json!("store");
     tool::add_bucket_access(&mut pod.body, &mut store, backup, &pods);
+    install::add_variables(&mut store, stack, names);
     pod.body["spec"]["containers"] = json!([store]);
     Some(disk::with_disk(pod, bytes))
 }
@@ -229,6 +231,7 @@ impl BackupContainers {
             self.store.into_iter().chain(destination).chain(self.store_options).collect(),
         );
         tool::add_bucket_access(pod, &mut store, backup, pods);
+        install::add_variables(&mut store, stack, names);
         pod["spec"]["containers"] = json!([store]);
     }
 }

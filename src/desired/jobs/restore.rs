@@ -28,6 +28,11 @@ pub fn restored_folder(pod_uid: &str) -> String {
     format!("data-{pod_uid}")
 }
 
+/// Returns the UID of the pod that restored into this data directory, or `None` if no restore created the directory.
+pub(crate) fn restore_pod_uid(folder: &str) -> Option<&str> {
+    folder.strip_prefix("data-").filter(|uid| uid.len() == 36)
+}
+
 /// The key of the restore pod.
 pub fn restorer(names: &Names) -> ObjectKey {
     key(names, "restore")

@@ -12,7 +12,7 @@ use super::{
     until::{Deadline, Probe, SECOND, SOON},
 };
 use crate::{
-    desired::{CLUSTER_ID, STACK_LABEL, expiry, set_data_dir},
+    desired::{CLUSTER_ID, STACK_LABEL, expiry, install, set_data_dir},
     plan::{Action, Expects, Fill},
     value::object::{Kind, Object, ObjectKey},
     world::observed::{Claim, Conflict, Lookup, Pod},
@@ -224,6 +224,10 @@ impl<W: World> Run<'_, W> {
                     run.earliest_expiry(&expiry::covered_secrets(object)).await?,
                 );
             }
+            if fill.contains(&Fill::Install) {
+                let journal = run.read_live_object(&run.names.journal()).await?;
+                install::set_id(&mut body, journal.as_ref().and_then(Object::uid));
+            }
             run.require_safe_replica_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);
             let version = if needs_version_precondition(object.key.kind) {
@@ -256,7 +260,7 @@ impl<W: World> Run<'_, W> {
     /// Returns a copy of the object with the run-time values filled in: the cluster token, the data directory and the
     /// cluster ID. If the live object already has a token, that token is kept.
     ///
-    /// The certificate expiry needs further reads, so `apply` fills it in.
+    /// The certificate expiry and the install's ID need further reads, so `apply` fills them in.
     fn fill_placeholders(
         &self,
         object: &Object,
@@ -277,7 +281,7 @@ impl<W: World> Run<'_, W> {
                 (Fill::LiveToken, None) => {
                     return Err(Halt::because(format!("`{}` has no cluster token", object.key)));
                 }
-                (Fill::Expiry, _) => {}
+                (Fill::Expiry | Fill::Install, _) => {}
                 (Fill::DataFolder, _) => {
                     let folder = self
                         .data_dir_to_use(live)

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::{
-    desired::CLUSTER_ID,
+    desired::{CLUSTER_ID, install},
     plan::{Action, Fill, Plan},
     value::object::ObjectKey,
 };
@@ -21,7 +21,22 @@ pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
             _ => {}
         }
     }
+    let wanted = plan.changes.iter().find(|change| change.key == *key).map(|change| &change.wanted);
+    if let Some(wanted) = wanted.filter(|wanted| install::id_in(wanted).is_none())
+        && let Some(variable) = install::id_pointer(wanted)
+    {
+        mark_pointer(&mut unknown, &format!("{variable}/value"));
+    }
     unknown
+}
+
+/// Sets `true` at a JSON pointer. List items before the marked one become `false`.
+fn mark_pointer(unknown: &mut Value, pointer: &str) {
+    let nest = |inner: Value, segment: &str| match segment.parse::<usize>() {
+        Ok(index) => [vec![json!(false); index], vec![inner]].concat().into(),
+        Err(_) => json!({ segment: inner }),
+    };
+    *unknown = pointer.trim_start_matches('/').rsplit('/').fold(json!(true), nest);
 }
 
 fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {
@@ -32,6 +47,6 @@ fn mark_unknown(unknown: &mut Value, fill: Fill, is_bootstrapped: bool) {
         Fill::ClusterId if !is_bootstrapped => {
             unknown["metadata"] = json!({ "annotations": { CLUSTER_ID: true } });
         }
-        Fill::ClusterId | Fill::LiveToken => {}
+        Fill::ClusterId | Fill::LiveToken | Fill::Install => {}
     }
 }

@@ -6,11 +6,11 @@ use serde_json::Value;
 
 use super::{limit_ranges, quantities, size::with_live_size, versions};
 use crate::{
-    desired::{self, Desired, PROTECTION, STACK_LABEL, remove_go_memory_limit, with_defaults_of},
+    desired::{self, Desired, PROTECTION, STACK_LABEL, install, remove_go_memory_limit, with_defaults_of},
     plan::model::facts::{certificate_in, running_version},
     value::{
         field::{self, Owned, Path},
-        object::Object,
+        object::{Object, ObjectKey},
         version::Version,
     },
     world::observed::Live,
@@ -21,6 +21,7 @@ use crate::{
 /// - The pod template keeps its current defaults, because a changed default must never restart a running cluster.
 /// - The etcd version and the member count follow the live cluster, unless the stack file pins them.
 /// - Auxiliary pods, such as the guard's, request at least what the namespace's LimitRanges demand.
+/// - The pods that store backups get the install's ID.
 /// - Fields that are left to other managers are removed.
 /// - Quantities use the same notation as in the live objects.
 /// - Monitoring objects are dropped if the API server does not know their kind.
@@ -74,6 +75,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     let tolerate = settled.stack.ownership.tolerate.clone();
     for object in settled.objects_mut() {
         limit_ranges::fit_to_limit_ranges(object, live);
+        install::set_id(object, install_id_for(&object.key, live));
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
             remove_tolerated_fields(&tolerate, object, found);
@@ -87,6 +89,13 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
         remove_go_memory_limit(&settled.stack, etcd);
     }
     settled
+}
+
+/// Returns the install's ID for the object `key`, or `None` if the run has yet to create the journal. A recording has
+/// the journal but not its UID, so the live object's value is used instead.
+fn install_id_for<'a>(key: &ObjectKey, live: &'a Live) -> Option<&'a str> {
+    live.journal.found()?.run.as_ref()?;
+    live.install_id.as_deref().or_else(|| install::id_in(&live.object(key)?.body))
 }
 
 /// Omits an Argo CD protection annotation from `object` if another manager has set different options. If the stack file

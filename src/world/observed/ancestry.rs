@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::value::member::Id;
+use crate::value::{install::InstallMark, member::Id};
 
 /// A revision, and the approximate time at which it was current.
 pub type Moment = (i64, Timestamp);
@@ -16,6 +16,9 @@ pub struct Ancestry {
     pub(crate) timelines: Vec<KnownTimeline>,
     /// The user's most recent decision about which data the stack continues with, such as a restore.
     pub(crate) choice: Option<Choice>,
+    /// Which installs saved each snapshot or timeline, by its name. Unmarked backups are left out.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) marks: BTreeMap<String, Vec<InstallMark>>,
 }
 
 /// A timeline of the change log.

@@ -55,6 +55,7 @@ impl Snapshots {
         self.unread =
             self.unread.take().into_iter().chain(unread).reduce(|first, second| format!("{first}; {second}"));
         self.ancestry.timelines.extend(ancestry.timelines);
+        self.ancestry.marks.extend(ancestry.marks);
         let choices = self.ancestry.choice.take().into_iter().chain(ancestry.choice);
         self.ancestry.choice = choices.max_by_key(|choice| (choice.at, choice.left.len()));
     }

@@ -25,6 +25,7 @@
 //! Now suppose that B had started empty, with no `Choice`, and had a snapshot at revision 300. Despite its higher
 //! revision, B's snapshot would not contain A's snapshot at 200. Both would be offered, and neither would be chosen.
 
+mod installs;
 mod lineage;
 mod rehearsal;
 

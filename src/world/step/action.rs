@@ -468,6 +468,8 @@ pub enum Fill {
     DataFolder,
     /// The earliest certificate expiry time, which the expiry alert uses.
     Expiry,
+    /// The UID of the journal's ConfigMap, with which pods mark the backups that they store.
+    Install,
 }
 
 /// Why a pod is restarted.

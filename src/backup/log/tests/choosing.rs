@@ -15,7 +15,7 @@ use crate::{
         },
         snapshot::Kept,
     },
-    value::{member::Id, point::Point},
+    value::{install::Install, member::Id, point::Point},
     world::{
         observed::ancestry::{Choice, Origin},
         rules::way_back::{JUMP, Judge},
@@ -44,11 +44,17 @@ pub fn snapshot(cluster: u64, hours: i64) -> Kept {
         proven_at: Some(at(hours)),
         unreadable: None,
         proves_log: false,
+        marks: Vec::new(),
     }
 }
 
+/// Returns an install that knows these cluster IDs to be random, and so owns their unmarked backups.
+pub fn install(id: &str, random_clusters: &[u64]) -> Install {
+    Install { id: Some(id.to_owned()), random_cluster_ids: random_clusters.iter().copied().map(Id).collect() }
+}
+
 /// Returns a format 1 timeline that spans the hours `from..=to`, with 100 revisions per hour.
-fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
+pub fn timeline(cluster: u64, from: i64, to: i64) -> Timeline {
     let name = TimelineName::new(Id(cluster), 100 * from, at(from));
     let hours = (from..=to).map(|hours| hour_folder_name(at(hours))).collect();
     let newest = segment(100 * to, 100 * to, to);
@@ -185,7 +191,11 @@ fn retention_keeps_the_last_proven_snapshot_before_the_window_and_the_log_since(
     all.push(snapshot(2, 0));
     let gone = |keep, since: Option<i64>| -> Vec<i64> {
         let retention = Retention { keep: Some(keep), keep_daily: None, since: since.map(at) };
-        retention.outdated(&catalog(&all, &[]), "1-9").iter().map(|snapshot| snapshot.revision).collect()
+        retention
+            .outdated(&catalog(&all, &[]), "1-9", &install("a", &[1]))
+            .iter()
+            .map(|snapshot| snapshot.revision)
+            .collect()
     };
     assert_eq!((gone(1, Some(6)), gone(1, Some(0)), gone(9, Some(6))), (vec![100], vec![], vec![]));
     assert!(gone(1, None).contains(&700));

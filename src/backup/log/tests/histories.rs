@@ -13,7 +13,7 @@ use proptest::{
     test_runner::{RngAlgorithm, TestRng},
 };
 
-use super::choosing::{at, segment, snapshot};
+use super::choosing::{at, install, segment, snapshot};
 use crate::{
     backup::{
         log::{
@@ -269,7 +269,8 @@ impl History {
         let before = writes(&self.restorable_data(&catalog));
         let keep_daily = self.story.len().is_multiple_of(2).then_some(2);
         let retention = Retention { keep: Some(1), keep_daily, since: Some(since) };
-        let gone = retention.outdated(&catalog, name(&saved));
+        let id: Id = saved.cluster_id.parse().unwrap();
+        let gone = retention.outdated(&catalog, name(&saved), &install("a", &[id.0]));
         self.bucket.retain(|kept| !gone.contains(kept));
         let catalog = self.catalog();
         self.timelines.clone_from(&catalog.timelines);

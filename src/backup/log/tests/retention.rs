@@ -5,7 +5,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use jiff::{SignedDuration, Timestamp};
 use proptest::{collection::vec, option, prelude::*, test_runner::RngSeed};
 
-use super::choosing::{at, snapshot};
+use super::choosing::{at, install, snapshot};
 use crate::backup::{
     log::{
         catalog::{Catalog, name},
@@ -49,7 +49,7 @@ fn catalog(bucket: &[Kept]) -> Catalog {
 /// Stores a snapshot, and deletes what a scheduled backup would. Returns the deleted snapshots.
 fn back_up(bucket: &mut Vec<Kept>, newest: &Kept, retention: Retention) -> Vec<Kept> {
     bucket.push(newest.clone());
-    let deleted = retention.outdated(&catalog(bucket), name(newest));
+    let deleted = retention.outdated(&catalog(bucket), name(newest), &install("a", &[1, 2, 3]));
     bucket.retain(|snapshot| !deleted.contains(snapshot));
     deleted
 }
@@ -118,7 +118,7 @@ fn keep_daily_keeps_one_snapshot_per_day_and_ignores_days_without_backups() {
     }
     assert_eq!(Vec::from_iter(bucket.iter().map(name)), ["2-1", "1-66", "1-90", "1-108", "1-114"]);
     assert_eq!(
-        retention.reasons(&catalog(&bucket), "1-114"),
+        retention.reasons(&catalog(&bucket), "1-114", &install("a", &[1, 2])),
         [vec![Keep, KeepDaily], vec![Keep], vec![KeepDaily], vec![KeepDaily], vec![OtherHistory]]
     );
     back_up(&mut bucket, &snapshot(1, 9000), retention);

@@ -70,7 +70,9 @@ impl Streamer<'_> {
     ) -> Result<(Id, Begun), Interruption> {
         let own = self.spool.borrow().position.clone();
         let cluster_id = self.read_revision(client).await?.cluster_id;
-        let candidates = match own.filter(|own| own.timeline.cluster_id == cluster_id) {
+        let own = own.filter(|own| own.timeline.cluster_id == cluster_id);
+        let is_reconnecting = own.is_some();
+        let candidates = match own {
             Some(Position { timeline, end }) => {
                 vec![Candidate {
                     timeline,
@@ -89,6 +91,9 @@ impl Streamer<'_> {
         for candidate in candidates {
             match candidate.try_continue(client, revision).await {
                 Ok((position, begun)) => {
+                    if !is_reconnecting {
+                        self.queue_install_mark(&position.timeline)?;
+                    }
                     self.spool.borrow_mut().resume(position);
                     *pending_break = None;
                     return Ok((cluster_id, begun));
@@ -129,12 +134,18 @@ impl Streamer<'_> {
             ..End::default()
         };
         self.spool.borrow().queue_note(&timeline, &Note::Began(origin))?;
+        self.queue_install_mark(&timeline)?;
         self.spool.borrow_mut().resume(Position { timeline, end });
         self.close_segment(&[])?;
         *pending_break = None;
         self.timelines.set(self.timelines.get() + 1);
         (self.say)(&format!("Timeline {timeline} begins, because {why}"));
         Ok((cluster_id, begun))
+    }
+
+    fn queue_install_mark(&self, timeline: &TimelineName) -> std::io::Result<()> {
+        let Some(mark) = self.install.mark(timeline.cluster_id) else { return Ok(()) };
+        self.spool.borrow().queue_note(timeline, &Note::Install(mark))
     }
 
     /// Returns the cluster's timelines in the bucket, except those that already have a successor.
@@ -150,6 +161,9 @@ impl Streamer<'_> {
             let end = match recipe::read(self.log.bucket, &timeline.newest).await {
                 Err(log::Error::Bucket(error @ bucket::Error::Refused { .. })) => {
                     return Err(retry_later(&error));
+                }
+                _ if !self.install.may_continue_timeline(cluster_id, &timeline.marks()) => {
+                    Err(Break::Branch("another install has the same cluster ID".to_owned()))
                 }
                 read => read.map(|segment| segment.end).map_err(|error| Break::Gap(error.to_string())),
             };

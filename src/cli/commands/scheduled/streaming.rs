@@ -27,7 +27,9 @@ pub async fn stream(arguments: &Stream, clock: &Clock, output: &Output) -> Resul
     let finder = Finder { urls: endpoint, service: service.as_deref(), certificate: certificate.as_deref() };
     let say = |text: &str| output.say(&format!("{:.3} {text}", clock.now()));
     let place = Place { folder, namespace, stack };
-    let streamer = Streamer::new(finder, &bucket, bucket_location, place, clock, &say).map_err(failed)?;
+    let install = super::install::from_environment(namespace, stack);
+    let streamer =
+        Streamer::new(finder, &bucket, bucket_location, place, install, clock, &say).map_err(failed)?;
     let health: Arc<Mutex<Health>> = Arc::default();
     let shared_health = health.clone();
     let metrics_clock = clock.clone();

@@ -140,12 +140,15 @@ impl LiveWorld {
         self.upload_and_build_journal_entry(saved, saved_at).await
     }
 
-    /// Uploads a local snapshot if its route requires that, and returns its journal entry.
+    /// Marks a new local snapshot, uploads it if its route requires that, and returns its journal entry.
     async fn upload_and_build_journal_entry(
         &self,
         saved: Saved,
         saved_at: Timestamp,
     ) -> Result<Snapshot, Failure> {
+        if let Ok(source) = self.helper_pod_runner() {
+            source.mark_local_snapshot(&saved.path).await?;
+        }
         let location = self.upload_if_required(&saved).await?;
         Ok(self.journal_entry(Stored { location, ..saved.into() }, saved_at).await)
     }

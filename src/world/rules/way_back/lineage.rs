@@ -13,6 +13,8 @@
 //! anything else        the copy before it in time has the same cluster ID, and no higher revision
 //! ```
 //!
+//! The last two kinds of evidence only count between backups of the same install; see `installs`.
+//!
 //! The *streamer* is the process that writes the change log, and a *segment* is one stored piece of a timeline. The
 //! streamer starts a *branch* when the cluster's data matches none of its earlier timelines, or could match
 //! several.
@@ -22,12 +24,16 @@
 //! which reaches 600. T2 has the same cluster ID and a higher revision, but lacks T1's writes from 401 to 500. Both
 //! timelines are heads.
 
-use std::{cmp::Reverse, collections::BTreeMap};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use jiff::{SignedDuration, Timestamp};
 
+use super::installs::{Saved, lines_per_backup};
 use crate::{
-    value::{member::Id, snapshot_name},
+    value::{install::InstallMark, member::Id, snapshot_name},
     world::observed::{
         EMPTY_REVISION, KnownSnapshot, Snapshots,
         ancestry::{KnownTimeline, Moment, Origin},
@@ -61,6 +67,8 @@ pub struct Copy<'a> {
     pub continued_by: Vec<usize>,
     /// For a snapshot that could belong to several timelines, the indices of those timelines.
     candidate_timelines: Vec<usize>,
+    /// The lines of installs that saved this copy. Empty if the copy has no mark.
+    lines: BTreeSet<&'a str>,
     /// The index of each linked copy, and the revision up to which both copies have the same history.
     links: Vec<(usize, i64)>,
 }
@@ -77,7 +85,7 @@ pub struct Lineage<'a> {
 /// A snapshot's name without its folder and its extensions. That name is the same wherever the snapshot is kept,
 /// and whether or not it is compressed or encrypted.
 pub fn snapshot_base_name(path: &str) -> &str {
-    snapshot_name::plain(path.rsplit('/').next().unwrap_or_default()).trim_end_matches(".db")
+    snapshot_name::stem(path.rsplit('/').next().unwrap_or_default())
 }
 
 impl<'a> Copy<'a> {
@@ -92,6 +100,7 @@ impl<'a> Copy<'a> {
             known: None,
             continued_by: Vec::new(),
             candidate_timelines: Vec::new(),
+            lines: BTreeSet::new(),
             links: Vec::new(),
         }
     }
@@ -102,10 +111,12 @@ impl<'a> Copy<'a> {
         self.timeline?.origin.as_ref()
     }
 
-    /// Whether the snapshot could belong to this timeline. The timeline must have the same cluster ID, include the
-    /// snapshot's revision, and have been running when the snapshot was saved.
+    /// Whether the snapshot could belong to this timeline. The timeline must have the same cluster ID, not be from
+    /// another install, include the snapshot's revision, and have been running when the snapshot was saved.
     fn covers(&self, snapshot: &Copy<'_>) -> bool {
+        let are_marked = !self.lines.is_empty() && !snapshot.lines.is_empty();
         self.cluster_id == snapshot.cluster_id
+            && !(are_marked && self.lines.is_disjoint(&snapshot.lines))
             && (self.start.revision..=self.end.revision).contains(&snapshot.end.revision)
             && self.start.time <= snapshot.end.time
             && snapshot.end.time.duration_since(self.end.time) <= TIMELINE_GRACE_PERIOD
@@ -141,6 +152,7 @@ impl<'a> Lineage<'a> {
             }
         });
         let mut lineage = Lineage { copies: logs.chain(snapshots).collect() };
+        lineage.assign_lines(&backups.ancestry.marks);
         for (index, timeline) in timelines.iter().enumerate() {
             let gap = lineage.timeline_before_gap(index).map(|linked| (linked, timeline.start.0));
             let same = timeline.same.iter().filter_map(|(name, up_to)| Some((lineage.named(name)?, *up_to)));
@@ -254,6 +266,18 @@ impl<'a> Lineage<'a> {
         shared_revisions
     }
 
+    fn assign_lines(&mut self, marks: &'a BTreeMap<String, Vec<InstallMark>>) {
+        let saved = self.copies.iter().map(|copy| Saved {
+            cluster_id: copy.cluster_id,
+            snapshot_time: copy.timeline.is_none().then_some(copy.end.time),
+            marks: marks.get(copy.name).map_or(&[], Vec::as_slice),
+        });
+        let lines = lines_per_backup(&Vec::from_iter(saved));
+        for (copy, lines) in self.copies.iter_mut().zip(lines) {
+            copy.lines = lines;
+        }
+    }
+
     /// Records that two copies share their history up to revision `up_to`, which may be [`WHOLE_HISTORY`].
     fn link_shared_history(&mut self, first: usize, second: usize, up_to: i64) {
         self.copies[first].links.push((second, up_to));
@@ -333,15 +357,24 @@ impl<'a> Lineage<'a> {
     /// Snapshots already matched to a timeline are skipped. A copy with a lower revision than the previous one is
     /// not linked, because the cluster may have been rolled back. Snapshots saved since `rescued` are exempt,
     /// because they may come from lagging members.
+    ///
+    /// Each line of installs is linked separately. An unmarked copy counts towards the line of the marked copy before
+    /// it. If there is none, it counts towards the first line.
     fn link_chronologically(&mut self, rescued: Option<Timestamp>) {
         let mut order: Vec<usize> = (0..self.copies.len()).collect();
         order.retain(|index| {
             self.copies[*index].continued_by.is_empty() && self.copies[*index].candidate_timelines.is_empty()
         });
         order.sort_by_key(|index| (self.copies[*index].start.time, self.copies[*index].start.revision));
-        let mut latest_by_cluster: BTreeMap<Id, usize> = BTreeMap::new();
+        let mut current_lines: BTreeMap<Id, &str> = BTreeMap::new();
+        for copy in order.iter().rev().map(|index| &self.copies[*index]) {
+            current_lines.extend(copy.lines.first().map(|line| (copy.cluster_id, *line)));
+        }
+        let mut latest_by_line: BTreeMap<(Id, Option<&str>), usize> = BTreeMap::new();
         for index in order {
-            let last = latest_by_cluster.entry(self.copies[index].cluster_id).or_insert(index);
+            let cluster = self.copies[index].cluster_id;
+            current_lines.extend(self.copies[index].lines.first().map(|line| (cluster, *line)));
+            let last = latest_by_line.entry((cluster, current_lines.get(&cluster).copied())).or_insert(index);
             let previous = *last;
             let before = &self.copies[*last];
             let copy = &self.copies[index];

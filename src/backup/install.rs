@@ -1,0 +1,117 @@
+//! Works out what an install knows about itself: its ID, and whether its cluster ID is random.
+//!
+//! A stack file without `cluster.token` does not prove that the cluster ID is random. The cluster may have been adopted,
+//! or the key may have been removed since. Instead, we repeat etcd's calculation of the ID with the random tokens that
+//! this tool would have used. If the result is the cluster's ID, the cluster was bootstrapped with that token.
+
+use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
+
+use crate::{
+    clients::kubernetes::Reader,
+    desired::{Desired, data_folder, restore_pod_uid, token},
+    value::{install::Install, member::Id},
+};
+
+/// The settings from which etcd may have derived the cluster's ID.
+pub(crate) struct Bootstrap<'a> {
+    pub namespace: &'a str,
+    pub stack: &'a str,
+    /// The peer URL of the first member, which starts every cluster alone.
+    pub peer_url: &'a str,
+    /// The token in the bootstrap ConfigMap, unless the stack file sets it.
+    pub token: Option<&'a str>,
+    /// The data directory in the bootstrap ConfigMap.
+    pub folder: Option<&'a str>,
+}
+
+impl Bootstrap<'_> {
+    /// Returns the cluster IDs that result from a generated token, or from the UID of the pod that restored the data.
+    pub fn random_cluster_ids(&self) -> Vec<Id> {
+        let generated = self.token.filter(|token| self.is_generated(token));
+        let tokens = generated.into_iter().chain(self.folder.and_then(restore_pod_uid));
+        // Peer TLS may have been turned on or off since the bootstrap.
+        let address = self.peer_url.split_once("://").map_or(self.peer_url, |(_, address)| address);
+        let ids = |token| ["http", "https"].map(|scheme| cluster_id(&format!("{scheme}://{address}"), token));
+        tokens.flat_map(ids).collect()
+    }
+
+    /// Whether a token has the form `NAMESPACE-STACK-` and 32 hexadecimal digits, as every release generates it.
+    fn is_generated(&self, token: &str) -> bool {
+        let random = token.strip_prefix(&format!("{}-{}-", self.namespace, self.stack));
+        random
+            .is_some_and(|digits| digits.len() == 32 && digits.chars().all(|digit| digit.is_ascii_hexdigit()))
+    }
+}
+
+/// Returns the ID that etcd gives to a new cluster of one member. See `computeMemberID` and `genID` in etcd's
+/// `server/etcdserver/api/membership`.
+fn cluster_id(peer_url: &str, token: &str) -> Id {
+    let short_hash = |bytes: &[u8]| {
+        let mut first = [0; 8];
+        first.copy_from_slice(&digest(&SHA1_FOR_LEGACY_USE_ONLY, bytes).as_ref()[..8]);
+        first
+    };
+    let member_id = short_hash(format!("{peer_url}{token}").as_bytes());
+    Id(u64::from_be_bytes(short_hash(&member_id)))
+}
+
+/// Reads the journal and the bootstrap ConfigMap. What cannot be read stays unknown, which only causes more backups to
+/// be kept.
+pub(crate) async fn read(reader: &Reader, Desired { stack, names, .. }: &Desired) -> Install {
+    let keys = [names.journal(), names.bootstrap()];
+    let (journal, config_map) = tokio::join!(reader.object(&keys[0]), reader.object(&keys[1]));
+    let bootstrap = Bootstrap {
+        namespace: &names.namespace,
+        stack: &names.stack,
+        peer_url: &names.peer_url(0),
+        token: if stack.token.is_some() { None } else { config_map.found().and_then(token) },
+        folder: config_map.found().and_then(data_folder),
+    };
+    Install {
+        id: journal.found().and_then(|journal| journal.uid()).map(str::to_owned),
+        random_cluster_ids: bootstrap.random_cluster_ids(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::{
+        desired::{Names, parse_applied_stack},
+        world::recording::Recording,
+    };
+
+    /// The recordings hold the IDs that real members reported.
+    #[test]
+    fn clusters_that_earlier_releases_created_or_restored_are_known_to_have_random_ids() {
+        for state in ["4fbea02/healthy", "fb603f9/healthy", "fb603f9/restored"] {
+            let text = |name: &str| fs::read_to_string(format!("tests/releases/{state}/{name}")).unwrap();
+            let names = Names::of(&parse_applied_stack(&text("stack.toml")).unwrap());
+            let live = Recording::read(&text("recording.json")).unwrap().observed().live;
+            let config_map = live.object(&names.bootstrap()).unwrap();
+            let bootstrap = Bootstrap {
+                namespace: &names.namespace,
+                stack: &names.stack,
+                peer_url: &names.peer_url(0),
+                token: token(config_map),
+                folder: data_folder(config_map),
+            };
+            let cluster = live.journal.found().unwrap().cluster_id.unwrap();
+            assert!(bootstrap.random_cluster_ids().contains(&cluster), "{state}");
+        }
+    }
+
+    #[test]
+    fn fixed_token_gives_no_random_id() {
+        let bootstrap = Bootstrap {
+            namespace: "shop",
+            stack: "orders",
+            peer_url: "http://orders-0:2380",
+            token: Some("shop-orders-fixed"),
+            folder: Some("data-2024"),
+        };
+        assert_eq!(bootstrap.random_cluster_ids(), []);
+    }
+}
