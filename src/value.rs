@@ -23,6 +23,7 @@ pub mod quantity;
 pub(crate) mod recipient;
 pub(crate) mod references;
 pub mod repair;
+pub(crate) mod retention;
 pub(crate) mod service_ports;
 pub mod shell;
 pub(crate) mod snapshot_name;

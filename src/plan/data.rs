@@ -5,7 +5,8 @@
 //!   explain how to recover them.
 //! - `data_place`, `reconcile`, `folders` and `unused` work out what the members' volumes contain.
 //! - `misdirected` and `nothing_to_start` block plans while the members point at the wrong data directory.
-//! - `snapshot`, `backup_test`, `backup_claim` and `encryption` plan snapshots and check the backup settings.
+//! - `snapshot`, `backup_test`, `backup_claim`, `encryption` and `retention` plan snapshots and check the backup
+//!   settings.
 
 pub mod backup_claim;
 pub mod backup_test;
@@ -20,6 +21,7 @@ pub mod move_in;
 pub mod nothing_to_start;
 pub mod reconcile;
 pub mod restore;
+mod retention;
 pub mod served;
 pub mod snapshot;
 pub mod unused;

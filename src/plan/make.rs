@@ -74,6 +74,9 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     emptied_nodes::add_autoscaler_risk(&mut plan, desired, &observed.live, intent);
     served::check(&mut plan, desired, observed, intent);
     giving_up::add_warnings(&mut plan, desired, observed, intent);
+    if let Some(deletion) = plan.backup_deletion() {
+        plan.warnings.insert(0, deletion);
+    }
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
         plan.warnings

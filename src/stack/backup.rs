@@ -5,7 +5,9 @@ use std::{fmt, str::FromStr};
 use serde::{Serialize, Serializer};
 
 use super::Stack;
-use crate::value::{object::ENDPOINT_VARIABLES, quantity::Quantity, snapshot_name::Encoding};
+use crate::value::{
+    object::ENDPOINT_VARIABLES, quantity::Quantity, retention::Policy, snapshot_name::Encoding,
+};
 
 /// A stack's backup location and settings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -77,6 +79,13 @@ pub struct ScheduledBackup {
     /// The retention of the change log, in seconds. `None` if continuous backup is off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub continuous: Option<u64>,
+}
+
+impl ScheduledBackup {
+    /// Returns the settings that decide how long backups are kept.
+    pub(crate) fn retention(&self) -> Policy {
+        Policy { keep: self.keep, keep_daily: self.keep_daily, continuous: self.continuous }
+    }
 }
 
 impl Backup {

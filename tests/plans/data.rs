@@ -10,6 +10,7 @@ pub mod recovering;
 pub mod remains;
 pub mod restoring;
 pub mod restoring_versions;
+mod retention;
 mod served;
 pub mod staging;
 pub mod too_early;

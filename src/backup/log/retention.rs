@@ -5,7 +5,10 @@
 //!
 //! An install only deletes its own backups, and only counts those towards `keep`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use jiff::{SignedDuration, Timestamp, civil::Date, tz::TimeZone};
 use serde::Serialize;
@@ -13,7 +16,7 @@ use serde::Serialize;
 use super::catalog::{Catalog, name};
 use crate::{
     backup::snapshot::{self, Kept},
-    value::{install::Install, member::Id},
+    value::{install::Install, member::Id, retention::Policy},
     world::rules::way_back::{Lineage, snapshot_base_name},
 };
 
@@ -52,6 +55,15 @@ pub enum Reason {
 }
 
 impl Retention {
+    /// Returns what `policy` keeps at the time `now`.
+    pub fn of(Policy { keep, keep_daily, continuous }: Policy, now: Timestamp) -> Self {
+        Retention {
+            keep: keep.map(|keep| keep as usize),
+            keep_daily: keep_daily.map(|days| days as usize),
+            since: continuous.map(|seconds| now - Duration::from_secs(seconds)),
+        }
+    }
+
     /// Returns the snapshots that can be deleted now that the snapshot named `newest` exists.
     pub fn outdated(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Kept> {
         let judged = catalog.snapshots.iter().zip(self.reasons(catalog, newest, install));

@@ -99,12 +99,7 @@ const CLUSTER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Returns the retention of the stack's scheduled backups, or `None` if it has no schedule.
 fn retention_of(stack: &Stack, now: Timestamp) -> Option<Retention> {
-    let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
-    Some(Retention {
-        keep: schedule.keep.map(|keep| keep as usize),
-        keep_daily: schedule.keep_daily.map(|days| days as usize),
-        since: schedule.continuous.map(|seconds| now - Duration::from_secs(seconds)),
-    })
+    Some(Retention::of(stack.backup.as_ref()?.schedule.as_ref()?.retention(), now))
 }
 
 /// Reads which install the stack is. Returns `None` if the stack does not exist or cannot be reached.

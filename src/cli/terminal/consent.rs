@@ -111,7 +111,7 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
         (deletion_prompt(&deletions, plan), plan.stack.as_str())
     };
     if prompt_for_answer(
-        &format!("{}{question}", autoscaler_warning(&missing.at_risk)),
+        &format!("{}{}{question}", backup_warning(plan), autoscaler_warning(&missing.at_risk)),
         expected_answer,
         output,
     ) {
@@ -119,6 +119,13 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
     }
     output.say("Nothing was changed.");
     Err(Exit::Error)
+}
+
+/// Returns a warning about the backups that the plan will cause to be deleted, or an empty string if there are none.
+fn backup_warning(plan: &Plan) -> String {
+    plan.backup_deletion()
+        .map(|deletion| format!("In stack `{}`, {deletion}. ", plan.stack))
+        .unwrap_or_default()
 }
 
 /// Returns a warning that the autoscaler may delete the data of these PVCs, or an empty string if there are none.
@@ -191,7 +198,8 @@ pub fn prompt_for_several_plans(plans: &[&Plan]) -> String {
     let costs = costs.iter().filter(|(_, names)| !names.is_empty());
     let costs: String = costs.map(|(what, names)| format!(" {what} {names}.")).collect();
     let stacks: Vec<&str> = plans.iter().map(|plan| plan.stack.as_str()).collect();
-    format!("Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
+    let backups: String = plans.iter().map(|plan| backup_warning(plan)).collect();
+    format!("{backups}Apply the plans of {}?{costs} Only `yes` will be accepted:", stacks.join(", "))
 }
 
 /// Builds the prompt for a plan that destroys or releases a stack.

@@ -56,12 +56,7 @@ pub fn save(stack: &Stack, names: &Names, backup: &Backup) -> Option<Object> {
     let schedule = backup.schedule.as_ref()?;
     let pods = backup.pods()?;
     let connection = connection_arguments(stack, names, &endpoints(stack, names));
-    let retention = [
-        schedule.keep.map(|keep| format!("--keep={keep}")),
-        schedule.keep_daily.map(|days| format!("--keep-daily={days}")),
-        schedule.continuous.map(|seconds| format!("--continuous={seconds}")),
-    ];
-    let store_options = retention.into_iter().flatten().collect();
+    let store_options = schedule.retention().arguments();
     let parts =
         BackupContainers { save: connection.clone(), store: connection, store_options, is_proven: true };
     let mut job = schedule::cron_job(stack, names, names.backup(), &schedule.at, json!({}));

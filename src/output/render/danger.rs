@@ -11,7 +11,8 @@ pub enum Danger {
     Error,
     /// The plan is blocked.
     Blocked,
-    /// The plan deletes, endangers or rolls back data, or permanently deletes an object.
+    /// The plan deletes, endangers or rolls back data, permanently deletes an object, or leads to the deletion of
+    /// backups.
     Loss,
     /// The cluster is unavailable for a while.
     Downtime,
@@ -38,7 +39,7 @@ impl Danger {
             {
                 Danger::Loss
             }
-            _ if !plan.needs().at_risk.is_empty() => Danger::Loss,
+            _ if !plan.needs().at_risk.is_empty() || plan.backup_deletion().is_some() => Danger::Loss,
             _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
             _ if has_cost(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
             _ if has_cost(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,

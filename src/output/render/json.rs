@@ -108,6 +108,7 @@ fn summary(plan: &Plan, deleted: &[Deleted]) -> Summary {
         steps: plan.steps.len(),
         restarts: plan.restarts().len(),
         data_loss: deleted.len(),
+        deletes_backups: plan.backup_deletion().is_some(),
         verified: count_with(Confidence::Verified),
         predicted: count_with(Confidence::Predicted),
         unchecked: plan.checks.iter().filter(|check| check.outcome == Outcome::Unchecked).count(),

@@ -60,10 +60,11 @@ fn summarize_plan(plan: &Result<&Plan, String>, allowances: &Allowances) -> Stri
     let reasons = reasons(plan);
     let what = if plan.unread.is_empty() { "blocked" } else { "error" };
     let missing = allowances.missing(plan).flags();
+    let backups = if plan.backup_deletion().is_some() { "; deletes backups" } else { "" };
     match reasons.as_slice() {
         [] if plan.is_empty() => "no changes".to_owned(),
-        [] if !missing.is_empty() => format!("needs {}: {}", missing.join(" "), in_numbers(plan)),
-        [] => in_numbers(plan),
+        [] if !missing.is_empty() => format!("needs {}: {}{backups}", missing.join(" "), in_numbers(plan)),
+        [] => format!("{}{backups}", in_numbers(plan)),
         [reason] => format!("{what}: {reason}"),
         [reason, more @ ..] => format!("{what}: {reason} (and {} more)", more.len()),
     }

@@ -1,39 +1,77 @@
-//! Which snapshots survive weeks of scheduled backups, with gaps, failures, clock jumps and several clusters.
+//! Which snapshots survive weeks of scheduled backups, with gaps, failures, clock jumps, changing settings, and
+//! several clusters and installs.
 
-use std::{cmp::Reverse, collections::BTreeMap};
+use std::{cmp::Reverse, collections::BTreeMap, slice};
 
 use jiff::{SignedDuration, Timestamp};
 use proptest::{collection::vec, option, prelude::*, test_runner::RngSeed};
 
 use super::choosing::{at, install, snapshot};
-use crate::backup::{
-    log::{
-        catalog::{Catalog, name},
-        retention::{Reason, Retention},
+use crate::{
+    backup::{
+        log::{
+            catalog::{Catalog, name},
+            retention::{Reason, Retention},
+        },
+        snapshot::Kept,
     },
-    snapshot::Kept,
+    value::{member::Id, retention::Policy},
 };
 
-/// One run of the CronJob.
+/// The clusters that share the bucket prefix, as `(install, cluster ID)`. Both installs use one fixed token, which
+/// gives ID 1. The other clusters were restored, so their IDs are random.
+const CLUSTERS: [(&str, u64); 4] = [("a", 1), ("b", 1), ("a", 2), ("b", 3)];
+
+/// One run of a CronJob.
 #[derive(Clone, Debug)]
 struct Job {
-    cluster: u64,
+    /// An index into `CLUSTERS`.
+    cluster: usize,
+    /// The settings that were applied since the install's last job.
+    applied: Vec<Policy>,
     /// How far the clock has moved since the last job.
     hours: i64,
     writes: i64,
-    /// A job that fails after its upload leaves an unproven snapshot, and deletes nothing.
-    succeeds: bool,
+    outcome: Outcome,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Outcome {
+    Prunes,
+    /// The job fails after its upload. It leaves an unproven snapshot, and deletes nothing.
+    Fails,
+    /// An earlier release saves the snapshot, without a mark.
+    Unmarked,
+}
+
+fn policy() -> impl Strategy<Value = Policy> {
+    let continuous = option::of((1..72_u64).prop_map(|hours| hours * 3600));
+    (option::weighted(0.9, 1..4_u32), option::weighted(0.8, 1..6_u32), continuous)
+        .prop_map(|(keep, days, continuous)| Policy { keep, keep_daily: keep.and(days), continuous })
 }
 
 fn job() -> impl Strategy<Value = Job> {
-    let cluster = prop_oneof![6 => Just(1), 1 => 2..4_u64];
+    let cluster = prop_oneof![4 => Just(0), 3 => 1..CLUSTERS.len()];
+    let applied = prop_oneof![4 => Just(Vec::new()), 1 => vec(policy(), 1..3)];
     let hours = prop_oneof![20 => 1..12_i64, 2 => 24..200_i64, 1 => -100..0_i64, 1 => -9000..9000_i64];
-    (cluster, hours, 0..3_i64, prop::bool::weighted(0.8)).prop_map(|(cluster, hours, writes, succeeds)| Job {
+    let outcome =
+        prop_oneof![4 => Just(Outcome::Prunes), 1 => Just(Outcome::Fails), 1 => Just(Outcome::Unmarked)];
+    (cluster, applied, hours, 0..3_i64, outcome).prop_map(|(cluster, applied, hours, writes, outcome)| Job {
         cluster,
+        applied,
         hours,
         writes,
-        succeeds,
+        outcome,
     })
+}
+
+/// The retention settings of one install.
+struct Settings {
+    current: Policy,
+    /// The settings with which the install last pruned.
+    last_used: Policy,
+    /// Whether a plan has announced a deletion since then.
+    has_announced: bool,
 }
 
 fn day(time: Timestamp) -> i64 {
@@ -46,12 +84,11 @@ fn catalog(bucket: &[Kept]) -> Catalog {
     Catalog::new(snapshots, Vec::new(), None)
 }
 
-/// Stores a snapshot, and deletes what a scheduled backup would. Returns the deleted snapshots.
-fn back_up(bucket: &mut Vec<Kept>, newest: &Kept, retention: Retention) -> Vec<Kept> {
+/// Stores a snapshot, and deletes what a scheduled backup would.
+fn back_up(bucket: &mut Vec<Kept>, newest: &Kept, retention: Retention) {
     bucket.push(newest.clone());
-    let deleted = retention.outdated(&catalog(bucket), name(newest), &install("a", &[1, 2, 3]));
+    let deleted = retention.outdated(&catalog(bucket), name(newest), &install("a", &[1, 2]));
     bucket.retain(|snapshot| !deleted.contains(snapshot));
-    deleted
 }
 
 /// Fails if the manual promises to keep `deleted`. `left` is the bucket after the deletion.
@@ -76,35 +113,64 @@ fn assert_expendable(deleted: &Kept, left: &[Kept], newest: &Kept, retention: Re
     }
 }
 
+/// Runs the jobs against one bucket, and checks every deletion.
+fn run(first_policy: Policy, jobs: Vec<Job>) {
+    let mut bucket: Vec<Kept> = Vec::new();
+    let mut savers = BTreeMap::new();
+    let mut revisions = [2; CLUSTERS.len()];
+    let mut settings = BTreeMap::new();
+    let mut now = at(0);
+    for (number, job) in (0..).zip(jobs) {
+        let (id, cluster) = CLUSTERS[job.cluster];
+        let own = install(id, if cluster == 1 { &[] } else { slice::from_ref(&cluster) });
+        let settings = settings.entry(id).or_insert(Settings {
+            current: first_policy,
+            last_used: first_policy,
+            has_announced: false,
+        });
+        for policy in job.applied {
+            settings.has_announced |= !policy.reductions_from(settings.current).is_empty();
+            settings.current = policy;
+        }
+        // The extra second keeps two snapshots from having the same time.
+        now += SignedDuration::from_secs(job.hours * 3600 + 1);
+        revisions[job.cluster] += job.writes;
+        let newest = Kept {
+            saved_at: now,
+            revision: revisions[job.cluster],
+            proven_at: (job.outcome != Outcome::Fails).then_some(now),
+            marks: Vec::from_iter(own.mark(Id(cluster)).filter(|_| job.outcome != Outcome::Unmarked)),
+            ..snapshot(cluster, number)
+        };
+        savers.insert(newest.path.clone(), id);
+        bucket.push(newest.clone());
+        if job.outcome != Outcome::Prunes {
+            continue;
+        }
+        let outdated = |policy| Retention::of(policy, now).outdated(&catalog(&bucket), name(&newest), &own);
+        let deleted = outdated(settings.current);
+        let expected = outdated(settings.last_used);
+        bucket.retain(|snapshot| !deleted.contains(snapshot));
+        let own_left = Vec::from_iter(bucket.iter().filter(|snapshot| savers[&snapshot.path] == id).cloned());
+        for snapshot in &deleted {
+            assert_eq!(savers[&snapshot.path], id, "another install's snapshot was deleted");
+            assert!(settings.has_announced || expected.contains(snapshot), "no plan announced the deletion");
+            assert_expendable(snapshot, &own_left, &newest, Retention::of(settings.current, now));
+        }
+        settings.last_used = settings.current;
+        settings.has_announced = false;
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(7), ..ProptestConfig::with_cases(200) })]
 
     #[test]
     fn retention_never_deletes_a_needed_snapshot_in_random_histories(
+        first_policy in policy(),
         jobs in vec(job(), 1..50),
-        keep in 1..4_usize,
-        keep_daily in option::weighted(0.8, 1..6_usize),
-        window in option::of(1..72_i64),
     ) {
-        let mut bucket = Vec::new();
-        let mut revisions = BTreeMap::new();
-        let mut now = at(0);
-        for (number, job) in (0..).zip(jobs) {
-            // The extra second keeps two snapshots from having the same time.
-            now += SignedDuration::from_secs(job.hours * 3600 + 1);
-            let revision = revisions.entry(job.cluster).or_insert(2);
-            *revision += job.writes;
-            let newest = Kept { saved_at: now, revision: *revision, ..snapshot(job.cluster, number) };
-            if !job.succeeds {
-                bucket.push(Kept { proven_at: None, ..newest });
-                continue;
-            }
-            let since = window.map(|hours| now - SignedDuration::from_hours(hours));
-            let retention = Retention { keep: Some(keep), keep_daily, since };
-            for deleted in back_up(&mut bucket, &newest, retention) {
-                assert_expendable(&deleted, &bucket, &newest, retention);
-            }
-        }
+        run(first_policy, jobs);
     }
 }
 

@@ -1,0 +1,65 @@
+//! The settings that decide how long backups are kept, and which changes to them delete existing backups.
+
+/// The retention settings of a stack. The default keeps everything.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Policy {
+    /// `backup.keep`. Without it, no snapshot is deleted.
+    pub keep: Option<u32>,
+    /// `backup.keep_daily`.
+    pub keep_daily: Option<u32>,
+    /// `backup.continuous`, in seconds. Without it, the change log is not pruned.
+    pub continuous: Option<u64>,
+}
+
+/// A change of one setting, after which the next scheduled backup deletes backups that it would have kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reduction {
+    /// `from` is `None` if all snapshots were kept.
+    Keep { from: Option<u32>, to: u32 },
+    /// `to` is `None` if the setting is removed.
+    KeepDaily { from: u32, to: Option<u32> },
+    /// `to` is `None` if the setting is removed.
+    Continuous { from: u64, to: Option<u64> },
+}
+
+impl Policy {
+    /// Returns the arguments of the backup CronJob's container.
+    pub fn arguments(self) -> Vec<String> {
+        let arguments = [
+            self.keep.map(|keep| format!("--keep={keep}")),
+            self.keep_daily.map(|days| format!("--keep-daily={days}")),
+            self.continuous.map(|seconds| format!("--continuous={seconds}")),
+        ];
+        arguments.into_iter().flatten().collect()
+    }
+
+    /// Reads the settings from the arguments of the backup CronJob's container.
+    pub fn from_arguments(arguments: &[&str]) -> Self {
+        let value =
+            |flag: &str| arguments.iter().find_map(|argument| argument.strip_prefix(flag)?.parse().ok());
+        Policy {
+            keep: value("--keep="),
+            keep_daily: value("--keep-daily="),
+            continuous: value("--continuous=").map(u64::from),
+        }
+    }
+
+    /// Returns the settings in which this policy keeps less than `before`.
+    pub fn reductions_from(self, before: Policy) -> Vec<Reduction> {
+        let mut reductions = Vec::new();
+        if let Some(to) = self.keep {
+            if before.keep.is_none_or(|from| to < from) {
+                reductions.push(Reduction::Keep { from: before.keep, to });
+            }
+            if let Some(from) = before.keep_daily.filter(|from| self.keep_daily < Some(*from)) {
+                reductions.push(Reduction::KeepDaily { from, to: self.keep_daily });
+            }
+        }
+        // Removing `continuous` leaves the change log alone, but `keep` then deletes the snapshots that the log needs.
+        let prunes = self.continuous.is_some() || self.keep.is_some();
+        if let Some(from) = before.continuous.filter(|from| prunes && self.continuous < Some(*from)) {
+            reductions.push(Reduction::Continuous { from, to: self.continuous });
+        }
+        reductions
+    }
+}
