@@ -8,7 +8,7 @@
 //! on_request.rs   the `backup` and `drill` commands; uses by_pod.rs, or else this file, drill.rs and store.rs
 //! in_pod.rs       runs inside the pods of desired/jobs/backup.rs; uses scheduled.rs and store.rs
 //! asked.rs        parses and resolves the argument of `--restore` and `drill`
-//! install.rs      finds out which install a new backup belongs to
+//! this_install.rs finds out which install a new backup belongs to
 //! store/pod.rs    manages the relay pod, which reads a store on behalf of this machine
 //! follow.rs       runs a backup or drill pod, and reports its progress
 //! keys.rs         compares the keys under a prefix; changes.rs lists their history
@@ -26,7 +26,6 @@ mod failure;
 mod follow;
 pub mod image;
 pub(crate) mod in_pod;
-pub(crate) mod install;
 pub(crate) mod keys;
 pub(crate) mod log;
 mod on_request;
@@ -35,6 +34,7 @@ mod scheduled;
 pub mod snapshot;
 pub(crate) mod store;
 mod stream;
+pub(crate) mod this_install;
 
 use std::{path::Path, time::Duration};
 
@@ -264,7 +264,7 @@ impl Source<'_> {
 
     /// Records next to a new local snapshot that it belongs to this install.
     pub(crate) async fn mark_local_snapshot(&self, file: &Path) -> Result<(), snapshot::Error> {
-        snapshot::marks::record(file, &install::read(&self.reader, self.desired).await)
+        snapshot::marks::record(file, &this_install::read(&self.reader, self.desired).await)
     }
 
     /// Waits briefly for the kubelet to report that the member was OOM-killed after `since`, and describes the

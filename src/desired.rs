@@ -59,7 +59,7 @@ pub use jobs::receive::{RECEIVER, SNAPSHOT_LABEL, for_snapshot};
 pub(crate) use jobs::receive::{received_snapshot_path, signal_file_path};
 pub(crate) use jobs::restore::{move_in_restore_pod, restore_pod_past_seen_revisions, restore_pod_uid};
 pub use jobs::restore::{restore_pod, restored_folder, restorer};
-pub(crate) use jobs::schedule::{is_job_of, pod_from_cron_job};
+pub(crate) use jobs::schedule::{is_job_of, pod_from_cron_job, pod_labels as job_pod_labels};
 pub use jobs::stage::holder;
 pub(crate) use jobs::stage::{Staging, holder_pvc, with_snapshot_from_holder, with_staging};
 pub use jobs::tool::{BUCKET_SECRET, PROGRAM, SCHEDULED};

@@ -12,6 +12,7 @@ use std::{
 
 const VALUES: &[&str] = &[
     "access",
+    "backup_trouble",
     "binding",
     "canonical",
     "certificate",
@@ -234,6 +235,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
 /// Modules that may not name all of the values.
 const VALUES_NAMED_BY: &[(&str, &[&str])] = &[
     ("access", &[]),
+    ("backup_trouble", &["shell"]),
     ("object", &["quantity", "version"]),
     ("options", &["object", "version"]),
     ("member", &["quantity", "version"]),

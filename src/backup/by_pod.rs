@@ -87,7 +87,7 @@ impl Source<'_> {
 
     async fn with_install_id(&self, mut pod: Object) -> Object {
         let journal = self.reader.object(&self.desired.names.journal()).await;
-        install::set_id(&mut pod, journal.found().and_then(Object::uid));
+        install::set_id(&mut pod.body, journal.found().and_then(Object::uid));
         pod
     }
 }

@@ -9,6 +9,7 @@ use super::{Error, bucket, snapshot, store};
 use crate::{
     clients::etcd,
     desired::{DISK, SHARED},
+    value::backup_trouble::KeptForever,
 };
 
 /// A failure of `backup`, `drill` or one of their pods.
@@ -34,6 +35,8 @@ pub enum Failure {
     Store(#[from] store::Error),
     #[error("{0}")]
     Bucket(#[from] bucket::Error),
+    #[error("{0}{1}")]
+    PvcFull(bucket::Error, KeptForever),
     #[error("{0}")]
     NoTemporaryFolder(io::Error),
     #[error("cannot record the drill result next to `{}`: {reason}", .file.display())]

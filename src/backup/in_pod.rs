@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep};
 use super::{
     Backup, Failure, Members,
     bucket::{self, Bucket},
-    log::{self, recipe::Recipe, upkeep::Verdict},
+    log::{self, recipe::Recipe, retention::Retention, upkeep::Verdict},
     snapshot::{self, Confirmed, Place, marks},
     store::{self, Location, Store, Stored, bucket_ca_path},
 };
@@ -59,26 +59,38 @@ pub async fn save(
     Ok(backup)
 }
 
-/// Stores the snapshot from [`save`]. If `members` is given, proves the snapshot first.
+/// Stores the snapshot from [`save`]. If `members` is given, proves the snapshot first. If the PVC is full, deletes
+/// what `retention` does not keep, and tries again.
 pub async fn store(
     store: &Store<'_>,
     members: Option<&Members<'_>>,
     install: &Install,
+    retention: Retention,
     clock: &Clock,
-    say: impl FnMut(&str),
+    mut say: impl FnMut(&str),
 ) -> Result<Stored, Failure> {
     let backup = read_handover()?;
-    marks::record(&backup.saved.path, install).map_err(bucket::Error::from)?;
+    let file = &backup.saved.path;
+    marks::record(file, install).map_err(bucket::Error::from)?;
     let proven_at = match members {
         Some(members) => Some(verify_restore_and_record_proof(members, &backup, clock).await?),
         None => None,
     };
-    let location = store.move_to_bucket(&backup.saved.path, say).await.map_err(|error| match error {
+    let mut stored = store.move_to_bucket(file, &mut say).await;
+    if matches!(&stored, Err(store::Error::NotStored { error, .. }) if error.is_pvc_full())
+        && store.make_room(retention, install, clock.now(), &mut say).await
+    {
+        stored = store.move_to_bucket(file, &mut say).await;
+    }
+    match stored {
+        Ok(location) => Ok(Stored { location, proven_at, ..backup.saved.into() }),
+        Err(store::Error::NotStored { error, .. }) if error.is_pvc_full() => {
+            Err(Failure::PvcFull(error, store.kept_forever(file, install).await.unwrap_or_default()))
+        }
         // `NotStored` would tell the user where the file was kept, but the file is deleted with the pod.
-        store::Error::NotStored { error, .. } => Failure::Bucket(error),
-        other => other.into(),
-    })?;
-    Ok(Stored { location, proven_at, ..backup.saved.into() })
+        Err(store::Error::NotStored { error, .. }) => Err(Failure::Bucket(error)),
+        Err(other) => Err(other.into()),
+    }
 }
 
 /// Waits for the restored etcd, compares its hash with the member's, and writes the proof.

@@ -20,6 +20,7 @@ pub mod build;
 pub mod catalog;
 mod compare;
 pub mod names;
+pub mod needed;
 pub mod notes;
 pub mod recipe;
 pub mod retention;

@@ -16,7 +16,6 @@ use super::{
         self, Log,
         catalog::Catalog,
         recipe::{Found, On},
-        retention::Retention,
     },
     snapshot::{self, Place, Saved},
 };
@@ -24,10 +23,8 @@ use crate::{
     desired::BUCKET_SECRET,
     stack::{Address, Backup, Cloud, Stack},
     value::{
-        install::Install,
         member::Id,
         point::Point,
-        quantity::count,
         shell::quoted,
         snapshot_name::{Encoding, is_compressed},
     },
@@ -37,6 +34,7 @@ use crate::{
 mod directory;
 mod location;
 pub mod pod;
+mod prune;
 
 pub use location::Location;
 
@@ -447,40 +445,6 @@ impl<'a> Store<'a> {
             ));
         }
         Ok(Location::Bucket(stored))
-    }
-
-    /// Deletes the snapshots and change log segments that `retention` does not keep. Failures are only reported
-    /// through `say`, because a locked bucket may refuse every deletion.
-    pub async fn prune(
-        &self,
-        newest: &Location,
-        retention: Retention,
-        install: &Install,
-        mut say: impl FnMut(&str),
-    ) {
-        let Location::Bucket(newest) = newest else { return };
-        if retention.keep.is_none() && retention.since.is_none() {
-            return;
-        }
-        let pruned = self.with_log(async |log| {
-            for snapshot in retention.outdated(&log.catalog().await?, newest.name(), install) {
-                let shown = snapshot.path.display().to_string();
-                let Ok(address) = shown.parse::<Address>() else { continue };
-                match log.bucket.delete_marked_snapshot(&address, &snapshot.marks).await {
-                    Ok(()) => say(&format!("Deleted {shown}")),
-                    Err(error) => say(&error.to_string()),
-                }
-            }
-            match retention.since {
-                Some(since) => Ok(log.prune(since, install).await?),
-                None => Ok(0),
-            }
-        });
-        match pruned.await {
-            Ok(0) => {}
-            Ok(segments) => say(&format!("Deleted {} of the change log", count(segments, "segment"))),
-            Err(error) => say(&format!("Not all old backups were deleted: {error}")),
-        }
     }
 }
 

@@ -99,16 +99,14 @@ impl<'a> Inputs<'a> {
     }
 }
 
-/// Applies an object. The install's ID is always left to the executor, so that the action stays the same when a run
-/// creates the journal and is then resumed.
+/// Applies an object. If the object needs the install's ID and the journal does not exist yet, the executor fills it in.
 pub fn apply(inputs: &Inputs<'_>, object: &Object, mut fill: Vec<Fill>) -> Action {
-    let mut object = object.clone();
-    if desired::install::id_pointer(&object.body).is_some() {
-        desired::install::set_id(&mut object, None);
+    if desired::install::unknown_id_pointer(&object.body).is_some() {
         fill.push(Fill::Install);
     }
-    let take = field_owner::fields_to_take(inputs.live, inputs.intended, &object.key);
-    Action::Apply { expects: expected_identity(inputs, &object.key), object, fill, take }
+    let key = &object.key;
+    let take = field_owner::fields_to_take(inputs.live, inputs.intended, key);
+    Action::Apply { object: object.clone(), expects: expected_identity(inputs, key), fill, take }
 }
 
 /// Issues a certificate.

@@ -75,7 +75,7 @@ pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timest
     served::check(&mut plan, desired, observed, intent);
     giving_up::add_warnings(&mut plan, desired, observed, intent);
     if let Some(deletion) = plan.backup_deletion() {
-        plan.warnings.insert(0, deletion);
+        plan.warnings.insert(0, deletion.warning);
     }
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {

@@ -63,6 +63,8 @@ pub(crate) enum Read {
     WholeGuardView,
     /// The obstacles that the running guard reports.
     GuardObstacles,
+    /// The problem that the last scheduled backup reported.
+    BackupTrouble,
     /// The Prometheus objects, whose selectors determine which rules and monitors are loaded.
     Prometheuses,
     /// The EndpointSlices of both Services.
@@ -248,6 +250,7 @@ pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
         (Snapshots, is_streamer_unavailable && observed.live.snapshots == Default::default()),
         (Nodes, observed.live.nodes.found().is_none()),
         (WholeGuardView, true),
+        (BackupTrouble, observed.live.object(&desired.names.backup()).is_some()),
         (Prometheuses, desired.stack.monitoring.rules || desired.stack.monitoring.pod_monitor),
         (GuardObstacles, observed.live.object(&desired.names.guard(Kind::Deployment)).is_some()),
         (Peers, !observed.handshakes.values().any(|handshakes| handshakes.contains_key(&Side::Peer))),

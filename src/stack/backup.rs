@@ -6,7 +6,10 @@ use serde::{Serialize, Serializer};
 
 use super::Stack;
 use crate::value::{
-    object::ENDPOINT_VARIABLES, quantity::Quantity, retention::Policy, snapshot_name::Encoding,
+    object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES},
+    quantity::Quantity,
+    retention::Policy,
+    snapshot_name::Encoding,
 };
 
 /// A stack's backup location and settings.
@@ -124,7 +127,7 @@ impl Backup {
             Cloud::Claim => Vec::new(),
             Cloud::Google => vec![(google_variable, &self.endpoint)],
             Cloud::Azure => {
-                vec![("AZURE_STORAGE_ACCOUNT_NAME", &self.account), (azure_variable, &self.endpoint)]
+                vec![(AZURE_ACCOUNT_VARIABLE, &self.account), (azure_variable, &self.endpoint)]
             }
         };
         variables.into_iter().filter_map(|(name, value)| Some((name, value.as_deref()?)))

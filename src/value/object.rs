@@ -156,6 +156,9 @@ pub const ENDPOINT_VARIABLE: &str = "AWS_ENDPOINT_URL";
 pub const ENDPOINT_VARIABLES: [&str; 4] =
     [ENDPOINT_VARIABLE, "AWS_ENDPOINT_URL_S3", "GOOGLE_BASE_URL", "AZURE_STORAGE_ENDPOINT"];
 
+/// The variable that names the storage account on Azure.
+pub(crate) const AZURE_ACCOUNT_VARIABLE: &str = "AZURE_STORAGE_ACCOUNT_NAME";
+
 /// Where the data volume of a member is mounted.
 pub const DATA_MOUNT: &str = "/var/lib/etcd";
 

@@ -18,8 +18,8 @@ pub enum Reduction {
     Keep { from: Option<u32>, to: u32 },
     /// `to` is `None` if the setting is removed.
     KeepDaily { from: u32, to: Option<u32> },
-    /// `to` is `None` if the setting is removed.
-    Continuous { from: u64, to: Option<u64> },
+    /// `from` is `None` if the setting is new, and `to` is `None` if it is removed.
+    Continuous { from: Option<u64>, to: Option<u64> },
 }
 
 impl Policy {
@@ -55,10 +55,15 @@ impl Policy {
                 reductions.push(Reduction::KeepDaily { from, to: self.keep_daily });
             }
         }
-        // Removing `continuous` leaves the change log alone, but `keep` then deletes the snapshots that the log needs.
-        let prunes = self.continuous.is_some() || self.keep.is_some();
-        if let Some(from) = before.continuous.filter(|from| prunes && self.continuous < Some(*from)) {
-            reductions.push(Reduction::Continuous { from, to: self.continuous });
+        let shortens_log = match (before.continuous, self.continuous) {
+            (Some(from), Some(to)) => to < from,
+            // The change log stays, but `keep` now deletes the snapshots that the log needs.
+            (Some(_), None) => self.keep.is_some(),
+            // A change log from an earlier time has not been pruned since.
+            (None, to) => to.is_some(),
+        };
+        if shortens_log {
+            reductions.push(Reduction::Continuous { from: before.continuous, to: self.continuous });
         }
         reductions
     }

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::value::{
     access::SecretVersion,
+    backup_trouble::BackupTrouble,
     certificate::{Authority, Facts, Handshake, Side},
     object::{Kind, Object, ObjectKey},
     put_back::{KeyChanges, NotCompared},
@@ -187,6 +188,9 @@ pub struct Live {
     /// The last test of the backup, if it has failed. Not serialized.
     #[serde(skip)]
     pub failed_backup_test: Option<FailedTest>,
+    /// The problem that the last scheduled backup reported. Only read by `status`. Not serialized.
+    #[serde(skip)]
+    pub backup_trouble: Option<BackupTrouble>,
     /// Whether the guard has permission to list nodes and volumes. Not serialized.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
@@ -248,6 +252,7 @@ impl Live {
             lease: unread(),
             pause: None,
             failed_backup_test: None,
+            backup_trouble: None,
             mixups: [].into(),
             source: None,
             snapshot_auth: None,

@@ -266,6 +266,7 @@ impl Recording {
             lease: Lookup::Absent,
             pause: None,
             failed_backup_test: None,
+            backup_trouble: None,
             install_id: None,
             mixups: [].into(),
             source: None,

@@ -43,7 +43,10 @@ fn flags_of_other_tools_are_answered_with_advice() {
         (&["connect", "good.toml", "etcdctl", "get", "a"], "put `--` before the command"),
         (&["plan", "good.toml", "--target", "Service/orders"], "a plan always covers the whole stack"),
         (&["plan", "good.toml", "--only", "Service/orders"], "a plan always covers the whole stack"),
-        (&["plan", "good.toml", "--auto-approve"], "only `apply`, `destroy` and `release` ask for approval"),
+        (
+            &["plan", "good.toml", "--auto-approve"],
+            "only `apply`, `destroy`, `release` and `backups --delete` ask for approval",
+        ),
         (&["apply", "good.toml", "--detailed-exitcode"], "only `plan` and `status` accept it"),
         (&["destroy", "good.toml", "--parallelism", "3"], "only `plan` and `apply` can work on several"),
         (&["plan", "good.toml", "--compact-warnings"], "already one line each"),

@@ -12,6 +12,7 @@ use etcdctl_stack::output::render;
 use serde_json::Value;
 
 mod advice;
+mod backups;
 mod creating;
 mod fleets;
 mod limits;

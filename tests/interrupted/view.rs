@@ -100,6 +100,7 @@ impl Simulator {
         let live = Live {
             pause: None,
             failed_backup_test: None,
+            backup_trouble: None,
             install_id: None,
             bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
             source: state.source.as_ref().map(|source| source.reading()),

@@ -310,6 +310,7 @@ fn killed(plan: &Plan, who: &str) -> Live {
     Live {
         pause: None,
         failed_backup_test: None,
+        backup_trouble: None,
         install_id: None,
         mixups: [].into(),
         source: None,

@@ -36,6 +36,7 @@ fn empty() -> Observed {
     let live = Live {
         pause: None,
         failed_backup_test: None,
+        backup_trouble: None,
         install_id: None,
         mixups: [].into(),
         source: None,

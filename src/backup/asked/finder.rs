@@ -223,10 +223,10 @@ impl<'a> Finder<'a> {
         let catalog = store.catalog().await?;
         let not_found = || {
             let none = format!("there is no proven snapshot of this stack in `{}`", store.place());
-            Error::NoLatest([&[none], &catalog.skipped[..]].concat().join("; "))
+            Error::NoLatest([vec![none], catalog.notes_on_latest(None)].concat().join("; "))
         };
         let latest = catalog.resolve_latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
-        self.notes.extend(catalog.skipped.iter().cloned());
+        self.notes.extend(catalog.notes_on_latest(Some(&latest)));
         let judge = Judge::of(&catalog.known);
         let newer_logs = judge
             .candidates_not_contained_in(&latest.path)

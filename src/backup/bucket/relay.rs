@@ -31,7 +31,7 @@ pub struct Relay {
     pub token: String,
 }
 
-/// An operation on a path. The relay cannot delete objects.
+/// An operation on a path.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Ask {
     Hello,
@@ -44,6 +44,8 @@ pub(super) enum Ask {
     Level,
     /// Writes a snapshot's proof, or the user's choice of which data to continue with.
     Write(String),
+    /// Deletes an object. The image of an earlier release closes the connection instead.
+    Delete,
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -133,8 +135,8 @@ impl Relay {
     }
 }
 
-const NOT_RELAYED: &str = "the relay pod does not support this operation: it can only read backups and \
-     record drill results and restore decisions";
+const NOT_RELAYED: &str = "the relay pod does not support this operation: it can only read and delete \
+     backups, and record drill results and restore decisions";
 
 impl Server for Relay {}
 
@@ -185,7 +187,12 @@ impl ObjectStore for Relay {
     }
 
     fn delete_stream(&self, keys: BoxStream<'static, Result<Key>>) -> BoxStream<'static, Result<Key>> {
-        keys.map(|_| Err(relay_error(NOT_RELAYED))).boxed()
+        let relay = self.clone();
+        let delete = move |key: Key| {
+            let relay = relay.clone();
+            async move { relay.send_request(Ask::Delete, key.as_ref()).await.map(|_| key.clone()) }
+        };
+        keys.and_then(delete).boxed()
     }
 
     async fn copy_opts(&self, _: &Key, _: &Key, _: CopyOptions) -> Result<()> {

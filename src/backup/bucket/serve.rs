@@ -100,6 +100,7 @@ impl Bucket {
             Ask::Level => {
                 (reply.folders, reply.objects) = self.list_one_level(address).await.map_err(to_message)?
             }
+            Ask::Delete => self.delete(address).await.map_err(to_message)?,
             Ask::Write(text) => self.write(text.as_bytes(), address).await.map_err(to_message)?,
         }
         Ok((reply, pieces))

@@ -165,7 +165,8 @@ impl Bucket {
     pub async fn store(&self, file: &Path, below: &Address) -> Result<Address, Error> {
         let to =
             below.below(&self.name_with_suffixes(&file.file_name().unwrap_or_default().to_string_lossy()));
-        let marks = marks::read(file).map_err(|reason| Error::File { path: file.to_owned(), reason })?;
+        let marks = snapshot::directory::read_marks(file)
+            .map_err(|reason| Error::File { path: file.to_owned(), reason })?;
         self.upload_snapshot_to(file, &to, &marks).await?;
         if snapshot::proof_of(file).exists() {
             self.store_proof(&to, file).await?;

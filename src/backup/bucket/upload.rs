@@ -15,12 +15,22 @@ use super::{
 use crate::{
     clients::progress::Meter,
     stack::{Address, Cloud},
+    value::backup_trouble::FULL_PVC_ADVICE,
 };
 
 /// How many parts are in memory at once.
 const CONCURRENT_PARTS: usize = 2;
 /// How long we wait for the server to abort an upload.
 const ABORT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The start of the reason in the error for a full PVC.
+const PVC_FULL: &str = "the PVC is full";
+
+impl Error {
+    /// Whether a write failed because the backup PVC is full.
+    pub(crate) fn is_pvc_full(&self) -> bool {
+        matches!(self, Error::Refused { reason, .. } if reason.starts_with(PVC_FULL))
+    }
+}
 
 impl Bucket {
     /// Uploads a file atomically: the object only appears once it is complete.
@@ -127,7 +137,7 @@ impl Bucket {
 fn explain_full_pvc(to: &Address, error: Error) -> Error {
     match error {
         Error::Refused { what, reason } if to.cloud == Cloud::Claim && is_out_of_space(&reason) => {
-            Error::Refused { what, reason: "the PVC is full; enlarge it, or delete files from it".to_owned() }
+            Error::Refused { what, reason: format!("{PVC_FULL}; {FULL_PVC_ADVICE}") }
         }
         other => other,
     }

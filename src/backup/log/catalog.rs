@@ -7,7 +7,10 @@ use jiff::Timestamp;
 use super::{Error, notes::Note, timeline::Timeline};
 use crate::{
     backup::snapshot::Kept,
-    value::point::{Point, format_utc_seconds},
+    value::{
+        member::Id,
+        point::{Point, format_utc_seconds, split_url_and_revision},
+    },
     world::{
         observed::{
             Ancestry, EMPTY_REVISION, KnownSnapshot, Snapshots,
@@ -27,6 +30,8 @@ pub struct Catalog {
     pub known: Snapshots,
     /// A message for each file that looks like a backup of the stack, but is not listed.
     pub skipped: Vec<String>,
+    /// The clusters whose change log was copied into this directory. Those timelines are not read.
+    pub clusters_with_unread_log: Vec<Id>,
 }
 
 /// Returns the snapshot's name without its folder or extensions.
@@ -56,7 +61,13 @@ impl Catalog {
                     notes.iter().any(|note| matches!(note, Note::Proven(_, to) if *to == kept.revision));
             }
         }
-        let mut catalog = Catalog { snapshots, timelines, known, skipped: Vec::new() };
+        let mut catalog = Catalog {
+            snapshots,
+            timelines,
+            known,
+            skipped: Vec::new(),
+            clusters_with_unread_log: Vec::new(),
+        };
         catalog.add_timeline_ends();
         catalog
     }
@@ -159,6 +170,51 @@ impl Catalog {
                 .iter()
                 .map(|head| (head.path.clone(), format!("cluster {}: {head}", head.cluster_id)))
                 .collect(),
+        })
+    }
+
+    /// Returns what the user should know about the backups that `latest` has passed over: files that cannot be used, and
+    /// the snapshots of another install that was taken for an earlier form of the same cluster.
+    pub fn notes_on_latest(&self, latest: Option<&KnownSnapshot>) -> Vec<String> {
+        let chosen =
+            latest.and_then(|latest| self.snapshots.iter().find(|kept| kept.path == Path::new(&latest.path)));
+        let newer =
+            self.snapshots.iter().filter(|kept| chosen.is_none_or(|chosen| chosen.saved_at < kept.saved_at));
+        let unusable = newer.filter_map(|kept| kept.unusable.clone());
+        let rival = chosen.filter(|chosen| !chosen.marks.is_empty()).and_then(|chosen| {
+            let is_other_install = |kept: &&Kept| {
+                kept.marks.iter().any(|mark| chosen.marks.iter().all(|own| own.install != mark.install))
+            };
+            self.snapshots.iter().filter(|kept| kept.cluster_id == chosen.cluster_id).find(is_other_install)
+        });
+        let rival = rival.map(|kept| {
+            format!(
+                "another install has saved snapshots of the same cluster, most recently `{}`. If one of the two \
+                 installs is a clone, check that you are restoring the right one",
+                kept.path.display()
+            )
+        });
+        self.skipped.iter().cloned().chain(unusable).chain(rival).collect()
+    }
+
+    /// Returns the catalog as it would be after deleting the snapshots with these names.
+    pub fn without(&self, deleted: &[&str]) -> Catalog {
+        let snapshots = self.snapshots.iter().filter(|snapshot| !deleted.contains(&name(snapshot))).cloned();
+        let timelines =
+            self.timelines.iter().map(|timeline| Timeline { bases: Vec::new(), ..timeline.clone() });
+        Catalog {
+            clusters_with_unread_log: self.clusters_with_unread_log.clone(),
+            ..Catalog::new(snapshots.collect(), timelines.collect(), self.known.ancestry.choice.clone())
+        }
+    }
+
+    /// Whether the stack was restored from this snapshot, and has no backup of its own yet.
+    pub fn is_last_restored(&self, snapshot: &Kept) -> bool {
+        let source = Judge::of(&self.known).source;
+        // The source may be a restore point, which is written `SNAPSHOT@REVISION`.
+        source.is_some_and(|source| {
+            let base = split_url_and_revision(&source.path).map_or(&*source.path, |(base, _)| base);
+            snapshot_base_name(base) == name(snapshot)
         })
     }
 

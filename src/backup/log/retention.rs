@@ -70,6 +70,18 @@ impl Retention {
         judged.filter(|(_, reasons)| reasons.is_empty()).map(|(snapshot, _)| snapshot.clone()).collect()
     }
 
+    /// Returns the snapshots that can be deleted although no new snapshot exists, counting from the install's newest
+    /// proven snapshot.
+    ///
+    /// Just after a restore, that snapshot is from the replaced cluster. The restored snapshot is then the only backup of
+    /// the current data, so it stays however old it is.
+    pub fn outdated_before_upload(self, catalog: &Catalog, install: &Install, now: Timestamp) -> Vec<Kept> {
+        let Some(newest) = newest_proven(catalog, install, now) else { return Vec::new() };
+        let mut outdated = self.outdated(catalog, name(newest), install);
+        outdated.retain(|snapshot| !catalog.is_last_restored(snapshot));
+        outdated
+    }
+
     /// Returns the reasons to keep each snapshot, in the order of the catalog.
     pub fn reasons(self, catalog: &Catalog, newest: &str, install: &Install) -> Vec<Vec<Reason>> {
         let install = &with_recorded_random_ids(install, catalog);

@@ -2,6 +2,7 @@
 //! real etcd.
 
 mod choosing;
+mod deleting;
 mod histories;
 mod installs;
 mod reading;

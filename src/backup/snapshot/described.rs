@@ -45,6 +45,8 @@ pub(crate) enum Undescribed {
          and pass the decrypted file instead"
     )]
     NoFile,
+    #[error("it is truncated")]
+    Truncated,
 }
 
 impl Described {

@@ -12,8 +12,12 @@ use super::{
     Kept, Place,
     listing::{Entry, Identifier, Listing, files_to_delete, find_snapshots},
     marks,
+    partial::parent_folder,
 };
-use crate::{clients::input, value::limit};
+use crate::{
+    clients::input,
+    value::{install::InstallMark, limit},
+};
 
 /// Lists a stack's snapshots in a directory, newest first.
 ///
@@ -32,13 +36,19 @@ pub(crate) fn list(Place { folder, namespace, stack }: Place<'_>) -> io::Result<
 
 /// Deletes a snapshot, and the files that belong to it.
 pub(crate) fn delete(file: &Path) -> io::Result<()> {
-    for path in files_to_delete(&file.to_string_lossy(), &marks::read(file)?) {
+    for path in files_to_delete(&file.to_string_lossy(), &read_marks(file)?) {
         match fs::remove_file(path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
         }
     }
     Ok(())
+}
+
+/// Reads the marks of a snapshot.
+pub(crate) fn read_marks(file: &Path) -> io::Result<Vec<InstallMark>> {
+    let files = files_in(parent_folder(&std::path::absolute(file)?))?;
+    Ok(marks::find(&file.file_name().unwrap_or_default().to_string_lossy(), &files))
 }
 
 /// Returns the name and size of each file in a directory. A directory that does not exist has no files.
@@ -159,7 +169,7 @@ mod tests {
             let home = tempfile::tempdir().unwrap();
             fs::write(home.path().join(format!("{NAME}{ending}")), "half").unwrap();
             let Listing { snapshots, mut skipped } = list_orders(home.path());
-            skipped.extend(snapshots.into_iter().filter_map(|kept| kept.unreadable));
+            skipped.extend(snapshots.into_iter().filter_map(|kept| kept.unusable));
             assert!(skipped.len() == 1 && skipped[0].contains(words), "{ending}: {skipped:?}");
         }
     }

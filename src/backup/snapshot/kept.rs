@@ -37,6 +37,9 @@ pub struct Kept {
     /// The error, if the snapshot or its proof cannot be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreadable: Option<String>,
+    /// The reason, if the file was read but is truncated or lacks its description. It then counts as not proven.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unusable: Option<String>,
     /// Whether the change log was verified from the previous snapshot up to this snapshot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub proves_log: bool,
@@ -143,6 +146,7 @@ pub fn named(namespace: &str, stack: &str, name: &str) -> Option<Kept> {
         uncompressed_bytes: None,
         proven_at: None,
         unreadable: None,
+        unusable: None,
         proves_log: false,
         marks: Vec::new(),
     })
@@ -172,6 +176,7 @@ mod tests {
     fn unproven(cluster_id: &str, day: i64) -> Kept {
         Kept {
             unreadable: None,
+            unusable: None,
             proves_log: false,
             marks: Vec::new(),
             path: PathBuf::from(format!("{cluster_id}-{day}")),

@@ -14,7 +14,7 @@ use std::{cmp::Reverse, collections::BTreeMap, path::Path};
 
 use super::{
     Kept, PROOF, Proof, TRAILER,
-    described::{Described, MAX_DESCRIPTION_BYTES},
+    described::{Described, MAX_DESCRIPTION_BYTES, Undescribed},
     kept::file_name_prefix,
     marks, named, require_trailer,
 };
@@ -91,7 +91,8 @@ pub(crate) fn find_snapshots(namespace: &str, stack: &str, files: &BTreeMap<Stri
 fn looks_like_snapshot(name: &str, prefix: &str) -> bool {
     let time = name.strip_prefix(prefix).and_then(|rest| rest.splitn(3, '-').nth(2));
     let has_date = time.and_then(|time| time.split_once('T')).is_some_and(|(date, _)| date.len() == 8);
-    has_date && name.contains(".db") && !name.ends_with(".json") && !name.contains('#')
+    let is_metadata = name.ends_with(".json") || name.contains(".install.");
+    has_date && name.contains(".db") && !is_metadata && !name.contains('#')
 }
 
 /// Returns the name under which a snapshot's proof or description is written.
@@ -133,14 +134,20 @@ impl Entry {
 
     /// Returns the snapshot with its proof and its uncompressed size. A missing file is passed as no bytes.
     pub fn complete(self, identifier: &[u8], proof: &[u8]) -> Kept {
-        match self.sha256_and_size(identifier) {
-            Ok((sha256, bytes)) => Kept {
-                uncompressed_bytes: is_compressed(&self.name).then_some(bytes),
-                ..self.kept.with_proof(Proof::of(proof, &sha256))
-            },
-            Err(why) => {
-                let reason = format!("{} cannot be used: {why}", backquoted(&self.name));
-                self.into_unreadable(reason)
+        let why = match self.sha256_and_size(identifier) {
+            Ok((sha256, bytes)) => {
+                let uncompressed_bytes = is_compressed(&self.name).then_some(bytes);
+                return Kept { uncompressed_bytes, ..self.kept.with_proof(Proof::of(proof, &sha256)) };
+            }
+            Err(why) => why,
+        };
+        let reason = format!("{} cannot be used: {why}", backquoted(&self.name));
+        match why {
+            // The snapshot itself may be intact and proven, so it must not be passed over or deleted.
+            Undescribed::NewerFormat => self.into_unreadable(reason),
+            Undescribed::NoFile if self.proof.is_some() => self.into_unreadable(reason),
+            Undescribed::NoFile | Undescribed::NoFrame | Undescribed::Truncated => {
+                Kept { unusable: Some(reason), ..self.kept }
             }
         }
     }
@@ -150,15 +157,15 @@ impl Entry {
         Kept { unreadable: Some(reason), ..self.kept }
     }
 
-    fn sha256_and_size(&self, identifier: &[u8]) -> Result<(String, u64), String> {
+    fn sha256_and_size(&self, identifier: &[u8]) -> Result<(String, u64), Undescribed> {
         let described = if self.name.ends_with(ENCRYPTED) {
             Described::from_json(identifier)
         } else if is_compressed(&self.name) {
             Described::from_last_bytes(identifier)
         } else {
-            require_trailer(self.kept.bytes).map_err(|_| "it is truncated")?;
+            require_trailer(self.kept.bytes).map_err(|_| Undescribed::Truncated)?;
             return Ok((hex(identifier), self.kept.bytes));
         };
-        described.map(|described| (described.sha256, described.bytes)).map_err(|why| why.to_string())
+        described.map(|described| (described.sha256, described.bytes))
     }
 }

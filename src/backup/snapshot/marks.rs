@@ -3,9 +3,9 @@
 //! The snapshot `NAME.db` is marked by the file `NAME.install.v1.ID`. The mark is in the file's name, so one listing
 //! shows the marks of all snapshots. Earlier releases ignore these files.
 
-use std::{collections::BTreeMap, fs, io, path::Path};
+use std::{collections::BTreeMap, fs, path::Path};
 
-use super::{Error, directory::files_in, partial::parent_folder};
+use super::{Error, partial::parent_folder};
 use crate::value::{
     install::{Install, InstallMark},
     snapshot_name::stem,
@@ -38,10 +38,4 @@ pub(crate) fn record(file: &Path, install: &Install) -> Result<(), Error> {
     let Some(mark) = for_new_snapshot(&path, install) else { return Ok(()) };
     fs::write(file_name(&path, &mark), CONTENTS)
         .map_err(|reason| Error::Folder { folder: parent_folder(file).to_owned(), reason })
-}
-
-/// Reads the marks of a local snapshot.
-pub(crate) fn read(file: &Path) -> io::Result<Vec<InstallMark>> {
-    let files = files_in(parent_folder(&std::path::absolute(file)?))?;
-    Ok(find(&file.file_name().unwrap_or_default().to_string_lossy(), &files))
 }

@@ -18,7 +18,9 @@ pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
     // Only a copy of a bucket or a PVC has this folder.
     let log_folder = place.folder.join(log::folder_name(place.namespace, place.stack));
     let log_files = directory::files_in(&log_folder)?;
-    if log_files.keys().any(|name| TimelineName::parse(name).is_some()) {
+    let timelines = log_files.keys().filter_map(|name| TimelineName::parse(name));
+    let clusters_with_unread_log = Vec::from_iter(timelines.map(|timeline| timeline.cluster_id));
+    if !clusters_with_unread_log.is_empty() {
         skipped.push(format!(
             "the change log in `{}` may have newer writes, but it can only be read from a bucket",
             log_folder.display()
@@ -26,7 +28,11 @@ pub fn catalog(place: Place<'_>) -> io::Result<Catalog> {
     }
     let copied_choice = log::newest_choice(log_files.into_keys()).map(|name| log_folder.join(name));
     let choices = [choice_path(place)].into_iter().chain(copied_choice).filter_map(read_choice);
-    Ok(Catalog { skipped, ..Catalog::new(snapshots, Vec::new(), choices.max_by_key(|choice| choice.at)) })
+    Ok(Catalog {
+        skipped,
+        clusters_with_unread_log,
+        ..Catalog::new(snapshots, Vec::new(), choices.max_by_key(|choice| choice.at))
+    })
 }
 
 /// Returns the file in which a stack without a bucket records the user's choice.

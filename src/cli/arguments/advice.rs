@@ -185,7 +185,7 @@ fn general_tip(typed: &str) -> Option<&'static str> {
         "--lock-timeout" | "--lock" => {
             "only `apply`, `destroy` and `release` wait for the lock: `etcdctl-stack apply FILE --lock-timeout 5m`"
         }
-        "--auto-approve" => "only `apply`, `destroy` and `release` ask for approval",
+        "--auto-approve" => "only `apply`, `destroy`, `release` and `backups --delete` ask for approval",
         "--detailed-exitcode" => {
             "only `plan` and `status` accept it; `apply` exits with 0 only if everything was applied"
         }

@@ -59,6 +59,15 @@ pub struct Backups {
     /// List only what the continuous backup covers
     #[arg(long, conflicts_with_all = ["max_age", "snapshot_dir"])]
     pub timelines: bool,
+    /// Delete this snapshot, after asking for approval; can be repeated
+    ///
+    /// NAME is the snapshot's file name, or its path as listed. The newest proven snapshot, and snapshots that the
+    /// change log needs, cannot be deleted.
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["max_age", "timelines", "json"])]
+    pub delete: Vec<String>,
+    /// Do not ask for approval before deleting
+    #[arg(long, requires = "delete")]
+    pub auto_approve: bool,
     /// Print JSON
     #[arg(long)]
     pub json: bool,
@@ -157,10 +166,10 @@ pub enum Scheduled {
         #[command(flatten)]
         storing: StorageOptions,
         #[arg(long)]
-        keep: Option<usize>,
+        keep: Option<u32>,
         /// How many daily snapshots to keep. Older images reject this flag instead of deleting those snapshots
         #[arg(long)]
-        keep_daily: Option<usize>,
+        keep_daily: Option<u32>,
         /// Store the snapshot without verifying a trial restore
         #[arg(long)]
         no_drill: bool,

@@ -173,7 +173,9 @@ Examples:
   etcdctl-stack backups orders.toml
   etcdctl-stack backups orders.toml --max-age 26h
       for a cron job: exit with 2 if backups stopped
-  etcdctl-stack backups orders.toml --json | jq -r '.[0].path'";
+  etcdctl-stack backups orders.toml --json | jq -r '.[0].path'
+  etcdctl-stack backups orders.toml --delete NAME
+      make room on a full PVC";
 
 pub(super) const CHANGES: &str = "\
 Examples:

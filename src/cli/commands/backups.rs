@@ -1,6 +1,9 @@
 //! The `backups` command, which lists a stack's snapshots and the timelines of its change log.
 
-use std::{collections::BTreeSet, fmt::Write as _, time::Duration};
+mod cluster;
+mod delete;
+
+use std::{collections::BTreeSet, fmt::Write as _};
 
 use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
@@ -8,7 +11,6 @@ use serde_json::json;
 
 use crate::{
     backup::{
-        install,
         log::{
             catalog::{Catalog, name},
             retention::{Reason, Retention, newest_proven},
@@ -22,8 +24,6 @@ use crate::{
         files::{applied, snapshots},
         terminal::output::Output,
     },
-    desired::desired,
-    engine::stack_file::StackFile,
     output::render::{Style, count, size, when},
     stack::{Cloud, Stack},
     value::{install::Install, member::Id, point::format_utc_seconds},
@@ -34,9 +34,13 @@ use crate::{
 };
 
 /// Lists a stack's backups. With `--max-age`, exits with 2 unless a recent enough snapshot has passed a
-/// drill.
+/// drill. With `--delete`, deletes snapshots instead.
 pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> Result<Exit, Exit> {
     let loaded = applied::load(&arguments.file, global, output).await?;
+    if !arguments.delete.is_empty() {
+        let deleted = delete::delete(arguments, &loaded, global, output);
+        return snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, deleted).await;
+    }
     let all =
         snapshots::list_backups(&loaded.checked.stack, arguments.folder.snapshot_dir.as_deref(), output);
     let (catalog, place) = snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, all).await?;
@@ -44,16 +48,12 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     // Retention only applies to buckets. Local snapshots are never deleted.
     let retention = retention_of(&loaded.checked.stack, now).filter(|_| Cloud::of(&place).is_some());
     let reasons = match retention.filter(|retention| retention.keep.is_some()) {
-        Some(retention) => reasons_to_keep(retention, &catalog, read_install(&loaded, global).await, now),
+        Some(retention) => reasons_to_keep(retention, &catalog, cluster::install(&loaded, global).await, now),
         None => None,
     };
     let mut reasons = reasons.into_iter().flatten();
-    let Catalog { snapshots, timelines, known, skipped } = catalog;
-    let all = Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow {
-        snapshot,
-        install: snapshot.marks.first().map(|mark| mark.install.as_str()),
-        kept_for: reasons.next(),
-    }));
+    let Catalog { snapshots, timelines, known, skipped, .. } = catalog;
+    let all = Vec::from_iter(snapshots.iter().map(|snapshot| SnapshotRow::new(snapshot, reasons.next())));
     let judged = timelines.iter().zip(&known.ancestry.timelines).zip(Judge::of(&known).abandoned);
     let timelines: Vec<TimelineSummary> = judged
         .map(|((timeline, known), abandoned)| TimelineSummary::of(timeline, known, abandoned))
@@ -94,22 +94,15 @@ struct SnapshotRow<'a> {
     kept_for: Option<Vec<Reason>>,
 }
 
-/// How long to wait for the Kubernetes cluster, which may be the very thing that was lost.
-const CLUSTER_TIMEOUT: Duration = Duration::from_secs(5);
+impl<'a> SnapshotRow<'a> {
+    fn new(snapshot: &'a Kept, kept_for: Option<Vec<Reason>>) -> Self {
+        SnapshotRow { snapshot, install: snapshot.marks.first().map(|mark| mark.install.as_str()), kept_for }
+    }
+}
 
 /// Returns the retention of the stack's scheduled backups, or `None` if it has no schedule.
 fn retention_of(stack: &Stack, now: Timestamp) -> Option<Retention> {
     Some(Retention::of(stack.backup.as_ref()?.schedule.as_ref()?.retention(), now))
-}
-
-/// Reads which install the stack is. Returns `None` if the stack does not exist or cannot be reached.
-async fn read_install(loaded: &StackFile, global: &Global) -> Option<Install> {
-    let read = async {
-        let reader = global.cluster_for(loaded).await.ok()?.reader();
-        Some(install::read(&reader, &desired(&loaded.checked.stack)).await)
-    };
-    let install = tokio::time::timeout(CLUSTER_TIMEOUT, read).await.ok()?;
-    install.filter(|install| install.id.is_some())
 }
 
 /// Returns why each snapshot is kept, or `None` if no snapshot has passed a drill. Without an `install`, the reasons are
@@ -229,6 +222,7 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
         let proven = match snapshot.proven_at {
             Some(at) => style.good(&format!("restore tested {}", when(at))),
             None if snapshot.unreadable.is_some() => style.bad("cannot be read"),
+            None if snapshot.unusable.is_some() => style.bad("cannot be used"),
             None => style.mind("no drill has tested it"),
         };
         let mut first = vec![
@@ -243,7 +237,7 @@ fn format_snapshots(all: &[SnapshotRow<'_>], folder: &str, now: Timestamp, style
         }
         let path = snapshot.path.display().to_string();
         let _infallible = writeln!(text, "\n{}\n{}", style.join(2, &first), style.wrap("  ", 4, &path));
-        if let Some(why) = &snapshot.unreadable {
+        if let Some(why) = snapshot.unreadable.as_ref().or(snapshot.unusable.as_ref()) {
             let _infallible = writeln!(text, "{}", style.wrap("  ", 4, why));
         }
         if let Some(reasons) = kept_for {

@@ -10,7 +10,6 @@ mod streaming;
 use std::{path::Path, process::ExitCode, time::Duration};
 
 use clap::Parser as _;
-use jiff::SignedDuration;
 use reporting::Audience;
 
 use crate::{
@@ -30,7 +29,9 @@ use crate::{
     clients::kubernetes::Clock,
     desired::SHARED,
     output::render,
-    value::{certificate::Credentials, snapshot_name::Encoding},
+    value::{
+        backup_trouble::BackupTrouble, certificate::Credentials, retention::Policy, snapshot_name::Encoding,
+    },
     world::rules::restorer::DAMAGED,
 };
 
@@ -135,16 +136,27 @@ async fn run_command(command: &Scheduled, clock: &Clock, output: &Output) -> Res
                 (!no_drill).then(|| Members { urls: &of.endpoint, credentials: credentials.as_ref() });
             let store = Store::for_cron_job(&of.namespace, &of.stack, bucket.clone(), storing.encoding());
             let install = install::from_environment(&of.namespace, &of.stack);
-            let stored =
-                in_pod::store(&store, members.as_ref(), &install, clock, say).await.map_err(failed)?;
+            let policy =
+                Policy { keep: *keep, keep_daily: *keep_daily, continuous: continuous.map(u64::from) };
+            let retention = Retention::of(policy, clock.now());
+            let stored = in_pod::store(&store, members.as_ref(), &install, retention, clock, say).await;
+            // The process that creates a pod reads the error from the end of the log instead.
+            if let Err(Failure::PvcFull(_, kept)) = &stored
+                && !of.report
+            {
+                reporting::report_to_status(&BackupTrouble::PvcFull(kept.clone()), output);
+            }
+            let stored = stored.map_err(failed)?;
             let proof = if *no_drill { "" } else { "; the snapshot passed a restore drill" };
             say(&format!("Stored {}, up to revision {}{proof}", stored.location, stored.revision));
-            let since = continuous.map(|seconds| clock.now() - SignedDuration::from_secs(seconds.into()));
-            if since.is_some() {
+            if continuous.is_some() {
                 say(&in_pod::prove_log(&store, &stored).await.map_err(failed)?);
             }
-            let retention = Retention { keep: *keep, keep_daily: *keep_daily, since };
-            store.prune(&stored.location, retention, &install, say).await;
+            // The backup itself has succeeded, so the Job must not fail.
+            if let Err(why) = store.prune(&stored.location, retention, &install, say).await {
+                say(&format!("Not all old backups were deleted: {why}"));
+                reporting::report_to_status(&BackupTrouble::NotPruned(why), output);
+            }
             return Ok(Reported { stored: Some(stored), ..Reported::default() });
         }
     }

@@ -124,7 +124,7 @@ pub fn confirm_plan(allowances: &Allowances, plan: &Plan, output: &Output) -> Re
 /// Returns a warning about the backups that the plan will cause to be deleted, or an empty string if there are none.
 fn backup_warning(plan: &Plan) -> String {
     plan.backup_deletion()
-        .map(|deletion| format!("In stack `{}`, {deletion}. ", plan.stack))
+        .map(|deletion| format!("In stack `{}`, {}. ", plan.stack, deletion.warning))
         .unwrap_or_default()
 }
 
@@ -258,6 +258,26 @@ mod tests {
         let step = Step { costs, ..Step::new("delete it", Vec::new()) };
         let made = plan(&desired(&stack()), &observed, &Intent::default(), Timestamp::UNIX_EPOCH);
         Plan { steps: vec![step], blocked: Vec::new(), unread: Vec::new(), changes: Vec::new(), ..made }
+    }
+
+    #[test]
+    fn prompt_says_which_backups_will_be_deleted() {
+        let cron_job = |keep: u8| {
+            let text = format!(
+                "[stack]\nname = 'orders'\nnamespace = 'etcd-orders'\n[backup]\nbucket = 's3://b'\nimage = 'c:1'\n\
+                 schedule = '@daily'\nkeep = {keep}"
+            );
+            desired(&parse_and_check("orders.toml", &text).unwrap().stack).schedules.remove(0)
+        };
+        let change = serde_json::json!({
+            "key": cron_job(1).key, "verb": "update", "confidence": "verified", "before": cron_job(3).body,
+            "after": cron_job(2).body, "wanted": null, "fields": [], "notes": [], "adopting": [],
+        });
+        let changes = vec![serde_json::from_value(change).unwrap()];
+        let plan = Plan { changes, recorded: "1".parse().ok(), ..plan_deleting_pvc("a") };
+        let prompt = prompt_for_several_plans(&[&plan]);
+        let start = "In stack `orders`, backups will be deleted, because `backup.keep` falls from 3 to 2.";
+        assert!(prompt.starts_with(start), "{prompt}");
     }
 
     fn allow(claims: &[&str]) -> Allowances {

@@ -6,11 +6,7 @@
 use serde_json::{Value, json};
 
 use super::append;
-use crate::{
-    desired::Names,
-    stack::Stack,
-    value::object::{Object, items},
-};
+use crate::{desired::Names, stack::Stack, value::object::items};
 
 /// The install's ID.
 pub const ID_VARIABLE: &str = "ESTACK_INSTALL";
@@ -46,12 +42,18 @@ pub fn add_variables(container: &mut Value, stack: &Stack, names: &Names) {
 }
 
 /// Returns the JSON pointer of the ID's variable, or `None` if the object stores no backups.
-pub fn id_pointer(body: &Value) -> Option<String> {
+fn id_pointer(body: &Value) -> Option<String> {
     CONTAINER_LISTS.into_iter().find_map(|containers| {
         let variables = format!("{containers}/0/env");
         let index = items(body.pointer(&variables)?).position(|variable| variable["name"] == ID_VARIABLE)?;
         Some(format!("{variables}/{index}"))
     })
+}
+
+/// Returns the JSON pointer at which the install's ID belongs, if the object needs the ID but does not have it yet.
+pub fn unknown_id_pointer(body: &Value) -> Option<String> {
+    let value = format!("{}/value", id_pointer(body)?);
+    body.pointer(&value).is_none().then_some(value)
 }
 
 /// Returns the install's ID, if the object has it.
@@ -60,8 +62,8 @@ pub fn id_in(body: &Value) -> Option<&str> {
 }
 
 /// Sets or clears the install's ID. Does nothing if the object stores no backups.
-pub fn set_id(object: &mut Object, id: Option<&str>) {
-    let variable = id_pointer(&object.body).and_then(|pointer| object.body.pointer_mut(&pointer));
+pub fn set_id(body: &mut Value, id: Option<&str>) {
+    let variable = id_pointer(body).and_then(|pointer| body.pointer_mut(&pointer));
     if let Some(variable) = variable {
         *variable = json!({ "name": ID_VARIABLE });
         if let Some(id) = id {

@@ -226,7 +226,7 @@ impl<W: World> Run<'_, W> {
             }
             if fill.contains(&Fill::Install) {
                 let journal = run.read_live_object(&run.names.journal()).await?;
-                install::set_id(&mut body, journal.as_ref().and_then(Object::uid));
+                install::set_id(&mut body.body, journal.as_ref().and_then(Object::uid));
             }
             run.require_safe_replica_change(&body, live.as_ref()).await?;
             let uid = live.as_ref().and_then(Object::uid);

@@ -224,6 +224,9 @@ impl<'a> Survey<'a> {
                     to.live.guard_obstacles = value
                 })
             }
+            Read::BackupTrouble => deferred_update(reader.last_backup_trouble(names).await, |to, value| {
+                to.live.backup_trouble = value
+            }),
             Read::Prometheuses => deferred_update(reader.list_prometheus_instances().await, |to, value| {
                 to.live.prometheuses = value
             }),

@@ -9,8 +9,6 @@ use crate::{
     },
 };
 
-const DELETES_BACKUPS: &str = "The next scheduled backup deletes older backups.";
-
 /// Returns true if `change` restarts members by modifying the StatefulSet's pod template.
 pub fn restarts(plan: &Plan, change: &Change) -> bool {
     let is_template = |path: &str| path.starts_with("spec.template");
@@ -111,7 +109,10 @@ pub fn summarize_impact(plan: &Plan) -> String {
     };
     let at_risk = plan.pvcs_on_emptied_nodes().len();
     let risk = format!("The autoscaler may delete the data of {}.", count(at_risk, "member"));
-    let deletes_backups = plan.backup_deletion().is_some();
+    let backups = plan.backup_deletion().map(|deletion| match deletion.is_certain {
+        true => "The next scheduled backup deletes older backups.",
+        false => "The next scheduled backup may delete older backups.",
+    });
     let data = match plan.needs().data_loss.len() {
         0 if at_risk > 0 && plan.needs().rollback => format!("Clients may see older data. {risk}"),
         0 if at_risk > 0 => risk,
@@ -121,20 +122,16 @@ pub fn summarize_impact(plan: &Plan) -> String {
         {
             format!("Resets or deletes {}.", count(keys.reset + keys.delete, "key"))
         }
-        0 if plan.needs().rollback && deletes_backups => "Clients may see older data.".to_owned(),
+        0 if plan.needs().rollback && backups.is_some() => "Clients may see older data.".to_owned(),
         0 if plan.needs().rollback => "Clients may see older data; no data is deleted.".to_owned(),
         0 if plan.steps.iter().any(|step| step.actions.contains(&Action::Compact)) => {
             "Deletes the old values of keys.".to_owned()
         }
-        0 if deletes_backups => return format!("{restarts} {DELETES_BACKUPS}"),
+        0 if let Some(backups) = backups => return format!("{restarts} {backups}"),
         0 => "No data is deleted.".to_owned(),
         members => format!("Deletes the data of {}.", count(members, "member")),
     };
-    if deletes_backups {
-        format!("{restarts} {data} {DELETES_BACKUPS}")
-    } else {
-        format!("{restarts} {data}")
-    }
+    format!("{restarts} {data} {}", backups.unwrap_or_default()).trim_end().to_owned()
 }
 
 /// Whether any step restarts more than one member.

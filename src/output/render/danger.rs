@@ -39,7 +39,7 @@ impl Danger {
             {
                 Danger::Loss
             }
-            _ if !plan.needs().at_risk.is_empty() || plan.backup_deletion().is_some() => Danger::Loss,
+            _ if !plan.needs().at_risk.is_empty() || plan.shortens_retention() => Danger::Loss,
             _ if plan.intended.end == Some(Ending::Destroy) && !plan.is_empty() => Danger::Loss,
             _ if has_cost(|cost| matches!(cost, Cost::Downtime { .. })) => Danger::Downtime,
             _ if has_cost(|cost| matches!(cost, Cost::Restart { .. })) => Danger::Restart,

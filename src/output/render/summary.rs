@@ -60,7 +60,7 @@ fn summarize_plan(plan: &Result<&Plan, String>, allowances: &Allowances) -> Stri
     let reasons = reasons(plan);
     let what = if plan.unread.is_empty() { "blocked" } else { "error" };
     let missing = allowances.missing(plan).flags();
-    let backups = if plan.backup_deletion().is_some() { "; deletes backups" } else { "" };
+    let backups = if plan.shortens_retention() { "; deletes backups" } else { "" };
     match reasons.as_slice() {
         [] if plan.is_empty() => "no changes".to_owned(),
         [] if !missing.is_empty() => format!("needs {}: {}{backups}", missing.join(" "), in_numbers(plan)),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::{
-    desired::{CLUSTER_ID, LOG_FOLDER},
+    desired::{CLUSTER_ID, LOG_FOLDER, install},
     plan::{Action, FieldChange, Foreign, Plan, Source, Step},
     value::{
         canonical::sha256,
@@ -164,6 +164,7 @@ fn action_hash(action: &Action) -> String {
         remove_key_and_empty_parent(body, "/data", "data-folder");
         remove_key_and_empty_parent(body, "/data", LOG_FOLDER);
         remove_key_and_empty_parent(body, "/spec", "minAvailable");
+        install::set_id(body, None);
     }
     let hash = sha256(&value);
     match action {

@@ -12,7 +12,7 @@ use crate::{
 ///
 /// A missing PVC only blocks a plan that adds or changes `[backup]` and does not resume a run. Other plans get a
 /// warning, so that repairs and restores can continue. If the PVC exists, a plan that adds or changes `[backup]`
-/// warns that deleting the namespace also deletes the backups.
+/// warns that deleting the namespace also deletes the backups. A restore warns that the PVC will need more room.
 pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let Some(name) = desired.stack.backup_pvc_name() else { return };
     let namespace = &desired.names.namespace;
@@ -24,6 +24,18 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
     let refuse = |reason: String, help: &str| {
         Blocked::because(Code::BackupClaim, reason, help).with_stack_key("backup.claim")
     };
+    let prunes = desired
+        .stack
+        .backup
+        .iter()
+        .flat_map(|backup| &backup.schedule)
+        .any(|schedule| schedule.keep.is_some());
+    if prunes && plan.intended.restore.is_some() && !is_resumed {
+        plan.warnings.push(format!(
+            "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC `{name}` \
+             forever. If the PVC has no room for them, delete them with `etcdctl-stack backups FILE --delete NAME`"
+        ));
+    }
     if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {
         plan.blocked.push(refuse(
             format!("PVC `{name}` is for a member's data"),

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::{
     plan::{Plan, Verb},
     value::{
-        object::{Kind, items},
+        object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES, Kind, items},
         quantity::count,
         retention::{Policy, Reduction},
         shell::backquoted,
@@ -19,6 +19,8 @@ use crate::{
 struct Job<'a> {
     policy: Policy,
     location: &'a str,
+    /// The values of the variables that name the bucket's server and account.
+    server: Vec<&'a Value>,
     schedule: &'a str,
 }
 
@@ -26,20 +28,39 @@ impl<'a> Job<'a> {
     /// Reads a CronJob. Returns `None` if it does not store backups.
     fn of(cron_job: &'a Value) -> Option<Self> {
         let containers = items(&cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"]);
-        let arguments = containers.flat_map(|container| items(&container["args"]));
+        let containers = Vec::from_iter(containers);
+        let variables = containers.iter().flat_map(|container| items(&container["env"]));
+        let names_server = |variable: &&Value| {
+            ENDPOINT_VARIABLES.iter().chain([&AZURE_ACCOUNT_VARIABLE]).any(|name| variable["name"] == *name)
+        };
+        let arguments = containers.iter().flat_map(|container| items(&container["args"]));
         let arguments: Vec<&str> = arguments.filter_map(Value::as_str).collect();
         Some(Job {
             policy: Policy::from_arguments(&arguments),
             location: arguments.iter().find_map(|argument| argument.strip_prefix("--bucket="))?,
+            server: variables.filter(names_server).map(|variable| &variable["value"]).collect(),
             schedule: cron_job["spec"]["schedule"].as_str()?,
         })
     }
 }
 
+/// The announcement that a plan leads to the deletion of backups.
+pub(crate) struct BackupDeletion {
+    /// Says what will be deleted, when and why.
+    pub warning: String,
+    /// False if only backups from an earlier time are affected, which may not exist.
+    pub is_certain: bool,
+}
+
 impl Plan {
+    /// Returns true if the plan shortens the retention of the backups that the stack has been making.
+    pub(crate) fn shortens_retention(&self) -> bool {
+        self.backup_deletion().is_some_and(|deletion| deletion.is_certain)
+    }
+
     /// Says which existing backups the next scheduled backup will delete because of this plan, and why. Returns `None`
     /// if the plan keeps at least as much as before, or if it creates the cluster, which has no backups yet.
-    pub(crate) fn backup_deletion(&self) -> Option<String> {
+    pub(crate) fn backup_deletion(&self) -> Option<BackupDeletion> {
         if self.recorded.is_none() && self.etcd.is_none() {
             return None;
         }
@@ -50,20 +71,37 @@ impl Plan {
             applied.into_iter().find_map(|change| Some((change, Job::of(&change.after)?)))?;
         let before = change.before.as_ref().and_then(Job::of);
         // The new location may have backups from an earlier time, which nothing has pruned since.
-        let has_moved = before.as_ref().is_some_and(|before| before.location != after.location);
-        let earlier_policy = before.filter(|_| !has_moved).map(|before| before.policy).unwrap_or_default();
-        let reductions = after.policy.reductions_from(earlier_policy);
-        let cause = match &reductions[..] {
-            [] => return None,
-            _ if has_moved => "`backup.keep` now applies to another location".to_owned(),
-            reductions => Vec::from_iter(reductions.iter().map(describe_reduction)).join(", and "),
+        let has_moved = before
+            .as_ref()
+            .is_some_and(|before| (before.location, &before.server) != (after.location, &after.server));
+        let earlier_policy = before.as_ref().filter(|_| !has_moved).map(|before| before.policy);
+        let reductions = after.policy.reductions_from(earlier_policy.unwrap_or_default());
+        if reductions.is_empty() {
+            return None;
+        }
+        let cause = match before {
+            None => "the backup CronJob is created with retention settings".to_owned(),
+            Some(_) if has_moved => "retention now applies to another location".to_owned(),
+            Some(_) => enumerate(reductions.iter().map(describe_reduction).collect()),
         };
-        Some(format!(
-            "backups will be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
-             deletes {}",
+        let only_starts_log = matches!(reductions[..], [Reduction::Continuous { from: None, .. }]);
+        let is_certain = !has_moved && !only_starts_log;
+        let deleted = match after.policy.continuous.filter(|_| only_starts_log) {
+            Some(seconds) => {
+                format!(
+                    "any earlier change log of this stack, as far as it is older than {}",
+                    duration(seconds)
+                )
+            }
+            None => describe_deleted(&after, &reductions),
+        };
+        let warning = format!(
+            "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
+             deletes {deleted}",
+            if is_certain { "will" } else { "may" },
             backquoted(after.schedule),
-            describe_deleted(&after, &reductions)
-        ))
+        );
+        Some(BackupDeletion { warning, is_certain })
     }
 }
 
@@ -76,7 +114,8 @@ fn describe_reduction(reduction: &Reduction) -> String {
             format!("`backup.keep_daily` falls from {from} to {to}")
         }
         Reduction::Continuous { to: None, .. } => "`backup.continuous` is removed".to_owned(),
-        Reduction::Continuous { from, to: Some(to) } => {
+        Reduction::Continuous { from: None, .. } => "`backup.continuous` is newly set".to_owned(),
+        Reduction::Continuous { from: Some(from), to: Some(to) } => {
             format!("`backup.continuous` falls from {} to {}", duration(from), duration(to))
         }
     }
@@ -90,16 +129,28 @@ fn describe_deleted(job: &Job<'_>, reductions: &[Reduction]) -> String {
         }
         _ => None,
     });
-    let snapshots = keep.map(|keep| {
-        let kept = [
-            Some(format!("the newest {}", count(keep as usize, "proven snapshot"))),
-            keep_daily.map(|days| format!("the last one of each of {}", count(days as usize, "day"))),
-            continuous.map(|_| "those that the change log needs".to_owned()),
-        ];
-        let kept = Vec::from_iter(kept.into_iter().flatten()).join(", and ");
-        format!("this cluster's snapshots in {}, except {kept}", backquoted(job.location))
-    });
-    Vec::from_iter(log.into_iter().chain(snapshots)).join(", and ")
+    let Some(keep) = keep else { return log.unwrap_or_default() };
+    let newest = match keep {
+        1 => "the newest proven snapshot".to_owned(),
+        _ => format!("the newest {keep} proven snapshots"),
+    };
+    let kept = [
+        Some(newest),
+        keep_daily.map(|days| format!("the last one of each of {}", count(days as usize, "day"))),
+        continuous.map(|_| "those that the change log needs".to_owned()),
+    ];
+    format!(
+        "this cluster's older snapshots in {}. It keeps only {}{}",
+        backquoted(job.location),
+        enumerate(kept.into_iter().flatten().collect()),
+        log.map(|log| format!(". It also deletes {log}")).unwrap_or_default()
+    )
+}
+
+/// Joins phrases as in "a, b and c".
+fn enumerate(mut phrases: Vec<String>) -> String {
+    let last = phrases.pop().unwrap_or_default();
+    if phrases.is_empty() { last } else { format!("{} and {last}", phrases.join(", ")) }
 }
 
 /// Formats seconds as the stack file would, such as `72h`.

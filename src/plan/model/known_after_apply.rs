@@ -22,10 +22,8 @@ pub fn unknown(plan: &Plan, key: &ObjectKey) -> Value {
         }
     }
     let wanted = plan.changes.iter().find(|change| change.key == *key).map(|change| &change.wanted);
-    if let Some(wanted) = wanted.filter(|wanted| install::id_in(wanted).is_none())
-        && let Some(variable) = install::id_pointer(wanted)
-    {
-        mark_pointer(&mut unknown, &format!("{variable}/value"));
+    if let Some(pointer) = wanted.and_then(install::unknown_id_pointer) {
+        mark_pointer(&mut unknown, &pointer);
     }
     unknown
 }

@@ -75,7 +75,7 @@ fn with_live_fields(mut settled: Desired, live: &Live) -> Desired {
     let tolerate = settled.stack.ownership.tolerate.clone();
     for object in settled.objects_mut() {
         limit_ranges::fit_to_limit_ranges(object, live);
-        install::set_id(object, install_id_for(&object.key, live));
+        install::set_id(&mut object.body, install_id_for(&object.key, live));
         if let Some(found) = live.object(&object.key) {
             desired::stay_kept_from_helm(object, found);
             remove_tolerated_fields(&tolerate, object, found);

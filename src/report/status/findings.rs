@@ -96,6 +96,10 @@ fn add_auxiliary_findings(
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
     status.notes.extend(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
+        let trouble = live.backup_trouble.as_ref();
+        status
+            .attention
+            .extend(trouble.and_then(|trouble| schedule::describe_backup_trouble(trouble, &desired.stack)));
         for (what, key) in
             [("backup", desired.names.backup()), ("defragmentation", desired.names.defragment())]
         {

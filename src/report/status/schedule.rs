@@ -3,7 +3,14 @@
 
 use jiff::{SignedDuration, Timestamp};
 
-use crate::value::object::Object;
+use crate::{
+    stack::Stack,
+    value::{
+        backup_trouble::{BackupTrouble, FULL_PVC_ADVICE},
+        object::Object,
+        shell::sanitize_untrusted,
+    },
+};
 
 /// How long a job may run before it is reported.
 const MAX_JOB_DURATION: SignedDuration = SignedDuration::from_hours(1);
@@ -45,6 +52,27 @@ pub fn describe_cron_job_problem(what: &str, job: &Object, now: Timestamp) -> Op
     });
     let namespace = job.key.namespace.as_deref().unwrap_or_default();
     Some(format!("{problem}, and {last}: see `kubectl -n {namespace} describe {look_at}`"))
+}
+
+/// Describes the problem that the last scheduled backup reported. Returns `None` if the stack file has changed so that
+/// the problem no longer applies.
+pub fn describe_backup_trouble(trouble: &BackupTrouble, stack: &Stack) -> Option<String> {
+    let schedule = stack.backup.as_ref()?.schedule.as_ref()?;
+    match trouble {
+        BackupTrouble::PvcFull(kept_forever) => {
+            let pvc = stack.backup_pvc_name()?;
+            let kept = match schedule.keep {
+                Some(_) => kept_forever.to_string(),
+                None => ". Without `backup.keep`, every snapshot is kept forever".to_owned(),
+            };
+            Some(format!("the last scheduled backup found PVC `{pvc}` full: {FULL_PVC_ADVICE}{kept}"))
+        }
+        BackupTrouble::NotPruned(_) if schedule.keep.is_none() && schedule.continuous.is_none() => None,
+        BackupTrouble::NotPruned(why) => Some(format!(
+            "the last scheduled backup was stored, but could not delete expired backups: {}",
+            sanitize_untrusted(why)
+        )),
+    }
 }
 
 /// Returns an upper bound for the time between two jobs. The bound depends on the coarsest cron field that is not `*`.

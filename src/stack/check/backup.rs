@@ -91,8 +91,8 @@ pub(super) fn validate_backup_section(
             .label("would delete snapshots of an earlier cluster")
             .help(
                 "use a lifecycle rule on the bucket to delete old snapshots instead. Clusters created with \
-                 the same token get the same cluster ID, so the tool cannot tell which cluster a snapshot \
-                 belongs to",
+                 the same token get the same cluster ID, so an image of an earlier release cannot tell \
+                 which cluster a snapshot belongs to",
             );
     }
     check_optional_syntax(f, "backup.secret", &secret, "a valid object name", syntax::validate_dns_subdomain);

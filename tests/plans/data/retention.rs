@@ -5,7 +5,7 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Limit, Links, Style, Told},
     },
-    plan::{Action, Fill, Intent, Plan, action_hashes, settle, unknown},
+    plan::{Action, Confidence, Fill, Intent, Plan, action_hashes, settle, unknown},
     report::Allowances,
     world::observed::{Intended, journal::Run},
 };
@@ -35,7 +35,9 @@ fn plan_to(mut world: World, file: &str) -> Plan {
 }
 
 fn deletion_warning(plan: &Plan) -> Option<&str> {
-    plan.warnings.iter().find_map(|warning| warning.strip_prefix("backups will be deleted, because "))
+    plan.warnings
+        .iter()
+        .find_map(|warning| Some(warning.strip_prefix("backups ")?.split_once(" be deleted, because ")?.1))
 }
 
 #[test]
@@ -51,9 +53,15 @@ fn plan_announces_each_change_that_makes_the_next_backup_delete_more() {
         ("", "keep = 14", Some("`backup.keep` is newly set")),
         ("continuous = '72h'", "continuous = '90m'", Some("`backup.continuous` falls from 72h to 90m")),
         ("keep = 1; continuous = '72h'", "keep = 1", Some("`backup.continuous` is removed")),
-        ("keep = 1", "keep = 1; bucket = 's3://old'", Some("`backup.keep` now applies to another location")),
+        ("keep = 1", "keep = 1; bucket = 's3://old'", Some("retention now applies to another location")),
+        (
+            "keep = 1",
+            "keep = 1; endpoint = 'http://old.invalid'",
+            Some("retention now applies to another location"),
+        ),
+        ("", "continuous = '1h'", Some("`backup.continuous` is newly set")),
         ("keep = 1; keep_daily = 7; continuous = '1h'", "keep = 2; keep_daily = 8; continuous = '2h'", None),
-        ("keep = 1", "keep = 1; keep_daily = 7; continuous = '1h'", None),
+        ("keep = 1", "keep = 1; keep_daily = 7", None),
         ("keep = 1; keep_daily = 7; continuous = '1h'", "", None),
     ] {
         let plan = plan_to(World::applied(&file(before)), &file(after));
@@ -75,8 +83,8 @@ fn every_format_says_which_backups_are_deleted_and_when() {
         deletion_warning(&plan),
         Some(
             "`backup.keep_daily` falls from 30 to 7. The next scheduled backup (`0 3 * * *` in UTC) permanently \
-             deletes this cluster's snapshots in `s3://backups`, except the newest 2 proven snapshots, and the \
-             last one of each of 7 days"
+             deletes this cluster's older snapshots in `s3://backups`. It keeps only the newest 2 proven \
+             snapshots and the last one of each of 7 days"
         )
     );
     let made = Made {
@@ -124,6 +132,7 @@ fn backup_pods_get_the_install_id_and_a_resumed_run_applies_the_same_action() {
     assert_eq!([is_unknown(&before_journal), is_unknown(&with_journal)], [true, false]);
     assert_eq!(action_hashes(&before_journal.steps), action_hashes(&with_journal.steps));
     assert!(
-        matches!(&with_journal.steps[0].actions[0], Action::Apply { fill, .. } if *fill == [Fill::Install])
+        matches!(&before_journal.steps[0].actions[0], Action::Apply { fill, .. } if *fill == [Fill::Install])
     );
+    assert_eq!(with_journal.changes[0].confidence, Confidence::Verified);
 }

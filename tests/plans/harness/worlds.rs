@@ -280,6 +280,7 @@ pub fn empty(desired: &Desired) -> Observed {
     let live = Live {
         pause: None,
         failed_backup_test: None,
+        backup_trouble: None,
         install_id: None,
         mixups: [].into(),
         source: None,

@@ -239,6 +239,14 @@ fn saved_plan_in_format_1_7_is_read_without_loss() {
 }
 
 #[test]
+fn saved_plan_in_format_1_9_is_read_without_loss() {
+    let text = include_str!("../../fixtures/saved/1.9.json");
+    let stored: serde_json::Value = serde_json::from_str(text).unwrap();
+    assert_eq!(json!(Saved::read(text).unwrap())["content"], stored["content"]);
+    assert!(stored.to_string().contains(r#""fill":["install"]"#));
+}
+
+#[test]
 fn oldest_file_formats_that_record_a_move_are_read_without_loss() {
     use etcdctl_stack::world::{observed::Journal, recording::Recording};
     let stored = |text| serde_json::from_str::<Value>(text).unwrap();

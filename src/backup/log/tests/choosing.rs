@@ -43,6 +43,7 @@ pub fn snapshot(cluster: u64, hours: i64) -> Kept {
         uncompressed_bytes: None,
         proven_at: Some(at(hours)),
         unreadable: None,
+        unusable: None,
         proves_log: false,
         marks: Vec::new(),
     }

@@ -100,3 +100,13 @@ fn install_prunes_only_its_own_timelines() {
     let starts = |pruner| Vec::from_iter(own_timelines(&all, &pruner).iter().map(|log| log.name.start));
     assert_eq!([starts(install("a", &[])), starts(install("a", &[1]))], [vec![700], vec![700, 100]]);
 }
+
+#[test]
+fn latest_mentions_a_newer_unusable_file_and_an_install_that_it_takes_for_a_predecessor() {
+    let truncated = Kept { proven_at: None, unusable: Some("truncated".into()), ..snapshot(1, 3) };
+    let all = catalog(&[saved_by(&install("a", &[1]), 1), saved_by(&install("b", &[1]), 2), truncated], &[]);
+    let latest = all.resolve_latest().unwrap().unwrap();
+    let notes = all.notes_on_latest(Some(&latest));
+    assert_eq!((latest.path.as_str(), notes[0].as_str()), ("1-2", "truncated"));
+    assert!(notes[1].contains("most recently `1-1`"), "{notes:?}");
+}

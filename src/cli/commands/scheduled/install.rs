@@ -1,7 +1,7 @@
 //! Reads which install a backup container belongs to, from the variables that `desired::install` gives it.
 
 use crate::{
-    backup::install::Bootstrap,
+    backup::this_install::Bootstrap,
     desired::install::{FOLDER_VARIABLE, ID_VARIABLE, PEER_URL_VARIABLE, TOKEN_VARIABLE},
     value::install::Install,
 };

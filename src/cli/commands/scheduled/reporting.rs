@@ -15,7 +15,10 @@ use crate::{
     },
     clients::progress::{report, watched},
     desired::PROGRESS_PORT,
-    value::transfer::{Transfer, Update},
+    value::{
+        backup_trouble::BackupTrouble,
+        transfer::{Transfer, Update},
+    },
 };
 
 /// The kubelet copies this file into the pod's status when the container exits.
@@ -54,6 +57,15 @@ pub async fn run(
     fs::write(TERMINATION_LOG, result)
         .map_err(|error| output.error(&format!("cannot write `{TERMINATION_LOG}`: {error}"), None))?;
     Ok(Exit::Success)
+}
+
+/// Leaves a scheduled backup's problem in the pod's status, where `status` finds it.
+pub fn report_to_status(trouble: &BackupTrouble, output: &Output) {
+    if let Err(error) = fs::write(TERMINATION_LOG, serde_json::json!(trouble).to_string()) {
+        output.say(&format!(
+            "`status` will not show this problem, because `{TERMINATION_LOG}` cannot be written: {error}"
+        ));
+    }
 }
 
 /// Sends the latest progress as JSON on each connection. Never returns, so a listener error cannot cancel the

@@ -147,7 +147,7 @@ pub struct Summary {
     pub restarts: usize,
     /// PVCs whose data is deleted.
     pub data_loss: usize,
-    /// Whether the next scheduled backup will delete backups because of this plan. `warnings` says which.
+    /// Whether the next scheduled backup may delete backups because of this plan. `warnings` says which.
     #[serde(default)]
     pub deletes_backups: bool,
     /// Changes that a dry run on the API server confirmed.

@@ -107,7 +107,7 @@ pub fn cost_alert(plan: &Plan, style: AlertStyle) -> String {
         let objects: Vec<String> = needed.delete.iter().map(ToString::to_string).collect();
         items.push(format!("**Permanently deletes**: {}.", format_names(&objects)));
     }
-    if plan.backup_deletion().is_some() {
+    if plan.shortens_retention() {
         items.push("**Deletes older backups** at the next scheduled backup.".to_owned());
     }
     if let Some(when) = plan.pause() {

@@ -77,11 +77,10 @@ pub(crate) async fn read(reader: &Reader, Desired { stack, names, .. }: &Desired
 mod tests {
     use std::fs;
 
+    use serde_json::Value;
+
     use super::*;
-    use crate::{
-        desired::{Names, parse_applied_stack},
-        world::recording::Recording,
-    };
+    use crate::desired::{Names, parse_applied_stack};
 
     /// The recordings hold the IDs that real members reported.
     #[test]
@@ -89,16 +88,16 @@ mod tests {
         for state in ["4fbea02/healthy", "fb603f9/healthy", "fb603f9/restored"] {
             let text = |name: &str| fs::read_to_string(format!("tests/releases/{state}/{name}")).unwrap();
             let names = Names::of(&parse_applied_stack(&text("stack.toml")).unwrap());
-            let live = Recording::read(&text("recording.json")).unwrap().observed().live;
-            let config_map = live.object(&names.bootstrap()).unwrap();
+            let recording: Value = serde_json::from_str(&text("recording.json")).unwrap();
+            let data = &recording["objects"][names.bootstrap().to_string()]["data"];
             let bootstrap = Bootstrap {
                 namespace: &names.namespace,
                 stack: &names.stack,
                 peer_url: &names.peer_url(0),
-                token: token(config_map),
-                folder: data_folder(config_map),
+                token: data["initial-cluster-token"].as_str(),
+                folder: data["data-folder"].as_str(),
             };
-            let cluster = live.journal.found().unwrap().cluster_id.unwrap();
+            let cluster = recording["journal"]["cluster_id"].as_str().unwrap().parse().unwrap();
             assert!(bootstrap.random_cluster_ids().contains(&cluster), "{state}");
         }
     }

@@ -1,0 +1,115 @@
+//! Deletes backups from a store: after a scheduled backup, when a PVC is full, and at the user's request.
+
+use std::path::Path;
+
+use jiff::Timestamp;
+
+use super::{Error, Location, Store};
+use crate::{
+    backup::{
+        bucket,
+        log::{
+            catalog::Catalog,
+            retention::{Reason, Retention},
+        },
+        snapshot::{self, Kept, marks},
+    },
+    stack::Cloud,
+    value::{backup_trouble::KeptForever, install::Install, quantity::count},
+};
+
+const UNKNOWN_INSTALL: &str = "an earlier release created the CronJob, so the Job cannot tell which backups are \
+     its own. Apply the stack file with this release";
+
+impl Store<'_> {
+    /// Deletes a snapshot that the catalog lists, and the files that belong to it.
+    pub async fn delete(&self, snapshot: &Kept) -> Result<(), Error> {
+        match Location::named(&snapshot.path.to_string_lossy())? {
+            Location::Bucket(address) | Location::Point(address, _) => {
+                self.with_bucket(&address, async |bucket| {
+                    bucket.delete_marked_snapshot(&address, &snapshot.marks).await
+                })
+                .await
+            }
+            Location::Local(path) => snapshot::directory::delete(&path)
+                .map_err(|reason| Error::Log(bucket::Error::File { path, reason }.into())),
+        }
+    }
+
+    /// Deletes the install's snapshots and change log segments that `retention` does not keep, now that `newest` is
+    /// stored. Continues after a failure, because a bucket may lock only some objects. Returns the first failure.
+    pub async fn prune(
+        &self,
+        newest: &Location,
+        retention: Retention,
+        install: &Install,
+        mut say: impl FnMut(&str),
+    ) -> Result<(), String> {
+        let Location::Bucket(newest) = newest else { return Ok(()) };
+        if retention.keep.is_none() && retention.since.is_none() {
+            return Ok(());
+        }
+        if install.id.is_none() {
+            return Err(UNKNOWN_INSTALL.to_owned());
+        }
+        let catalog = self.catalog().await.map_err(|error| error.to_string())?;
+        let snapshots =
+            self.delete_all(&retention.outdated(&catalog, newest.name(), install), &mut say).await;
+        let Some(since) = retention.since else { return snapshots };
+        let segments = self.with_log(async |log| Ok(log.prune(since, install).await?)).await;
+        if let Ok(segments @ 1..) = segments {
+            say(&format!("Deleted {} of the change log", count(segments, "segment")));
+        }
+        snapshots.and(segments.map(drop).map_err(|error| error.to_string()))
+    }
+
+    /// Applies `retention` although the new snapshot is not stored yet. Returns true if any snapshot had expired.
+    pub async fn make_room(
+        &self,
+        retention: Retention,
+        install: &Install,
+        now: Timestamp,
+        say: impl FnMut(&str),
+    ) -> bool {
+        let Ok(catalog) = self.catalog().await else { return false };
+        let expired = retention.outdated_before_upload(&catalog, install, now);
+        // A failure has been logged, and the next upload shows whether there is room.
+        drop(self.delete_all(&expired, say).await);
+        !expired.is_empty()
+    }
+
+    /// Returns the snapshots that retention would not delete even if the local snapshot `new` were stored, oldest first.
+    pub async fn kept_forever(&self, new: &Path, install: &Install) -> Option<KeptForever> {
+        let file_name = new.file_name()?.to_str()?;
+        let marks = Vec::from_iter(marks::for_new_snapshot(file_name, install));
+        let new = Kept { marks, ..snapshot::named(self.namespace, self.stack, file_name)? };
+        let stored = self.catalog().await.ok()?.snapshots;
+        let catalog = Catalog::new([vec![new], stored].concat(), Vec::new(), None);
+        let reasons = Retention::default().reasons(&catalog, file_name, install);
+        let forever = catalog.snapshots.iter().zip(reasons).skip(1).rev().filter(|(_, reasons)| {
+            reasons.contains(&Reason::OtherHistory) || reasons.contains(&Reason::Unreadable)
+        });
+        let names = forever.filter_map(|(snapshot, _)| Some(snapshot.path.file_name()?.to_str()?.to_owned()));
+        Some(KeptForever::new(names.collect()))
+    }
+
+    async fn delete_all(&self, snapshots: &[Kept], mut say: impl FnMut(&str)) -> Result<(), String> {
+        let mut first_failure = None;
+        for snapshot in snapshots {
+            match self.delete(snapshot).await {
+                Ok(()) => say(&format!("Deleted {}", snapshot.path.display())),
+                Err(error) => {
+                    say(&error.to_string());
+                    // The advice for a PVC is about reading it, which has worked.
+                    let is_on_pvc = matches!(error, Error::Bucket(Cloud::Claim, _));
+                    first_failure.get_or_insert(if is_on_pvc {
+                        error.to_string()
+                    } else {
+                        error.with_help()
+                    });
+                }
+            }
+        }
+        first_failure.map_or(Ok(()), Err)
+    }
+}

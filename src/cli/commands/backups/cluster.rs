@@ -1,0 +1,45 @@
+//! What `backups` reads from Kubernetes. The command also works without it, because the Kubernetes cluster may be the
+//! very thing that was lost.
+
+use std::time::Duration;
+
+use crate::{
+    backup::this_install,
+    cli::arguments::Global,
+    clients::kubernetes::Reader,
+    desired::desired,
+    engine::stack_file::StackFile,
+    value::install::Install,
+    world::observed::{Lookup, journal::Source},
+};
+
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Reads which install the stack is. Returns `None` if the stack does not exist or cannot be reached.
+pub async fn install(loaded: &StackFile, global: &Global) -> Option<Install> {
+    let desired = desired(&loaded.checked.stack);
+    let install = read(loaded, global, async |reader| this_install::read(reader, &desired).await).await?;
+    install.id.is_some().then_some(install)
+}
+
+/// Returns the paths of the snapshots that an unfinished run has saved or is restoring. Returns `None` if the journal
+/// cannot be read.
+pub async fn snapshots_of_unfinished_run(loaded: &StackFile, global: &Global) -> Option<Vec<String>> {
+    let journal =
+        match read(loaded, global, async |reader| reader.journal(&loaded.names()).await).await?.ok()? {
+            Lookup::Found((journal, _)) => journal,
+            Lookup::Absent => return Some(Vec::new()),
+            Lookup::Failed(_) => return None,
+        };
+    let Some(run) = journal.unfinished() else { return Some(Vec::new()) };
+    let restored = run.intended.restore.iter().filter_map(|restore| match &restore.source {
+        Source::Snapshot { path, .. } => Some(path.clone()),
+        _ => None,
+    });
+    Some(run.snapshot.iter().map(|saved| saved.path.clone()).chain(restored).collect())
+}
+
+async fn read<T>(loaded: &StackFile, global: &Global, request: impl AsyncFnOnce(&Reader) -> T) -> Option<T> {
+    let response = async { Some(request(&global.cluster_for(loaded).await.ok()?.reader()).await) };
+    tokio::time::timeout(TIMEOUT, response).await.ok()?
+}

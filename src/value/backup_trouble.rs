@@ -1,0 +1,57 @@
+//! The problems that a scheduled backup reports to `status`.
+//!
+//! The Job has no Kubernetes permissions, and `status` may have no access to the backups. The container therefore puts
+//! the problem into its termination message, as JSON, and `status` reads it from the pod.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::shell::sanitize_untrusted;
+
+/// How to make room on a full backup PVC.
+pub const FULL_PVC_ADVICE: &str =
+    "enlarge it, or delete a snapshot with `etcdctl-stack backups FILE --delete NAME`";
+
+/// How many names are reported. A termination message holds at most 4 KiB.
+const MAX_NAMES: usize = 10;
+
+/// A problem with the backup location.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum BackupTrouble {
+    /// The snapshot could not be stored, even after retention had made what room it could.
+    PvcFull(KeptForever),
+    /// The snapshot was stored, but expired backups could not be deleted. The string gives the reason.
+    NotPruned(String),
+}
+
+/// The snapshots that retention will never delete.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptForever {
+    /// The first few file names.
+    names: Vec<String>,
+    total: usize,
+}
+
+impl KeptForever {
+    pub fn new(mut names: Vec<String>) -> Self {
+        let total = names.len();
+        names.truncate(MAX_NAMES);
+        KeptForever { names, total }
+    }
+}
+
+/// Writes a further sentence, including the full stop before it. Writes nothing if there is no such snapshot.
+impl fmt::Display for KeptForever {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.names.is_empty() {
+            return Ok(());
+        }
+        write!(f, ". These snapshots are kept forever: {}", sanitize_untrusted(&self.names.join(", ")))?;
+        match self.total.saturating_sub(self.names.len()) {
+            0 => Ok(()),
+            more => write!(f, ", and {more} more"),
+        }
+    }
+}
