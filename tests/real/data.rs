@@ -8,6 +8,7 @@ pub mod late;
 pub mod months;
 pub mod moving_in;
 pub mod restoring;
+pub mod retention;
 pub mod scheduled;
 pub mod stores;
 pub mod transfers;

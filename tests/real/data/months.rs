@@ -30,8 +30,10 @@ pub fn with_an_old_snapshot(name: &str, server: &Server) -> Place {
     let files =
         Vec::from_iter(fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten());
     for file in files {
-        if let Some((start, time)) = file.file_name().to_string_lossy().rsplit_once('-') {
-            let renamed = file.path().with_file_name(format!("{start}-20200101{}", &time[8..]));
+        let name = file.file_name().to_string_lossy().into_owned();
+        if let Some(end) = name.find("Z.") {
+            let date = &name[end - "20200101T030000".len()..][..8];
+            let renamed = file.path().with_file_name(name.replace(&format!("-{date}T"), "-20200101T"));
             fs::rename(file.path(), renamed).expect("a file of ours");
         }
     }

@@ -20,7 +20,7 @@ fn file(store: &str, public: &str) -> String {
 }
 
 /// A new namespace with only the Secret.
-fn begin(place: &Place, private: &str) {
+pub fn begin(place: &Place, private: &str) {
     kubectl(&["delete", "namespace", &place.namespace, "--ignore-not-found"]).expect(0);
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     let keys =
@@ -32,12 +32,12 @@ fn begin(place: &Place, private: &str) {
     wait_until("pods can be created", 60, || place.kubectl(&["get", "serviceaccount", "default"]).code == 0);
 }
 
-fn create_claim(place: &Place) {
+pub fn create_claim(place: &Place) {
     let spec = json!({ "accessModes": ["ReadWriteOnce"], "resources": { "requests": { "storage": "1Gi" } } });
     place.gets(&json!({ "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": { "name": "backups" }, "spec": spec }).to_string());
 }
 
-fn leaves_no_pod(place: &Place) {
+pub fn leaves_no_pod(place: &Place) {
     wait_until("no pod reads the store", 60, || !place.kubectl(&["get", "pods"]).stdout.contains("-store-"));
 }
 

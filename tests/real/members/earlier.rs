@@ -6,13 +6,14 @@ use std::{env, fs, path::PathBuf, process::Command};
 use crate::data::{
     disagreeing::{advised, restored},
     months,
+    retention::{back_up, listed},
     scheduled::job,
 };
 use crate::harness::{
     changing::members,
     killing::{When, apply_killed},
     kubernetes::{Place, may_break, run, says},
-    s3::{IMAGE, server, with_keys},
+    s3::{IMAGE, SECRET, server, store_keys, with_keys},
     snapshots::{ALLOWED, has},
 };
 
@@ -127,4 +128,50 @@ fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
     place.write(&months::file(&server, IMAGE, "compress = true"));
     says(&place.apply(&[]), &["the backup has passed its test"]);
     assert!(!place.tool("status", &[]).stdout.contains("`backup.image`"));
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes and earlier releases: make soak"]
+fn soak_backups_from_before_install_marks_are_still_pruned_and_restored() {
+    if !may_break("an earlier image") {
+        return;
+    }
+    let earlier = "etcdctl-stack:530aeec";
+    run(Command::new("tests/cluster/load-tool").arg(binary("530aeec")).arg(earlier).env_remove("KUBECONFIG"))
+        .expect(0);
+    let server = server();
+    let file = |image: &str| months::file(&server, image, "").replace("keep = 1", "keep = 3");
+    let mut place = Place::new("unmarked", &file(earlier));
+    let current = std::mem::replace(&mut place.program, binary("530aeec"));
+    place.kubectl(&["create", "namespace", &place.namespace]).expect(0);
+    store_keys(&place, SECRET);
+    place.apply(&[]);
+    let write_and_back_up = |place: &Place, name: &str| {
+        place.put(&["key", name]);
+        back_up(place, name).matches("Deleted ").count()
+    };
+    assert_eq!(["one", "two", "three"].map(|name| write_and_back_up(&place, name)), [0, 0, 0]);
+    let member = place.uid("pod", "unmarked-0");
+
+    // Either image deletes exactly one snapshot per backup, whichever image saved that snapshot.
+    place.program = current;
+    for (name, image) in
+        [("four", earlier), ("five", IMAGE), ("six", earlier), ("seven", IMAGE), ("eight", earlier)]
+    {
+        place.write(&file(image));
+        says(&place.apply(&[]), &["No restart. No data is deleted."]);
+        assert_eq!(write_and_back_up(&place, name), 1, "{name}");
+    }
+    assert_eq!(
+        Vec::from_iter(listed(&place, "install").iter().map(|id| id.is_string())),
+        [false, true, false]
+    );
+    assert_eq!(place.uid("pod", "unmarked-0"), member);
+
+    let oldest = listed(&place, "path").remove(2);
+    let refused = place.tool("backups", &["--auto-approve", "--delete", oldest.as_str().expect("a path")]);
+    says(&refused.expect(1), &["earlier images cannot delete"]);
+    place.write(&file(IMAGE));
+    place.apply(&[&["--restore", "latest"], &ALLOWED[..]].concat());
+    assert_eq!(has(&place, "key"), "eight");
 }

@@ -1,0 +1,266 @@
+//! Tests that backups are only deleted as announced, and that a full PVC can be freed.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use serde_json::{Value, json};
+
+use super::{
+    continuous::private_key,
+    months,
+    scheduled::job,
+    stores::{begin, create_claim, leaves_no_pod},
+};
+use crate::harness::{
+    cleaning::Finally,
+    kubernetes::{Ended, Place, fault, may_break, run, says, try_fault},
+    s3::{IMAGE, KEYS, Server, server, with_keys},
+    snapshots::{ALLOWED, has},
+};
+
+/// Runs a scheduled backup, which must succeed, and returns its log.
+#[track_caller]
+pub fn back_up(place: &Place, name: &str) -> String {
+    let (has_succeeded, log) = job(place, name);
+    assert!(has_succeeded, "{log}");
+    log
+}
+
+/// Returns one field of each listed snapshot, newest first.
+pub fn listed(place: &Place, field: &str) -> Vec<Value> {
+    let rows = with_keys(place, "backups", &["--json"]).expect(0).json();
+    rows.as_array().expect("a list").iter().map(|row| row[field].clone()).collect()
+}
+
+fn file_name(path: &Value) -> &str {
+    path.as_str().and_then(|path| path.rsplit('/').next()).expect("a path")
+}
+
+fn print(ended: Ended) -> Ended {
+    println!("{}{}", ended.stdout, ended.stderr);
+    ended
+}
+
+fn scheduled_file(cluster: &str, location: &str, settings: &str) -> String {
+    format!(
+        "[cluster]\nmembers = 1\n{cluster}\n[backup]\n{location}\nimage = '{IMAGE}'\nsecret = 'keys'\n\
+         schedule = '0 0 29 2 *'\n{settings}"
+    )
+}
+
+fn bucket(server: &Server) -> String {
+    format!("bucket = 's3://backups'\nendpoint = 'http://{}'", server.address)
+}
+
+/// Returns the directory of the bound PVC `backups`.
+fn volume(place: &Place) -> PathBuf {
+    try_fault(&["volume", &place.namespace, "backups"]).expect(0).stdout.trim().into()
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_removing_keep_daily_is_announced_before_the_history_is_deleted() {
+    if !may_break("scheduled backups") {
+        return;
+    }
+    let server = server();
+    let place = months::with_an_old_snapshot("shorter", &server);
+    place.write(&months::file(&server, IMAGE, "keep_daily = 30"));
+    says(&place.apply(&[]), &["No data is deleted."]);
+    back_up(&place, "first");
+    assert_eq!(listed(&place, "kept_for")[1], json!(["keep_daily"]));
+
+    place.write(&months::file(&server, IMAGE, ""));
+    let applied = print(place.apply(&[]));
+    says(
+        &applied,
+        &["`backup.keep_daily = 30` is removed", "The next scheduled backup deletes older backups."],
+    );
+    assert!(!applied.stdout.contains("No data is deleted"));
+    place.tool("plan", &["--detailed-exitcode"]).expect(0);
+    assert_eq!(back_up(&place, "second").matches("Deleted ").count(), 2);
+    let files = fs::read_dir(server.folder.path().join("backups")).expect("a bucket").flatten();
+    assert_eq!(files.filter(|file| file.path().is_file()).count(), 3, "the snapshot, its proof and its mark");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_install_keeps_the_snapshots_of_another_install_with_the_same_cluster_id() {
+    if !may_break("scheduled backups") {
+        return;
+    }
+    let server = server();
+    let with_token = scheduled_file("token = 'fixed'", &bucket(&server), "");
+    let place = Place::new("twins", &with_token);
+    begin(&place, "");
+    place.apply(&[]);
+    place.put(&["only-in", "first"]);
+    with_keys(&place, "backup", &[]).expect(0);
+
+    // The namespace is lost. The mark does not hide the only snapshot.
+    begin(&place, "");
+    let [only] = &listed(&place, "path")[..] else { panic!("one snapshot") };
+    let plan = with_keys(&place, "plan", &["--restore", "latest"]).expect(0);
+    says(&plan, &[file_name(only)]);
+
+    // The user creates an empty cluster instead, and later removes the token from the stack file.
+    place.write("[cluster]\nmembers = 1\ntoken = 'fixed'");
+    place.apply(&[]);
+    for value in ["1", "2", "3"] {
+        place.put(&["other", value]);
+    }
+    place.write(&scheduled_file("", &bucket(&server), "keep = 1"));
+    place.apply(&[]);
+    back_up(&place, "first");
+    let install = listed(&place, "install")[0].clone();
+    place.tool("destroy", &["--auto-approve", "--skip-snapshot"]).expect(0);
+    place.apply(&[]);
+    assert_eq!(back_up(&place, "second").matches("Deleted ").count(), 1);
+    let ids = listed(&place, "cluster_id");
+    assert_eq!((&ids[0], &listed(&place, "install")[0]), (&ids[1], &install));
+    assert_eq!(json!(listed(&place, "kept_for")), json!([["keep"], ["other_history", "other_install"]]));
+    print(with_keys(&place, "backups", &[]));
+
+    begin(&place, "");
+    let paths = listed(&place, "path");
+    let undecided = print(with_keys(&place, "plan", &["--restore", "latest"]).expect(1));
+    says(&undecided, &[file_name(&paths[0]), file_name(&paths[1])]);
+    with_keys(&place, "backups", &["--auto-approve", "--delete", file_name(&paths[0])]).expect(3);
+    place.apply(&["--restore", paths[1].as_str().expect("a path")]);
+    assert_eq!(has(&place, "only-in"), "first");
+    back_up(&place, "restored");
+    with_keys(&place, "backups", &["--auto-approve", "--delete", file_name(&paths[0])]).expect(0);
+
+    begin(&place, "");
+    place.apply(&["--restore", "latest"]);
+    assert_eq!(has(&place, "only-in"), "first");
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_pvc_that_fills_up_after_a_restore_is_freed_with_the_printed_command() {
+    if !may_break("a full PVC") {
+        return;
+    }
+    let file = |keep: u8| scheduled_file("", "claim = 'backups'", &format!("keep = {keep}"));
+    let place = Place::new("refill", &file(2));
+    begin(&place, "");
+    create_claim(&place);
+    place.apply(&[]);
+    // The volume has room for three snapshots.
+    fault(&["shrink", &place.namespace, "backups", "15"]);
+    let _uncover = Finally(|| drop(try_fault(&["shrink", &place.namespace, "backups", "0"])));
+    run(&mut place.filler(&["-size", "100000", "-keys", "40"])).expect(0);
+    for name in ["one", "two"] {
+        place.put(&["key", name]);
+        back_up(&place, name);
+    }
+    let old = listed(&place, "path");
+    let folder = place.file.with_file_name("snapshots");
+    let restore = ["--restore", "latest", "--snapshot-dir", folder.to_str().expect("a path")];
+    says(&place.apply(&[&restore[..], &ALLOWED].concat()), &["keeps the earlier snapshots on PVC"]);
+    back_up(&place, "three");
+
+    let (has_succeeded, log) = job(&place, "four");
+    println!("{log}");
+    assert!(!has_succeeded && log.contains("--delete") && log.contains(file_name(&old[1])), "{log}");
+    place.kubectl(&["wait", "job/four", "--for=condition=Failed", "--timeout=180s"]).expect(0);
+    let words = ["--delete NAME", "kept forever", file_name(&old[0]), file_name(&old[1])];
+    says(&print(place.tool("status", &["--detailed-exitcode"]).expect(2)), &words);
+    says(&print(place.tool("backup", &[]).expect(1)), &words);
+
+    let delete = |name: &str| print(place.tool("backups", &["--auto-approve", "--delete", name]));
+    says(&delete(file_name(&listed(&place, "path")[0])).expect(3), &["the newest proven snapshot"]);
+    says(&place.tool("backups", &["--delete", file_name(&old[1])]).expect(1), &["--auto-approve"]);
+    says(&delete(file_name(&old[1])).expect(0), &["Deleted pvc://backups/"]);
+    leaves_no_pod(&place);
+    back_up(&place, "five");
+    place.tool("status", &["--detailed-exitcode"]).expect(0);
+
+    // The PVC is full again. With a lower `keep`, the Job makes room by itself.
+    place.write(&file(1));
+    place.apply(&[]);
+    let log = back_up(&place, "six");
+    assert!(log.find("Deleted ") < log.find("Stored "), "{log}");
+    assert_eq!(json!(listed(&place, "kept_for")), json!([["keep"], ["other_history"]]));
+
+    // The pods may still add files, but may no longer delete the existing ones.
+    let refuse = "chown -R root . && chmod -R g+r . && chmod +t .";
+    run(Command::new("sh").args(["-c", refuse]).current_dir(volume(&place))).expect(0);
+    back_up(&place, "seven");
+    says(
+        &print(place.tool("status", &["--detailed-exitcode"]).expect(2)),
+        &["could not delete expired backups"],
+    );
+}
+
+/// Returns what `backups` lists without the locations, and the name of the snapshot that `latest` picks.
+fn listing_and_latest(place: &Place, folder: Option<&Path>) -> (Value, String) {
+    let tool = |command: &str, flags: &[&str]| {
+        let mut tool = place.command(command, flags);
+        tool.envs(KEYS).envs(folder.map(|folder| ("ESTACK_SNAPSHOT_DIR", folder)));
+        run(&mut tool).expect(0)
+    };
+    let mut rows = tool("backups", &["--json"]).json();
+    for row in rows.as_array_mut().expect("a list") {
+        row["path"] = file_name(&row["path"]).into();
+    }
+    let plan = tool("plan", &[&["--restore", "latest"], &ALLOWED[..]].concat()).stdout;
+    assert!(!plan.contains("may leave out"), "{plan}");
+    let restored = plan.split_whitespace().find(|word| word.contains("Z.db")).expect("a snapshot");
+    let name = restored.rsplit('/').next().and_then(|name| name.split('.').next());
+    (rows, name.expect("a name").to_owned())
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_bucket_pvc_and_directory_list_the_same_backups_and_pick_the_same_latest() {
+    if !may_break("copying to a PVC") {
+        return;
+    }
+    let server = server();
+    let (private, public) = private_key();
+    let place = Place::new("copies", &scheduled_file("", &bucket(&server), ""));
+    begin(&place, &private);
+    place.apply(&[]);
+    let encrypt = format!("encrypt_to = ['{public}']");
+    for settings in ["", &encrypt, &format!("{encrypt}\ncompress = true"), "compress = true"] {
+        place.write(&scheduled_file("", &bucket(&server), settings));
+        place.put(&["key", settings]);
+        with_keys(&place, "backup", &[]).expect(0);
+    }
+    let in_bucket = listing_and_latest(&place, None);
+    let rows = in_bucket.0.as_array().expect("a list");
+    assert!(rows.len() == 4 && rows.iter().all(|row| row["proven_at"].is_string()), "{rows:#?}");
+    assert_eq!(rows[0]["path"], format!("{}.db.zst", in_bucket.1));
+    let copy_to = |folder: &Path| {
+        let mut copy = Command::new("sh");
+        copy.args(["-c", "mkdir -p \"$0\" && install -m 644 *Z.* \"$0\""]).arg(folder);
+        run(copy.current_dir(server.folder.path().join("backups"))).expect(0);
+    };
+
+    create_claim(&place);
+    place.write(&scheduled_file("", "claim = 'backups'", ""));
+    place.apply(&[]);
+    copy_to(&volume(&place));
+    assert_eq!(listing_and_latest(&place, None), in_bucket);
+
+    let folder = place.file.with_file_name("copy");
+    copy_to(&folder);
+    place.write("[cluster]\nmembers = 1");
+    place.apply(&[]);
+    assert_eq!(listing_and_latest(&place, Some(&folder)), in_bucket);
+    // Planning has unpacked the snapshot, which must not change the listing.
+    assert_eq!(listing_and_latest(&place, Some(&folder)), in_bucket);
+
+    let in_folder = ["--snapshot-dir", folder.to_str().expect("a path")];
+    fs::remove_file(folder.join(format!("{}.db.proof.json", in_bucket.1))).expect("the proof");
+    place.tool("drill", &in_folder).expect(0);
+    let oldest = rows[3]["path"].as_str().expect("a name");
+    place.tool("backups", &[&in_folder[..], &["--auto-approve", "--delete", oldest]].concat()).expect(0);
+    let left = place.tool("backups", &[&in_folder[..], &["--json"]].concat()).expect(0).json();
+    assert!(left[0]["proven_at"].is_string() && left[3].is_null(), "{left:#}");
+}
