@@ -56,7 +56,10 @@ const GROUPS: &[(&str, &[&str])] = &[
     ("plan", &[]),
     ("report", &[]),
     ("clients", &["etcd", "input", "kubernetes", "new_pod", "pki", "progress", "tunnel"]),
-    ("backup", &["asked", "bucket", "image", "in_pod", "keys", "log", "route", "snapshot", "store"]),
+    (
+        "backup",
+        &["asked", "bucket", "image", "in_pod", "keys", "log", "route", "snapshot", "store", "this_install"],
+    ),
     ("engine", &["apply", "execute", "guard", "handle", "identity", "observe", "stack_file"]),
     ("output", &["plan_file", "render"]),
     ("review", &["comment", "forge"]),
@@ -124,6 +127,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
         ],
     ),
     ("route", &["stack", "plan"]),
+    ("this_install", &["desired", "kubernetes"]),
     (
         "observe",
         &[
@@ -220,6 +224,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
             "log",
             "store",
             "route",
+            "this_install",
             "input",
             "new_pod",
             "progress",

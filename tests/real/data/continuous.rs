@@ -264,22 +264,23 @@ fn point_in_time_restore_works_and_a_damaged_change_log_is_detected() {
     assert!(place.pods().contains(&pods[0]) && has(place, "other") == "third");
     place.apply(&["--abandon"]);
 
-    let old = segment
-        .ancestors()
-        .nth(3)
-        .expect("the log")
-        .join(format!("7f3a-{:019}-20200101T000000Z/20200101T00", 1));
-    fs::create_dir_all(&old).expect("a writable bucket");
-    fs::write(
-        old.join(format!("{0:019}-{0:019}-20200101T000001.000Z.v1.gz", 2)),
-        "of a timeline without a snapshot",
-    )
-    .expect("room");
+    // Of two expired timelines, only the one with this install's mark is deleted.
+    let log = segment.ancestors().nth(3).expect("the log");
+    for (cluster, install) in [("7f3a", place.uid("configmap", "moments-journal")), ("7f3b", "other".into())]
+    {
+        let timeline = log.join(format!("{cluster}-{:019}-20200101T000000Z", 1));
+        let hour = timeline.join("20200101T00");
+        fs::create_dir_all(&hour).expect("a writable bucket");
+        fs::write(timeline.join(format!("install.v1.{install}")), "{}").expect("room");
+        let name = format!("{0:019}-{0:019}-20200101T000001.000Z.v1.gz", 2);
+        fs::write(hour.join(name), "of a timeline without a snapshot").expect("room");
+    }
     let (succeeded, logs) = job(place, "proof");
     assert!(
         succeeded && logs.contains("gives the same hash") && logs.contains("Deleted 1 segment"),
         "{logs}"
     );
+    fs::remove_dir_all(log.join(format!("7f3b-{:019}-20200101T000000Z", 1))).expect("the other timeline");
     assert_eq!(streamed.timelines()[0]["proven"]["revision"], json!(last), "{logs}");
     assert_eq!(streamed.objects(".db.age").len(), 2, "`keep` must spare the window");
 
