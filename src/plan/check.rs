@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Action, Blocked, Check, Code, Outcome, RestartReason,
+    Action, Blocked, Check, Outcome, RestartReason,
     members::{
         membership::Moves,
         procedures::{Listed, Moved},
@@ -31,11 +31,9 @@ mod permissions;
 pub mod placement;
 pub mod quota;
 mod room;
+mod storage_class;
 
 pub use permissions::check_permissions;
-
-const NO_DEFAULT_CLASS: &str =
-    "the cluster has no default StorageClass, and the stack file does not specify a class";
 
 const SHARE_NODES_HELP: &str = "unless nodes are added, `apply` will stop at the first member that cannot \
      be scheduled. To let members share a node, set `nodes = \"preferred\"` \
@@ -68,7 +66,7 @@ pub fn run_preflight_checks(
         creating || moves.iter().any(|moved| moved.after.members.len() > moved.before.members.len());
     let mut results = vec![check_permissions(&observed.live.rights)];
     if desired.claim.is_some() && (growing || recreated.contains_key(&stateful_set)) {
-        results.push(check_storage_class(given));
+        results.push(storage_class::check(given, warnings));
     }
     results.extend(check_placement(given, members, growing, warnings));
     if !is_namespace_terminating(desired, &observed.live) {
@@ -153,30 +151,6 @@ fn restarted_ordinal(Moved { before, step, .. }: &Moved) -> Option<usize> {
         _ => None,
     });
     ordinals.into_iter().find(|ordinal| !before.silent.contains(ordinal))
-}
-
-fn check_storage_class(given: Given<'_>) -> Checked {
-    const NAME: &str = "storage_class";
-    let classes = match &given.observed.live.storage_classes {
-        Lookup::Found(classes) => classes,
-        Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
-        Lookup::Failed(reason) => return unchecked(NAME, reason),
-    };
-    let names = classes.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
-    let names = if names.is_empty() { "none".to_owned() } else { names };
-    let wanted = given.desired.stack.storage.class.as_deref();
-    if wanted == Some("") {
-        return passed(NAME, "no StorageClass, as the stack file says");
-    }
-    let Some(found) = classes.iter().find(|class| class.is_selected_by(wanted)) else {
-        let missing = |name| format!("StorageClass `{name}` does not exist");
-        let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
-        let check = Check::new(NAME, Outcome::Fail, &reason);
-        let help = format!("set `storage.class` to one of: {names}");
-        return (check, Some(Blocked::because(Code::StorageClass, reason, help)));
-    };
-    let grows = if found.expandable { "expandable" } else { "not expandable" };
-    passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
 }
 
 /// Builds the result of the node check when the nodes could not be listed.

@@ -43,6 +43,7 @@ use crate::{
 };
 
 mod changing;
+mod correcting;
 mod emptied_nodes;
 mod giving_up;
 mod onward;

@@ -44,6 +44,7 @@ mod causes;
 mod caveats;
 mod choices;
 mod edits;
+mod first_member;
 mod identity;
 mod last_copy;
 mod last_resort;

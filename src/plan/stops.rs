@@ -102,6 +102,7 @@ fn stops_for_action(names: &Names, action: &Action, step: &Step, remaining_steps
 fn deleted_pvc_ordinal(names: &Names, action: &Action) -> Option<usize> {
     match action {
         Action::DeleteClaim { ordinal, .. } | Action::Empty { ordinal, .. } => Some(*ordinal),
+        Action::DiscardBootstrapClaim { .. } => Some(0),
         Action::Delete { key, .. } => (0..ORDINALS).find(|&ordinal| names.claim(ordinal) == *key),
         _ => None,
     }

@@ -24,7 +24,9 @@ pub fn describe(action: &Action) -> String {
         Action::RemoveMember { name, .. } => format!("remove {name} from etcd's member list"),
         Action::ForgetCluster => "remove the cluster from the journal".to_owned(),
         Action::ForgetMember { name } => format!("remove {name} from the journal"),
-        Action::DeleteClaim { claim, .. } => format!("delete PVC {claim}"),
+        Action::DeleteClaim { claim, .. } | Action::DiscardBootstrapClaim { claim, .. } => {
+            format!("delete PVC {claim}")
+        }
         Action::Delete { key, .. } => format!("delete {key}"),
         Action::DeleteNamespace { key, .. } => format!("delete {key} and everything in it"),
         Action::StopMembers { .. } => "stop all members".to_owned(),

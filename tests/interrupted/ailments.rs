@@ -153,7 +153,11 @@ impl State {
             |side| self.secrets.get(&self.names.mounted(side)).is_some_and(|one| one.certificate.is_some());
         let has_secrets = !self.ailments.pruned || pod.restarts > 0 || Side::BOTH.into_iter().all(is_mounted);
         let is_due = self.ailments.mount_retries.get(&pod.uid).is_none_or(|at| *at <= self.now);
-        has_secrets && is_due && !self.ailments.silent.contains(&ordinal) && !self.is_unschedulable(ordinal)
+        has_secrets
+            && is_due
+            && !self.is_held_by_platform(ordinal)
+            && !self.ailments.silent.contains(&ordinal)
+            && !self.is_unschedulable(ordinal)
     }
 
     /// What Kubernetes says about a pod that one of these keeps from running.
@@ -171,6 +175,9 @@ impl State {
             let message = "1 node(s) didn't satisfy existing pods anti-affinity rules, 2 node(s) didn't match \
                            PersistentVolume's node affinity";
             return Some(trouble("Unschedulable", message, None));
+        }
+        if let Some((reason, message)) = self.platform_trouble(ordinal) {
+            return Some(trouble(reason, message, None));
         }
         let is_killed = self.pods.get(&ordinal)?.words.as_deref() == Some(OUT_OF_MEMORY);
         is_killed.then(|| trouble("OOMKilled", "back-off restarting failed container", Some(137)))

@@ -84,6 +84,10 @@ impl State {
             )
         };
         let mut evidence = Evidence::default();
+        if let Some(event) = self.provisioning_event(ordinal) {
+            evidence.events.push(event);
+            evidence.read_at = Some(self.now);
+        }
         evidence.is_unpublished = self.is_only_ready(ordinal);
         evidence.log = (is_full || evidence.is_unpublished || self.runs(ordinal))
             .then(|| member_log::lines(&errors.map(line).collect::<String>(), str::to_owned));

@@ -55,6 +55,8 @@ impl Claim {
             requested,
             capacity,
             grows: now,
+            class: "local".to_owned(),
+            is_bound: true,
         }
     }
 
@@ -87,6 +89,7 @@ impl State {
             |ordinal| self.pods.contains_key(&ordinal) || self.obstacles.held_claims.contains(&ordinal);
         self.claims.retain(|ordinal, claim| !claim.terminating || stays(*ordinal));
         self.claims.values_mut().filter(|claim| claim.grows <= now).for_each(Claim::grow);
+        self.provision();
         self.project();
         self.refusing = self.refusing();
         self.let_go_of_pods();
@@ -180,7 +183,12 @@ impl State {
             let template =
                 self.stateful_set().and_then(|set| set.body.pointer("/spec/volumeClaimTemplates/0"));
             let prunable = template.is_some_and(|template| !missing_protection(template).is_empty());
-            self.claims.insert(ordinal, Claim { prunable, ..Claim::new(claim, self.template_size(), now) });
+            let mut claim = Claim { prunable, ..Claim::new(claim, self.template_size(), now) };
+            if let Some((platform, template)) = self.platform.as_ref().zip(template) {
+                let Some(pending) = platform.admit(claim, template) else { return };
+                claim = pending;
+            }
+            self.claims.insert(ordinal, claim);
         }
         if self.obstacles.refuses_pods {
             return;

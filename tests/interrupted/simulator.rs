@@ -119,6 +119,8 @@ pub struct Claim {
     pub capacity: Quantity,
     /// When the volume has grown.
     pub grows: Timestamp,
+    pub class: String,
+    pub is_bound: bool,
 }
 
 /// The environment that a container was started with.
@@ -215,6 +217,8 @@ pub struct State {
     pub folders: crate::folders::Folders,
     pub source: Option<crate::source::Source>,
     pub ailments: crate::ailments::Ailments,
+    /// `None` if every PVC is bound at once and every pod template works.
+    pub platform: Option<crate::platform::Platform>,
     pub obstacles: crate::obstacles::Obstacles,
     /// What happens as the step with this number begins.
     pub before_step: Option<(usize, Happening)>,
@@ -295,6 +299,7 @@ impl Simulator {
             bound: BTreeSet::new(),
             former: None,
             ailments: Default::default(),
+            platform: None,
             obstacles: Default::default(),
             before_step: None,
             journal: None,

@@ -338,7 +338,11 @@ impl State {
             (self.journal, self.over) = (None, true);
             return Ok(());
         }
-        if self.ordinal_of(key).is_some() {
+        if let Some(ordinal) = self.ordinal_of(key) {
+            let claim = self.claims.get(&ordinal).filter(|_| key.kind == Kind::PersistentVolumeClaim);
+            if claim.zip(read.resource_version()).is_some_and(|(claim, version)| claim.version() != version) {
+                return Err(Failure::Stale("another version".into()));
+            }
             return self.delete(key, read.uid().unwrap_or_default());
         }
         match self.objects.get(key) {

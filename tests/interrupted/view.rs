@@ -127,7 +127,9 @@ impl Simulator {
             pods: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.pod(ordinal)).collect()),
             revisions: Lookup::Found(state.revisions()),
             claims: Lookup::Found((0..ORDINALS).filter_map(|ordinal| state.claim(ordinal)).collect()),
-            storage_classes: Lookup::Found(vec![class]),
+            storage_classes: Lookup::Found(
+                state.platform.as_ref().map_or(vec![class], |platform| platform.classes()),
+            ),
             nodes: Lookup::Found((0..ORDINALS).map(|i| state.node(&format!("node-{i}"))).collect()),
             volumes: Lookup::Absent,
             quotas: Lookup::Found(Vec::new()),
@@ -413,8 +415,8 @@ impl State {
         Some(Claim {
             name: self.names.claim(ordinal).name,
             uid: claim.uid.clone(),
-            version: "1".into(),
-            phase: "Bound".into(),
+            version: claim.version().into(),
+            phase: if claim.is_bound { "Bound".into() } else { "Pending".into() },
             cluster_id: claim.recorded,
             own_folder: claim.own_folder.clone(),
             record: if self.hides_record {
@@ -425,9 +427,9 @@ impl State {
             folder: claim.folder.clone(),
             terminating: claim.terminating,
             owners: self.takes_claims_along().then(|| "StatefulSet/orders".to_owned()).into_iter().collect(),
-            class: Some("local".into()),
+            class: Some(claim.class.clone()),
             requested: Some(claim.requested),
-            capacity: Some(claim.capacity),
+            capacity: claim.is_bound.then_some(claim.capacity),
             growing: None,
             prunable: claim.prunable,
             is_exclusive: false,

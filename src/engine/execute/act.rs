@@ -49,6 +49,9 @@ impl<W: World> Run<'_, W> {
             }
             Action::DisarmStopHook { ordinal, name: _ } => self.disarm_pre_stop_hook(*ordinal).await,
             Action::BeginFounding => self.begin_bootstrap().await,
+            Action::DiscardBootstrapClaim { claim: _, uid, may_hold_data } => {
+                self.discard_bootstrap_pvc(uid, *may_hold_data).await
+            }
             Action::RecordCluster => self.record_cluster_id().await,
             Action::AddLearner { ordinal: _, name, peer_url } => self.add_learner(name, peer_url).await,
             Action::Promote { ordinal, name, peer_url } => {

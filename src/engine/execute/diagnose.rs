@@ -107,7 +107,9 @@ impl<W: World> Run<'_, W> {
         let pods: Vec<&Pod> = pods.iter().filter_map(Lookup::found).collect();
         let cause = causes::find_in_evidence(&name, &evidence, &pods, &self.names.peer_url(ordinal));
         details.extend(cause.iter().map(Cause::describe_with_prefix));
-        let cure = cause.filter(Cause::is_network_failure).map(|cause| cause.suggest_fix(&name));
+        let cure = cause
+            .filter(|cause| cause.is_network_failure() || cause.is_unprovisioned_volume())
+            .map(|cause| cause.suggest_fix(&name));
         details.extend(cure.map(|cure| format!("before you resume: {cure}")));
         details.extend(Clue::format_new_clues(&evidence.clues(pod.found()), &mut [].into()));
         details.extend(self.describe_quorum().await);

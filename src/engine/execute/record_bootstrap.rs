@@ -6,12 +6,17 @@
 //! For example, a run records the UID of `data-orders-0` and is killed. Someone deletes that PVC, and the StatefulSet
 //! creates an empty one. The new PVC has another UID, so the bootstrap does not continue on it.
 
-use super::{Failure, Halt, Run, World};
+use serde_json::json;
+
+use super::{Failure, Halt, Run, World, until::SECOND};
 use crate::{
     clients::etcd::Change,
     plan::Wait,
-    value::member::Alarm,
-    world::observed::journal::{BootstrapRecord, Made},
+    value::{member::Alarm, object::Object},
+    world::{
+        observed::journal::{BootstrapRecord, Made},
+        rules::claims::was_never_bound,
+    },
 };
 
 impl<W: World> Run<'_, W> {
@@ -52,6 +57,35 @@ impl<W: World> Run<'_, W> {
                 Ok(())
             }
         }
+    }
+
+    /// Deletes the first member's PVC, and removes its UID from the journal so that a new PVC is accepted. Unless
+    /// `may_hold_data` is set, fails if the PVC has been bound.
+    ///
+    /// The journal is written first. Otherwise a run that is killed in between would leave the UID of a deleted PVC in
+    /// the journal, which blocks the bootstrap. The deletion is conditional on the `resourceVersion`, so a PVC that is
+    /// bound after the check is checked again.
+    pub(super) async fn discard_bootstrap_pvc(&mut self, uid: &str, may_hold_data: bool) -> Result<(), Halt> {
+        let key = self.names.claim(0);
+        self.retry_transient_failures(SECOND, async |run| {
+            let claim = run.read_member_pvc(0).await?.filter(|claim| claim.uid == uid);
+            let (Some(claim), Some(bootstrap)) = (claim, &mut run.journal.founding) else {
+                return Ok(Ok(()));
+            };
+            if !may_hold_data && !was_never_bound(&claim, bootstrap) {
+                return Err(Halt::because(format!(
+                    "PVC `{}` was bound to a volume after the plan was made, so it was not deleted",
+                    claim.name
+                )));
+            }
+            if bootstrap.claim_uid.take_if(|recorded| recorded == uid).is_some() {
+                run.write_journal().await?;
+            }
+            let body = json!({ "metadata": { "uid": uid, "resourceVersion": claim.version } });
+            Ok(run.world.delete_as_read(&Object { key: key.clone(), body }).await)
+        })
+        .await?;
+        self.wait_until_deleted(&key, uid).await
     }
 
     /// Clears a NOSPACE alarm inherited from a snapshot, then writes a Raft entry. If the database is still full, the

@@ -21,8 +21,13 @@ pub fn restarts(plan: &Plan, change: &Change) -> bool {
 
 /// Returns the warning label for a change that recreates an object or restarts members, or else an empty string.
 pub fn badge(plan: &Plan, change: &Change) -> String {
+    let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+    let deletes_pods =
+        actions.any(|action| matches!(action, Action::Delete { key, .. } if *key == change.key));
     let recreated = match (change.verb, change.key.kind) {
-        (Verb::Recreate, Kind::StatefulSet) => Some("RECREATE, pods keep running".to_owned()),
+        (Verb::Recreate, Kind::StatefulSet) if !deletes_pods => {
+            Some("RECREATE, pods keep running".to_owned())
+        }
         (Verb::Recreate, _) => Some("RECREATE".to_owned()),
         (Verb::Create | Verb::Update | Verb::Adopt | Verb::Delete | Verb::Release, _) => None,
     };

@@ -204,6 +204,7 @@ fn unhashed_fields(action: &Action) -> &'static [&'static str] {
         | Action::SetAside { .. }
         | Action::DisarmStopHook { .. }
         | Action::BeginFounding
+        | Action::DiscardBootstrapClaim { .. }
         | Action::RecordCluster
         | Action::AddLearner { .. }
         | Action::Promote { .. }

@@ -99,6 +99,17 @@ pub fn stranded_volume<'a>(
     reached.all(|node| rejection_reason(desired, node).is_some()).then_some(volume)
 }
 
+/// Returns true if a member's volume can only be reached from nodes that `[placement]` excludes. Returns false if the
+/// volume, the nodes or their labels are unknown.
+pub fn is_volume_on_excluded_nodes(desired: &Desired, live: &Live, ordinal: usize) -> bool {
+    let volume = live.volumes.found().and_then(|all| volume_bound_to(all, &desired.names.claim(ordinal)));
+    let (Some(volume), Some(nodes)) = (volume, live.nodes.found()) else { return false };
+    let reached = Vec::from_iter(nodes.iter().filter(|node| selects_node(&volume.nodes, node)));
+    let is_excluded =
+        |node: &&Node| node.traits.is_some() && !matches_node_constraints(&desired.pod.body["spec"], node);
+    !volume.is_mountable_on_new_nodes() && !reached.is_empty() && reached.iter().all(is_excluded)
+}
+
 /// Returns true if a newly added node would have a volume for a new member. Always true with dynamic provisioning.
 pub fn new_node_has_a_volume(desired: &Desired, live: &Live) -> bool {
     let is_usable =

@@ -56,6 +56,7 @@ pub fn plan(mut request: Request<'_>, snapshot: Snapshot) -> Plan {
     comparison.warnings.extend(keys.warnings);
     let mut state = member_state::state(given, &comparison, snapshot_for_moves);
     if let MemberState::Known(state) = &mut state {
+        state.discard = super::correcting::objects_to_discard(given, state, &comparison.template);
         state.shrink.is_crowded = must_scale_down_before_replacing(given, state);
         comparison.blocked.extend(hibernate::block_if_changes_pending(given, state, &access));
     }

@@ -459,7 +459,7 @@ fn classify_pvcs(given: Given<'_>, members: &BTreeMap<usize, Listed>) -> BTreeMa
 /// Returns the members whose pods do not match the desired template, or that the user asked to restart. If the template
 /// changes, members without pods are included too, because the old template could be the reason that their pods are
 /// missing.
-fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
+pub fn outdated_members(given: Given<'_>, template: &Template) -> BTreeSet<usize> {
     let Given { desired, observed: Observed { live, .. }, roster, intended, .. } = given;
     let stateful_set = live.object(&desired.names.stateful_set());
     let is_restart_requested = |pod: &Pod| intended.restart.get(&pod.name) == Some(&pod.uid);

@@ -54,8 +54,8 @@ mod tests;
 
 pub use restart::due_for_restart;
 pub use state::{
-    Gone, Listed, Maintenance, Move, Recreation, RepairBounds, Replacing, Restoring, Rollout, Shrinking,
-    Space, State, Volume,
+    Discard, FirstClaim, Gone, Listed, Maintenance, Move, Recreation, RepairBounds, Replacing, Restoring,
+    Rollout, Shrinking, Space, State, Volume,
 };
 
 /// Returns the next move, or `None` if this plan can do nothing more.

@@ -10,7 +10,7 @@
 use self::Rule::{Conditional, Plain};
 use super::{
     Advice, Remedy, advise_adopting_restored_stack, advise_after_quorum_loss, advise_repair, causes, choices,
-    edits, identity, last_copy, nodes, path, surroundings, template, unexplained,
+    edits, first_member, identity, last_copy, nodes, path, surroundings, template, unexplained,
 };
 use crate::plan::{
     Code, Plan,
@@ -69,6 +69,8 @@ const RULES: &[Rule] = &[
     Plain(edits::revert_lowered_memory_limit),
     // A larger limit keeps the data, and a replaced member would hit the same limit.
     Plain(causes::raise_limits),
+    // The later rules need a recorded cluster.
+    Plain(first_member::fix_cause),
     // This abandons the current cluster, so all fixable causes come first. It precedes `advise_repair` because
     // replacing a member needs a quorum.
     Conditional(advise_after_quorum_loss),

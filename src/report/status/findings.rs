@@ -59,7 +59,13 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.attention.extend(disks::disk_warnings(desired, &roster));
     status.notes.extend(rejected::notes(desired, live));
     status.notes.extend(plan::applications::notes(desired, live));
-    let staying = roster.members().filter(|known| known.ordinal < desired.stack.members.into());
+    // Before a cluster is recorded, `apply` replaces the first member's PVC without `--replace`.
+    let is_bootstrapping = live
+        .journal
+        .found()
+        .is_some_and(|journal| journal.founding.is_some() && journal.cluster_id.is_none());
+    let staying =
+        roster.members().filter(|known| !is_bootstrapping && known.ordinal < desired.stack.members.into());
     status.notes.extend(plan::old_class::describe_old_class_pvcs(
         desired,
         staying.filter_map(|known| Some((known.ordinal, known.claim?))),

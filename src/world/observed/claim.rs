@@ -88,6 +88,11 @@ impl Claim {
         }
     }
 
+    /// Whether the PVC has never had a volume. Kubernetes never unbinds a PVC.
+    pub(crate) fn is_unbound(&self) -> bool {
+        self.phase == "Pending" && self.volume.is_none()
+    }
+
     /// Whether the volume has been expanded but its file system has not. Some drivers only resize the file system
     /// when the pod starts.
     pub fn waits_for_restart(&self) -> bool {

@@ -16,6 +16,7 @@ use crate::{
         crash_log::{self, Hindrance},
         link::Link,
         member_log::Line,
+        shell::backquoted,
     },
     world::observed::{Evidence, Pod},
 };
@@ -24,7 +25,7 @@ use crate::{
 /// seconds.
 const MAX_ERROR_AGE: SignedDuration = SignedDuration::from_secs(12);
 
-/// How long DNS and NetworkPolicies may take to catch up with a new pod.
+/// How long DNS, NetworkPolicies and provisioners may take to catch up with a new pod.
 const NEW_POD_GRACE_PERIOD: SignedDuration = SignedDuration::from_secs(30);
 
 /// Why a member does not serve.
@@ -32,6 +33,10 @@ const NEW_POD_GRACE_PERIOD: SignedDuration = SignedDuration::from_secs(30);
 pub enum Cause {
     /// The directory or device behind the member's volume is missing from its node.
     VolumeMissing,
+    /// No provisioner has responded to the member's PVC. Holds the name of the provisioner, if the Event has it.
+    NoProvisioner(Option<String>),
+    /// The provisioner has reported an error for the member's PVC.
+    ProvisioningFailed,
     /// The member waits for the lock on its database.
     Locked,
     /// The peer URLs stored in the member's data point to another namespace, which is named here.
@@ -56,6 +61,11 @@ impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Cause::VolumeMissing => "its volume's directory or device does not exist on its node",
+            Cause::NoProvisioner(Some(name)) => {
+                return write!(f, "the provisioner {} has not created a volume for its PVC", backquoted(name));
+            }
+            Cause::NoProvisioner(None) => "no provisioner has created a volume for its PVC",
+            Cause::ProvisioningFailed => "the provisioner has failed to create a volume for its PVC",
             Cause::Locked => {
                 "its database file is either locked by another process or slow to open (etcd logs the \
                  same message in both cases)"
@@ -89,6 +99,11 @@ impl Cause {
         matches!(self, Cause::Link(..) | Cause::Unanswered)
     }
 
+    /// Whether the member's PVC is waiting for a volume.
+    pub(crate) fn is_unprovisioned_volume(&self) -> bool {
+        matches!(self, Cause::NoProvisioner(_) | Cause::ProvisioningFailed)
+    }
+
     /// Whether the cause is inferred from symptoms, rather than reported by etcd or the kubelet.
     pub(crate) fn is_inferred_from_symptoms(&self) -> bool {
         self.is_network_failure() || *self == Cause::SlowDisk
@@ -108,6 +123,17 @@ impl Cause {
     pub fn suggest_fix(&self, name: &str) -> String {
         match self {
             Cause::VolumeMissing => format!("mount the disk of {name} again"),
+            Cause::NoProvisioner(provisioner) => format!(
+                "install or start {}, or set `storage.class` to a class that works",
+                provisioner.as_deref().map_or("the StorageClass's provisioner".to_owned(), |name| {
+                    format!("the provisioner {}", backquoted(name))
+                })
+            ),
+            Cause::ProvisioningFailed => {
+                format!(
+                    "fix the error that the provisioner reports for the PVC of {name}, or correct `[storage]`"
+                )
+            }
             Cause::Locked => format!(
                 "stop the process that holds the lock on the database of {name}. The process may be on the \
                  member's node or on the file server. If no process holds the lock, check the disk"
@@ -153,6 +179,7 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
             mounts.any(|event| event.message.contains(" path ") && event.message.ends_with("does not exist"));
         return is_missing
             .then_some(Cause::VolumeMissing)
+            .or_else(|| provisioning_cause(name, evidence, pods))
             .or_else(logged_fault)
             .or_else(|| join_failure_cause(name, evidence, pods));
     }
@@ -177,6 +204,21 @@ pub fn find_in_evidence(name: &str, evidence: &Evidence, pods: &[&Pod], peer_url
         .or_else(|| when(is_ready && evidence.is_unpublished, Cause::Unpublished))
         .or(link)
         .or_else(|| when(current().any(|line| line.text.starts_with("slow fdatasync")), Cause::SlowDisk))
+}
+
+/// Returns why the member's PVC has no volume. Every new PVC waits for its provisioner, so waiting only counts once the
+/// pod is no longer new.
+fn provisioning_cause(name: &str, evidence: &Evidence, pods: &[&Pod]) -> Option<Cause> {
+    let pod = pods.iter().find(|pod| pod.name == name && pod.phase == "Pending")?;
+    let pvc_event =
+        |reason: &str| evidence.events.iter().find(|event| event.claim.is_some() && event.reason == reason);
+    if pvc_event("ProvisioningFailed").is_some() {
+        return Some(Cause::ProvisioningFailed);
+    }
+    // Depending on its version, Kubernetes puts the provisioner's name in single or double quotes.
+    let provisioner = pvc_event("ExternalProvisioning")?.message.split(['\'', '"']).nth(1);
+    let has_waited = evidence.read_at?.duration_since(pod.created?) >= NEW_POD_GRACE_PERIOD;
+    has_waited.then(|| Cause::NoProvisioner(provisioner.map(str::to_owned)))
 }
 
 /// Among the logged peer connection failures, returns the one that got furthest. The stages are DNS, TCP and TLS.

@@ -11,7 +11,10 @@ use thiserror::Error;
 
 use crate::{
     value::member::Id,
-    world::observed::{Claim, journal::RecordedMember},
+    world::observed::{
+        Claim,
+        journal::{BootstrapRecord, RecordedMember},
+    },
 };
 
 /// Why a PVC might not hold its member's data. Displays as a phrase to put after the PVC's name.
@@ -52,6 +55,15 @@ pub fn doubt(claim: Option<&Claim>, recorded: Option<&RecordedMember>, cluster: 
         None if is_annotated => None,
         None => Some(Doubt::Unrecorded),
     }
+}
+
+/// Whether the first member's PVC has never had a volume, and neither has an earlier PVC of this bootstrap.
+///
+/// If the bootstrap recorded another UID, that earlier PVC may have been bound before it was deleted, so the result is
+/// `false`.
+pub(crate) fn was_never_bound(claim: &Claim, bootstrap: &BootstrapRecord) -> bool {
+    let is_original = bootstrap.claim_uid.as_ref().is_none_or(|uid| *uid == claim.uid);
+    is_original && claim.is_unbound()
 }
 
 #[cfg(test)]

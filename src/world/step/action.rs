@@ -140,6 +140,15 @@ pub enum Action {
     /// Records in the journal that the bootstrap begins. From now on, the PVC of
     /// ordinal 0 may contain data.
     BeginFounding,
+    /// Deletes the first member's PVC before a cluster is recorded, so that the bootstrap can continue on a new PVC.
+    DiscardBootstrapClaim {
+        /// The PVC's name.
+        claim: String,
+        /// The PVC's UID when the plan was made. A PVC with a different UID is kept.
+        uid: String,
+        /// Whether the plan lists the PVC as data loss. If not, the step fails unless the PVC was never bound.
+        may_hold_data: bool,
+    },
     /// Records the new cluster's ID and the first member's PVC in the journal, which prevents a second bootstrap.
     /// First clears any NOSPACE alarm inherited from a snapshot.
     RecordCluster,

@@ -549,6 +549,7 @@ fn is_move(step: &Step) -> bool {
         | Action::TakeOutOfRelease { .. }
         | Action::DisarmStopHook { .. }
         | Action::BeginFounding
+        | Action::DiscardBootstrapClaim { .. }
         | Action::RecordCluster
         | Action::RemoveField { .. }
         | Action::AddLearner { .. }

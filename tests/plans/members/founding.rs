@@ -84,6 +84,27 @@ fn unrecorded_pvc_blocks_the_bootstrap() {
 }
 
 #[test]
+fn leftover_pvc_without_a_volume_is_not_said_to_hold_data() {
+    let mut world = World::with_namespace();
+    world.claims().push(Claim { phase: "Pending".into(), volume: None, ..unmarked(0) });
+    let reason = "PVC `data-orders-0` exists without a volume, but no cluster is recorded";
+    assert_eq!(reasons(&world.plan()), [("plan::claim_exists", reason)]);
+}
+
+#[test]
+fn first_pvc_is_replaced_with_an_allowance_if_the_new_placement_excludes_its_node() {
+    let data_loss = |node: &str| {
+        let mut world = founding(None);
+        world.desired = stack(&format!("[placement]\nnode_selector.'kubernetes.io/hostname' = '{node}'\n"));
+        world.claims().push(unmarked(0));
+        world.live.volumes = Lookup::Found(vec![super::room::volume(1, false)]);
+        Vec::from_iter(world.plan().needs().data_loss)
+    };
+    assert_eq!(data_loss("node-2"), ["data-orders-0"]);
+    assert_eq!(data_loss("node-1"), [""; 0]);
+}
+
+#[test]
 fn resumed_bootstrap_requires_its_original_pvc() {
     let reason = "PVC `data-orders-0` was deleted or recreated after the bootstrap began, and the original \
                   volume may have held the cluster's data";

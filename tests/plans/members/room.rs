@@ -43,7 +43,7 @@ fn taint(world: &mut World, number: usize, taint: Value) {
 }
 
 /// A volume of 10 GiB on one node.
-fn volume(number: usize, free: bool) -> Volume {
+pub fn volume(number: usize, free: bool) -> Volume {
     let here =
         json!({ "key": "kubernetes.io/hostname", "operator": "In", "values": [format!("node-{number}")] });
     Volume {

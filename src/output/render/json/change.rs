@@ -337,7 +337,11 @@ fn deleted_pvc_resource(plan: &Plan, claim: &Deleted) -> ResourceChange {
     let Deleted { key, recreated } = claim;
     let actions: &[&str] = if *recreated { RECREATE } else { &["delete"] };
     let uid = plan.steps.iter().flat_map(|step| &step.actions).find_map(|action| match action {
-        Action::DeleteClaim { claim, uid, .. } if *claim == key.name => Some(uid.clone()),
+        Action::DeleteClaim { claim, uid, .. } | Action::DiscardBootstrapClaim { claim, uid, .. }
+            if *claim == key.name =>
+        {
+            Some(uid.clone())
+        }
         _ => None,
     });
     ResourceChange {

@@ -8,6 +8,7 @@ use super::{
 use crate::{
     plan::{Blocked, Code, Command, model::blocked::member_snapshot_command},
     value::member::quorum,
+    world::rules::claims::was_never_bound,
     world::{
         observed::{
             EtcdReading, Unread,
@@ -160,7 +161,10 @@ fn block_or_warn_without_snapshot(
 fn has_never_started(desired: &Desired, observed: &Observed) -> bool {
     let live = &observed.live;
     let founding = live.journal.found().and_then(|journal| journal.founding.as_ref());
-    let may_have_bootstrapped = founding.is_some_and(|founding| founding.claim_uid.is_some());
+    let may_have_bootstrapped = founding.is_some_and(|founding| {
+        let mut claims = live.claims.found().into_iter().flatten();
+        founding.claim_uid.is_some() && !claims.any(|claim| was_never_bound(claim, founding))
+    });
     let responds = matches!(observed.members, Members::Read(_));
     matches!(recorded_cluster(desired, live), Ok(None)) && !may_have_bootstrapped && !responds
 }

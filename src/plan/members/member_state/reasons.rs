@@ -461,7 +461,15 @@ pub fn bootstrap_blockers(given: Given<'_>, is_dormant: impl Fn(&Claim) -> bool)
     };
     let holder = if names.data_in_pods { "pod" } else { "PVC" };
     let is_expected = |claim: &Claim| founding.is_some() && claim.name == first || is_dormant(claim);
-    blocked.extend(claims.iter().filter(|claim| !is_expected(claim)).map(|Claim { name, .. }| {
+    blocked.extend(claims.iter().filter(|claim| !is_expected(claim)).map(|claim| {
+        let name = &claim.name;
+        if claim.is_unbound() {
+            return Blocked::because(
+                Code::ClaimExists,
+                format!("PVC `{name}` exists without a volume, but no cluster is recorded"),
+                format!("delete it with `kubectl -n {} delete pvc {name}`, then plan again", names.namespace),
+            );
+        }
         let reason = format!(
             "{holder} `{name}` exists, but no cluster is recorded, so it is unclear whose data it holds"
         );

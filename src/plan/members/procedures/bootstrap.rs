@@ -1,20 +1,27 @@
 //! Creates a new cluster. Ordinal 0 bootstraps it alone, and the cluster ID is then recorded so that the stack is
 //! never bootstrapped a second time.
+//!
+//! If an earlier attempt got stuck and the stack file has been corrected, the StatefulSet and the PVC of that attempt
+//! are deleted first. The StatefulSet goes first, because it would recreate the PVC from its old template.
 
 use super::{
     grow,
-    state::{Listed, Move, State, Volume},
+    state::{FirstClaim, Listed, Move, State, Volume},
 };
 use crate::{
     desired::{Window, with_replicas},
     plan::{
-        Action, Fill, Precondition, Step, Wait,
-        actions::{Inputs, apply, stateful_set, window},
+        Action, Cost, Fill, Precondition, Step, Wait,
+        actions::{Inputs, apply, claim_uid, no_new_foreign_fields, stateful_set, uid, window},
     },
 };
 
 #[derive(Debug)]
 enum Bootstrap {
+    /// Delete the StatefulSet of an earlier attempt.
+    DiscardStatefulSet,
+    /// Delete the PVC of an earlier attempt.
+    DiscardClaim(FirstClaim),
     /// Allow ordinal 0 to bootstrap a cluster.
     OpenFounding,
     /// Start ordinal 0 and wait until it is the leader.
@@ -24,6 +31,12 @@ enum Bootstrap {
 }
 
 pub fn next(state: &State) -> Box<dyn Move> {
+    if state.discard.stateful_set {
+        return Box::new(Bootstrap::DiscardStatefulSet);
+    }
+    if let Some(claim) = state.discard.claim {
+        return Box::new(Bootstrap::DiscardClaim(claim));
+    }
     if state.has_data && state.window.is_none() {
         return grow::seal();
     }
@@ -37,6 +50,12 @@ pub fn next(state: &State) -> Box<dyn Move> {
 impl Move for Bootstrap {
     fn change(&self, state: &mut State) {
         match self {
+            Bootstrap::DiscardStatefulSet => {
+                state.discard.stateful_set = false;
+                state.recreate.is_due = false;
+                state.replicas = 0;
+            }
+            Bootstrap::DiscardClaim(_) => state.discard.claim = None,
             Bootstrap::OpenFounding => state.window = Some(Window::Founding),
             Bootstrap::StartFounder => state.replicas = 1,
             Bootstrap::RecordCluster => {
@@ -51,11 +70,36 @@ impl Move for Bootstrap {
 
     fn step(&self, inputs: &Inputs<'_>, before: &State, _: &State) -> Step {
         match self {
+            Bootstrap::DiscardStatefulSet => discard_stateful_set_step(inputs, before),
+            Bootstrap::DiscardClaim(claim) => discard_pvc_step(inputs, *claim),
             Bootstrap::OpenFounding => allow_bootstrap_step(inputs),
             Bootstrap::StartFounder => start_first_member_step(inputs, before),
             Bootstrap::RecordCluster => record_cluster_step(inputs, before),
         }
     }
+}
+
+fn discard_stateful_set_step(inputs: &Inputs<'_>, before: &State) -> Step {
+    let names = &inputs.desired.names;
+    let key = names.stateful_set();
+    let title = format!("delete {key}, so that {} can start with the new settings", names.member(0));
+    Step::new(title, vec![Action::Delete { key: key.clone(), uid: uid(inputs, &key) }])
+        .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![before.replicas] }])
+        .requires([no_new_foreign_fields(inputs, &key)])
+        .waits_for([Wait::Gone { ordinal: 0 }])
+}
+
+fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstClaim) -> Step {
+    let key = inputs.desired.names.claim(0);
+    let title = match first {
+        FirstClaim::NeverBound => format!("delete {key}, which has never had a volume"),
+        FirstClaim::MayHoldData => format!("delete {key} and its volume, which does not fit the stack file"),
+    };
+    let may_hold_data = first == FirstClaim::MayHoldData;
+    let uid = claim_uid(inputs, 0);
+    Step::new(title, vec![Action::DiscardBootstrapClaim { claim: key.name.clone(), uid, may_hold_data }])
+        .requires([Precondition::NeverFounded])
+        .costing(may_hold_data.then_some(Cost::DataLoss { claim: key.name }))
 }
 
 fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {

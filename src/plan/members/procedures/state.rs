@@ -94,6 +94,8 @@ pub struct State {
     pub rollout: Rollout,
     /// Whether and why the StatefulSet must be recreated.
     pub recreate: Recreation,
+    /// What an earlier attempt at the bootstrap left behind that does not match the stack file.
+    pub discard: Discard,
     /// Settings and state for scaling down.
     pub shrink: Shrinking,
     /// The remaining work for `--maintain`, if it was requested.
@@ -132,6 +134,24 @@ pub struct Recreation {
     pub is_due: bool,
     /// Whether the StatefulSet is being adopted from another tool. If so, it must be recreated before any change.
     pub is_theirs: bool,
+}
+
+/// The objects to delete before a bootstrap can continue with a corrected stack file.
+#[derive(Clone, Debug, Default)]
+pub struct Discard {
+    /// Whether to delete the StatefulSet, and the first member's pod with it.
+    pub stateful_set: bool,
+    /// The first member's PVC, if it is to be deleted.
+    pub claim: Option<FirstClaim>,
+}
+
+/// What is known about the first member's PVC before a cluster is recorded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FirstClaim {
+    /// The PVC has never had a volume, so it holds no data.
+    NeverBound,
+    /// The PVC has a volume, and an earlier pod may have written to it.
+    MayHoldData,
 }
 
 /// Settings and state for scaling down.

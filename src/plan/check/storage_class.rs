@@ -1,0 +1,55 @@
+//! Checks that the StorageClass for new PVCs exists, and warns if it is known not to work.
+
+use super::{Checked, passed, unchecked};
+use crate::{
+    plan::{Blocked, Check, Code, Outcome, model::given::Given},
+    world::observed::{Lookup, StorageClass},
+};
+
+const NAME: &str = "storage_class";
+
+const NO_DEFAULT_CLASS: &str =
+    "the cluster has no default StorageClass, and the stack file does not specify a class";
+
+pub fn check(given: Given<'_>, warnings: &mut Vec<String>) -> Checked {
+    let classes = match &given.observed.live.storage_classes {
+        Lookup::Found(classes) => classes,
+        Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
+        Lookup::Failed(reason) => return unchecked(NAME, reason),
+    };
+    let names = classes.iter().map(|class| format!("`{}`", class.name)).collect::<Vec<_>>().join(", ");
+    let names = if names.is_empty() { "none".to_owned() } else { names };
+    let wanted = given.desired.stack.storage.class.as_deref();
+    if wanted == Some("") {
+        return passed(NAME, "no StorageClass, as the stack file says");
+    }
+    let Some(found) = classes.iter().find(|class| class.is_selected_by(wanted)) else {
+        let missing = |name| format!("StorageClass `{name}` does not exist");
+        let reason = wanted.map_or_else(|| NO_DEFAULT_CLASS.to_owned(), missing);
+        let check = Check::new(NAME, Outcome::Fail, &reason);
+        let help = format!("set `storage.class` to one of: {names}");
+        return (check, Some(Blocked::because(Code::StorageClass, reason, help)));
+    };
+    if let Some(warning) = waiting_pvc_warning(given, found) {
+        warnings.push(warning);
+        let detail = format!("StorageClass {} has not provided a volume", found.name);
+        return (Check::new(NAME, Outcome::Fail, detail), None);
+    }
+    let grows = if found.expandable { "expandable" } else { "not expandable" };
+    passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
+}
+
+/// Warns if a member's PVC is waiting for the provisioner of this class. That does not block the plan, because the
+/// provisioner may be installed while the run waits.
+fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<String> {
+    given.roster.members().find_map(|known| {
+        let claim = known.claim.filter(|claim| claim.class.as_ref() == Some(&class.name))?;
+        let cause = known.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
+        Some(format!(
+            "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
+            claim.name,
+            class.name,
+            cause.suggest_fix(&known.name)
+        ))
+    })
+}

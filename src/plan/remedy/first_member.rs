@@ -1,0 +1,44 @@
+//! Advises on a first `apply` whose first member cannot start.
+//!
+//! For example, the PVC of `orders-0` waits for a provisioner that is not installed. Resuming the run would only wait
+//! for the step timeout again, so the advice is to install the provisioner or to name another class. Once the stack
+//! file names another class, `apply` has something to change, and this module has no advice.
+
+use super::Remedy;
+use crate::{
+    plan::{Action, Command, Intent, Plan, members::member_state::current_revision, model::given::Given},
+    world::roster::Known,
+};
+
+/// Advises fixing what keeps the first member from starting, if the plain plan would only wait for that member.
+pub fn fix_cause(given: Given<'_>, plain_plan: &Plan) -> Option<Remedy> {
+    let live = &given.observed.live;
+    let first = given.roster.at(0)?;
+    let revision = current_revision(live, live.object(&given.desired.names.stateful_set())?);
+    // The run recreates an outdated pod while it waits.
+    let has_current_template = first.pod?.revision.as_deref() == revision;
+    let only_waits = plain_plan.steps.first()?.actions.contains(&Action::RecordCluster);
+    if !only_waits || !has_current_template || !plain_plan.is_applicable() {
+        return None;
+    }
+    let what = format!("{}. Then run {}", describe_fix(first)?, Command::apply(Intent::default()));
+    Some(Remedy::ByHand { what })
+}
+
+/// Returns `None` if no cause is known, because the member may still be starting.
+fn describe_fix(first: &Known<'_>) -> Option<String> {
+    let name = &first.name;
+    if let Some(cause) = first.certain_cause() {
+        return Some(cause.suggest_fix(name));
+    }
+    let trouble = first.trouble()?;
+    Some(if trouble.is_of_image() {
+        format!("let the nodes pull the image of {name}, or correct `[image]`")
+    } else if trouble.reason == "Unschedulable" {
+        format!(
+            "provide a node and a volume for {name}, or correct `[placement]`, `[resources]` or `[storage]`"
+        )
+    } else {
+        format!("fix what keeps {name} from starting: {}", trouble.describe())
+    })
+}

@@ -1,0 +1,99 @@
+//! Simulates a platform on which a stack file can be wrong: its PVCs start out Pending, and some classes, sizes,
+//! images, placements and resource requests never work.
+
+use etcdctl_stack::{
+    value::quantity::Quantity,
+    world::observed::{Event, StorageClass},
+};
+use serde_json::Value;
+
+use crate::simulator::{Claim, State};
+
+/// The provisioner fails to create a larger volume.
+const LARGEST_VOLUME: Quantity = Quantity::mebi(100 * 1024);
+/// The API server refuses a larger PVC.
+const STORAGE_QUOTA: Quantity = Quantity::mebi(1000 * 1024);
+
+#[derive(Clone, Debug)]
+pub struct Platform {
+    pub default_class: &'static str,
+    /// Whether the provisioner of the class `gp2` is installed. The class `local` always works.
+    pub has_add_on: bool,
+}
+
+impl Platform {
+    pub fn classes(&self) -> Vec<StorageClass> {
+        let class = |name: &str| StorageClass {
+            name: name.to_owned(),
+            is_default: name == self.default_class,
+            expandable: false,
+            binding_mode: "WaitForFirstConsumer".into(),
+        };
+        vec![class("gp2"), class("local")]
+    }
+
+    /// Returns the Pending PVC that the API server stores, or `None` if it refuses the PVC.
+    pub fn admit(&self, claim: Claim, template: &Value) -> Option<Claim> {
+        let class = template["spec"]["storageClassName"].as_str().unwrap_or(self.default_class).to_owned();
+        (claim.requested <= STORAGE_QUOTA).then_some(Claim { class, is_bound: false, ..claim })
+    }
+}
+
+impl Claim {
+    /// The `resourceVersion`, which changes when the PVC is bound.
+    pub fn version(&self) -> &'static str {
+        if self.is_bound { "1" } else { "0" }
+    }
+}
+
+impl State {
+    /// The provisioners: bind each PVC whose pod has a node.
+    pub fn provision(&mut self) {
+        let can_bind = |ordinal: &usize| {
+            self.platform_trouble(*ordinal).is_none_or(|(reason, _)| reason != "Unschedulable")
+                && self.provisioning_event(*ordinal).is_none()
+        };
+        for ordinal in Vec::from_iter(self.pods.keys().copied().filter(can_bind)) {
+            self.claims.entry(ordinal).and_modify(|claim| claim.is_bound = true);
+        }
+    }
+
+    /// The Event that says why a PVC gets no volume.
+    pub fn provisioning_event(&self, ordinal: usize) -> Option<Event> {
+        let platform = self.platform.as_ref()?;
+        let claim = self.claims.get(&ordinal).filter(|claim| !claim.is_bound)?;
+        let (reason, message) = if claim.class == "gp2" && !platform.has_add_on {
+            let message = "Waiting for a volume to be created either by the external provisioner \
+                           'ebs.csi.aws.com' or manually by the system administrator.";
+            ("ExternalProvisioning", message)
+        } else if claim.requested > LARGEST_VOLUME {
+            ("ProvisioningFailed", "failed to provision volume: it is too large")
+        } else {
+            return None;
+        };
+        let claim = Some(self.names.claim(ordinal).name);
+        Some(Event { claim, reason: reason.to_owned(), message: message.to_owned(), at: None })
+    }
+
+    /// The reason and the message for a pod whose template does not work on the platform.
+    pub fn platform_trouble(&self, ordinal: usize) -> Option<(&'static str, &'static str)> {
+        self.platform.as_ref()?;
+        let pod = self.pods.get(&ordinal)?;
+        let (_, template) = self.revisions.iter().find(|(name, _)| *name == pod.revision)?;
+        let container = &template["spec"]["containers"][0];
+        if template["spec"]["nodeSelector"]["pool"] == "missing" {
+            Some(("Unschedulable", "3 node(s) didn't match Pod's node affinity/selector"))
+        } else if container["resources"]["requests"]["cpu"] == "64" {
+            Some(("Unschedulable", "3 Insufficient cpu"))
+        } else if container["image"].as_str()?.starts_with("missing.invalid/") {
+            Some(("ImagePullBackOff", "Back-off pulling image"))
+        } else {
+            None
+        }
+    }
+
+    pub fn is_held_by_platform(&self, ordinal: usize) -> bool {
+        self.platform_trouble(ordinal).is_some()
+            || self.claims.get(&ordinal).is_some_and(|claim| !claim.is_bound)
+    }
+}
