@@ -117,6 +117,14 @@ pub enum Error {
         "etcd {0} has no `etcdutl`, which a drill needs; use `backup --no-drill` until the cluster runs 3.5"
     )]
     TooOld(Version),
+    /// A pod that sends a few requests to the bucket did not start, so the bucket was never tried.
+    #[error("gave up after {} s of {last}", .time.as_secs())]
+    NotStarted {
+        /// The timeout that expired.
+        time: Duration,
+        /// What we were waiting for.
+        last: String,
+    },
     /// The pod made no progress within the timeout.
     #[error("timed out after {} s: {last}; increase `--step-timeout` to wait longer", .time.as_secs())]
     Late {

@@ -17,6 +17,7 @@ pub mod member;
 pub mod member_log;
 pub mod object;
 pub mod options;
+pub(crate) mod pod_start;
 pub(crate) mod point;
 pub(crate) mod policy_delay;
 pub mod put_back;

@@ -11,6 +11,7 @@ use crate::{
     value::{
         limit,
         object::{Object, ObjectKey},
+        pod_start::START_TIMEOUT,
         policy_delay::POLICY_DELAY,
         transfer::{Transfer, Update},
     },
@@ -52,7 +53,8 @@ pub(super) struct PodRun<'a> {
     pub pod: &'a Object,
     /// The snapshot that is still to be sent to the pod.
     pub unsent: Option<&'a Path>,
-    /// How long the pod may go without making progress.
+    /// How long the pod may go without making progress. This is the step timeout, except for `Task::Ask`. A pod with
+    /// that task has a short timeout, which only applies once the pod has started.
     pub time: Duration,
 }
 
@@ -164,7 +166,15 @@ impl Source<'_> {
             // A pod that has transferred nothing might be waiting for a NetworkPolicy to admit it. Extend the timeout,
             // so that the pod can report a blocked connection itself.
             let time = if is_moving && bytes_moved == 0 { time + POLICY_DELAY } else { time };
-            if last_progress_at.elapsed() >= time {
+            let is_starting = stage == Some(discriminant(&Progress::Waits(String::new())));
+            if is_starting && task == Task::Ask {
+                if last_progress_at.elapsed() >= START_TIMEOUT {
+                    return Err(Error::NotStarted {
+                        time: START_TIMEOUT,
+                        last: format!("waiting for {last}"),
+                    });
+                }
+            } else if last_progress_at.elapsed() >= time {
                 let last = if is_moving && task != Task::Ask {
                     format!("{name} to move the snapshot")
                 } else {

@@ -298,9 +298,10 @@ where
         let is_slow = planned.desired.stack.bucket_for_pods().is_some();
         let note = |text: &str| Event::StepNote { number: report.done, text: text.to_owned() };
         if is_slow {
-            events(note("testing the backup, for up to 3 minutes"));
+            events(note("testing the backup, for up to 6 minutes"));
         }
-        match Box::pin(self.world.test_backup(stop)).await {
+        let say_waiting = |waiting_for| events(Event::StepProgress { number: report.done, waiting_for });
+        match Box::pin(self.world.test_backup(stop, say_waiting)).await {
             Some(text) => events(Event::Warning { code: "apply::backup_test".to_owned(), text }),
             None if is_slow && planned.desired.stack.hibernate => {
                 events(note(

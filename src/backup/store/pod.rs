@@ -22,6 +22,7 @@ use crate::{
     value::{
         canonical::{hex, sha256},
         object::{Object, ObjectKey},
+        pod_start::START_TIMEOUT,
         recipient::VARIABLE,
         transfer::Update,
     },
@@ -31,8 +32,6 @@ use crate::{
 /// How many commands can run a relay pod at once. The pods use a fixed set of names, which also limits how many pods
 /// are left behind when commands are killed.
 const MAX_RELAY_PODS: usize = 8;
-/// How long the pod may take to be scheduled, pull its image and mount its volume.
-const START_TIMEOUT: Duration = Duration::from_secs(180);
 
 tokio::task_local! {
     static ALLOWED: Arc<(Pods, Mutex<State>)>;
@@ -207,6 +206,7 @@ impl Pods {
             pod.key.name, backup.bucket, self.image
         )));
         let began = tokio::time::Instant::now();
+        let mut reported = String::new();
         loop {
             let wait_reason = match self.reader.object(&pod.key).await.found().map(progress) {
                 Some(Progress::Moves) if relay.is_responsive().await => return Ok(relay),
@@ -216,6 +216,10 @@ impl Pods {
                 Some(Progress::Waits(why)) => why,
                 _ => String::new(),
             };
+            if !wait_reason.is_empty() && wait_reason != reported {
+                report(Update::Waits(format!("{} to start{wait_reason}", pod.key.name)));
+                reported.clone_from(&wait_reason);
+            }
             if began.elapsed() > START_TIMEOUT {
                 return Err(format!(
                     "{} has not started in {} s{wait_reason}",

@@ -15,13 +15,13 @@ use super::{
 };
 use crate::{
     desired::probe::{DEADLINE, DELAY},
-    value::object::{ObjectKey, items},
+    value::{
+        object::{ObjectKey, items},
+        pod_start::START_TIMEOUT,
+    },
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
-
-/// How long a pod may take to be scheduled and to pull its image.
-const START_TIMEOUT: Duration = Duration::from_secs(75);
 
 /// How much of a container's log is read. etcdctl prints far less, but the stack file can specify any image.
 const LOG_BYTES: u32 = 64 << 10;
@@ -56,12 +56,17 @@ impl Reader {
 
     /// Waits for `containers` to exit and returns their logs. Other containers, such as sidecars, may keep running.
     /// The error explains why the containers did not finish, or why their logs cannot be read.
+    ///
+    /// `say_unscheduled` is called with the scheduler's message whenever the pod has a new reason to wait for a node.
     pub(crate) async fn wait_for_probe_logs(
         &self,
         key: &ObjectKey,
         containers: &[String],
+        say_unscheduled: impl Fn(&str),
     ) -> Result<Printed, String> {
-        let began = Instant::now();
+        let created = Instant::now();
+        let mut started = None;
+        let mut reported = None;
         let pod = loop {
             let pod = self
                 .get(key)
@@ -81,16 +86,23 @@ impl Reader {
             let is_stuck = |status: &Value| {
                 STUCK_REASONS.iter().any(|reason| status["state"]["waiting"]["reason"] == *reason)
             };
-            let limit = if pod["status"]["phase"] == "Pending" { START_TIMEOUT } else { DEADLINE };
+            let deadline = if pod["status"]["phase"] == "Pending" {
+                created + START_TIMEOUT
+            } else {
+                *started.get_or_insert_with(Instant::now) + DEADLINE
+            };
             if ended.len() == containers.len() && !ended.iter().any(|end| was_aborted(&end)) {
                 break pod;
             }
             if ended.len() == containers.len()
                 || pod["status"]["phase"] == "Failed"
                 || states().chain(delay_container_status(&pod)).any(is_stuck)
-                || began.elapsed() > limit
+                || Instant::now() > deadline
             {
                 return Err(self.describe_pod_failure(key, &pod).await);
+            }
+            if let Some(why) = why_unscheduled(&pod).filter(|why| reported.as_ref() != Some(why)) {
+                say_unscheduled(reported.insert(why));
             }
             sleep(POLL_INTERVAL).await;
         };
@@ -137,6 +149,12 @@ impl Reader {
             ),
         }
     }
+}
+
+/// Returns the scheduler's reason for not giving the pod a node, if there is one.
+fn why_unscheduled(pod: &Value) -> Option<String> {
+    let trouble = parse::pod(pod).trouble.filter(|trouble| trouble.reason == "Unschedulable")?;
+    Some(redact_and_shorten(trouble.essence()))
 }
 
 /// Returns the status of the delay init container. It starts first, so image pull errors appear there.

@@ -72,6 +72,11 @@ pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
     )
 }
 
+/// Describes a test whose pod never started. Such a test says nothing about the settings, so no failure is recorded.
+pub fn describe_untested(why: &str) -> String {
+    format!("the backup was not tested: {why}. Run `etcdctl-stack backup FILE` to test it")
+}
+
 /// Returns the error message for a `backup.image` from an older release. Returns `None` unless the stack file sets a
 /// key that older images reject: `backup.compress` or `backup.keep_daily`.
 pub fn older_image_failure(desired: &Desired) -> Option<String> {

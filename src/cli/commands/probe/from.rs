@@ -234,10 +234,11 @@ async fn run_pod(
     // Only act on signals after the create request returns. Otherwise our delete request could arrive first and leave
     // the pod behind.
     let mut signals = Signals::listen();
+    let say_unscheduled = |why: &str| output.say(&format!("Waiting for {} to start ({why})", pod.key.name));
     let result = match writer.create(pod).await {
         Err(error) => Err(report_not_checked(&format!("the pod cannot be created: {error}"), output)),
         Ok(_) => tokio::select! {
-            printed = reader.wait_for_probe_logs(&pod.key, containers) => printed.map_err(|why| report_not_checked(&why, output)),
+            printed = reader.wait_for_probe_logs(&pod.key, containers, say_unscheduled) => printed.map_err(|why| report_not_checked(&why, output)),
             signal = signals.next() => Err(Exit::Signal(signal)),
         },
     };

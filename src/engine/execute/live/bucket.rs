@@ -10,21 +10,41 @@ use crate::{
         self,
         store::{self, Store},
     },
+    clients::progress::watched,
     desired::{Desired, backup_test_pod, choice_recording_pod, snapshot_pod_key},
     engine::execute::{Failure, Stop, World as _},
-    plan::backup_test::{UNFINISHED, describe, egress_hint, older_image_failure},
-    value::{object::Object, policy_delay::POLICY_DELAY, streamer::is_rolled_out},
+    plan::backup_test::{UNFINISHED, describe, describe_untested, egress_hint, older_image_failure},
+    value::{
+        object::Object, pod_start::START_TIMEOUT, policy_delay::POLICY_DELAY, streamer::is_rolled_out,
+        transfer::Update,
+    },
     world::{
         observed::{FailedTest, ancestry::Choice},
-        rules::{restorer::OLDER_IMAGE, way_back::Judge},
+        rules::{
+            restorer::{OLDER_IMAGE, Progress, progress},
+            way_back::Judge,
+        },
     },
 };
 
-/// How long a pod may go without making progress.
+/// How long a pod that has started may go without making progress.
 const POD_IDLE_TIMEOUT: Duration = Duration::from_secs(45);
 /// The timeout for the backup test, once its pod is admitted.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Why a task in the bucket has not succeeded.
+enum Setback {
+    /// The pod never started, so the bucket was not tried. The text says what the pod was waiting for.
+    NotStarted(String),
+    Failed(Failure),
+}
+
+impl From<Failure> for Setback {
+    fn from(failure: Failure) -> Self {
+        Setback::Failed(failure)
+    }
+}
 
 impl LiveWorld {
     /// Records next to the backups that the user chose the data on member `via`, so that later advice does
@@ -70,16 +90,25 @@ impl LiveWorld {
                 // adds the backups that it finds in the bucket.
                 choice.left = choice.left.into_iter().take(500).collect();
                 let pod = choice_recording_pod(stack, &self.names, &serde_json::json!(choice));
-                self.run_bucket_pod(&pod.ok_or_else(|| refused(why))?).await
+                match self.run_bucket_pod(&pod.ok_or_else(|| refused(why))?).await {
+                    Ok(()) => Ok(()),
+                    Err(Setback::NotStarted(why)) => Err(refused(why)),
+                    Err(Setback::Failed(failure)) => Err(failure),
+                }
             }
         }
     }
 
-    /// Tests the backup for at most three minutes, or until `stop`, and records the result for `status`.
+    /// Tests the backup for at most six minutes, or until `stop`, and records the result for `status`.
     ///
-    /// Returns a warning if the test fails, or if `backup.image` is too old to run the test. Returns `None` if the
-    /// test passes, or if this machine has nothing to test.
-    pub(crate) async fn test_backup(&self, stop: &Stop) -> Option<String> {
+    /// Returns a warning if the test fails, if its pod never starts, or if `backup.image` is too old to run the test.
+    /// Returns `None` if the test passes, or if this machine has nothing to test. `say_waiting` is told what the test
+    /// is waiting for.
+    pub(crate) async fn test_backup(
+        &self,
+        stop: &Stop,
+        mut say_waiting: impl FnMut(String),
+    ) -> Option<String> {
         let stack = &self.helper_pod_runner().ok()?.desired.stack;
         // Skip the test if backups use no pods and this machine has no bucket credentials. The user might run `backup`
         // on another machine.
@@ -88,18 +117,25 @@ impl LiveWorld {
         {
             return None;
         }
-        let end = Instant::now() + TEST_TIMEOUT + POLICY_DELAY;
+        let end = Instant::now() + START_TIMEOUT + TEST_TIMEOUT + POLICY_DELAY;
         let cut_short = async {
             while !stop.is_stop_requested() && Instant::now() < end {
                 sleep(POLL_INTERVAL).await;
             }
         };
-        let mut why = tokio::select! {
-            tested = self.try_backup(end - 4 * POLL_INTERVAL) => tested.err().map(|why| why.to_string()),
-            () = cut_short => {
-                self.helper_pod_runner().ok()?.end(&snapshot_pod_key(&self.names)).await;
-                Some(UNFINISHED.to_owned())
+        let show = |update: Update| {
+            if let Update::Waits(what) = update {
+                say_waiting(what);
             }
+        };
+        let tested = tokio::select! {
+            tested = watched(Box::pin(self.try_backup(end - 4 * POLL_INTERVAL)), show) => tested,
+            () = cut_short => Err(self.end_unfinished_test().await),
+        };
+        let mut why = match tested {
+            Ok(()) => None,
+            Err(Setback::Failed(failure)) => Some(failure.to_string()),
+            Err(Setback::NotStarted(why)) => return Some(describe_untested(&why)),
         };
         if why.as_deref() == Some(OLDER_IMAGE) {
             why = older_image_failure(self.helper_pod_runner().ok()?.desired);
@@ -120,6 +156,19 @@ impl LiveWorld {
         failed.as_ref().map(describe)
     }
 
+    /// Deletes the pod of a test that was cut short, and returns how far the test got.
+    async fn end_unfinished_test(&self) -> Setback {
+        let key = snapshot_pod_key(&self.names);
+        let progress = self.reader.object(&key).await.found().map(progress);
+        if let Ok(pods) = self.helper_pod_runner() {
+            pods.end(&key).await;
+        }
+        match progress {
+            Some(Progress::Waits(why)) => Setback::NotStarted(format!("{} had not started{why}", key.name)),
+            _ => refused(UNFINISHED).into(),
+        }
+    }
+
     /// Names the NetworkPolicies that might explain a failed test. Returns `None` if there are no such policies, or if
     /// policies cannot be listed.
     async fn read_egress_hint(&self, why: &str) -> Option<String> {
@@ -132,22 +181,22 @@ impl LiveWorld {
     /// Runs the backup test. If the stack does not use pods for backups, this machine lists the bucket.
     /// Otherwise a pod runs the test with the CronJob's credentials. The streamer, if enabled, must then
     /// become Ready within `TEST_TIMEOUT` and before `end`.
-    async fn try_backup(&self, end: Instant) -> Result<(), Failure> {
+    async fn try_backup(&self, end: Instant) -> Result<(), Setback> {
         let Desired { stack, streamer, names, .. } = self.helper_pod_runner()?.desired;
         let Some(store) = Store::in_bucket(stack) else { return Ok(()) };
         let Some(pod) = backup_test_pod(stack, names) else {
             let listed = async { store.best_effort_catalog().await.map(drop).map_err(refused) };
-            return self.while_renewing_lock(listed).await;
+            return Ok(self.while_renewing_lock(listed).await?);
         };
-        if let Err(failure) = self.run_bucket_pod(&pod).await {
+        if let Err(setback) = self.run_bucket_pod(&pod).await {
             // Retry without `--delay`, so that an older image can still detect wrong credentials. The test might then
             // finish before a NetworkPolicy applies to the pod.
-            if failure.to_string() == OLDER_IMAGE
+            if matches!(&setback, Setback::Failed(failure) if failure.to_string() == OLDER_IMAGE)
                 && older_image_failure(self.helper_pod_runner()?.desired).is_none()
             {
                 self.run_bucket_pod(&without_delay_argument(pod)).await?;
             }
-            return Err(failure);
+            return Err(setback);
         }
         let end = end.min(Instant::now() + TEST_TIMEOUT);
         if stack.hibernate {
@@ -163,7 +212,8 @@ impl LiveWorld {
                     "snapshots work, but the streamer is not Ready: run `kubectl -n {} logs deployment/{} \
                      --all-pods` to see why",
                     names.namespace, key.name
-                )));
+                ))
+                .into());
             }
             self.hold_lock().await?;
             sleep(POLL_INTERVAL).await;
@@ -172,7 +222,7 @@ impl LiveWorld {
     }
 
     /// Runs a pod that performs one small task in the bucket. Returns the pod's error if the task fails.
-    async fn run_bucket_pod(&self, pod: &Object) -> Result<(), Failure> {
+    async fn run_bucket_pod(&self, pod: &Object) -> Result<(), Setback> {
         let done = self
             .delete_pod_then_run(
                 &pod.key,
@@ -186,8 +236,9 @@ impl LiveWorld {
                 backup::Error::Bad(why)
                 | backup::Error::NeedsHelp(why)
                 | backup::Error::Late { last: why, .. },
-            ) => Err(refused(why)),
-            done => done.map_err(refused),
+            ) => Err(refused(why).into()),
+            Err(error @ backup::Error::NotStarted { .. }) => Err(Setback::NotStarted(error.to_string())),
+            done => Ok(done.map_err(refused)?),
         }
     }
 }
