@@ -3,13 +3,22 @@
 //! Before an adoption restarts any member, it changes the peer URLs and disarms the `preStop` hooks. The release
 //! restores the peer URLs, but only prints the commands that re-arm the hooks. The chart might restart every pod when
 //! it takes the cluster back, and each armed hook would then remove its member.
+//!
+//! If the adoption has already replaced the StatefulSet, a new pod would start from this tool's template, which may use
+//! another scheme for peers than the running pods. The members then keep both peer URLs, and the release prints the
+//! commands that restore the original URLs once that StatefulSet is gone.
 
 use crate::{
     desired::{Desired, Names},
     plan::{Action, Plan, Step},
-    value::{certificate::Side, member::same_address, shell::quoted},
+    value::{
+        certificate::Side,
+        member::{Id, same_address},
+        object::{Object, items},
+        shell::quoted,
+    },
     world::{
-        observed::{Live, Observed, Pod},
+        observed::{Live, Lookup, Observed, Pod},
         roster::{Known, Roster},
     },
 };
@@ -33,8 +42,21 @@ pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
         return;
     }
     let is_pod_missing = roster.members().any(|member| member.listed.is_some() && member.pod.is_none());
+    let set = observed.live.object(&names.stateful_set());
+    let has_our_template = set.is_some_and(|set| has_our_pod_template(names, set));
+    let mut postponed = Vec::new();
     if roster.has_quorum() && !is_pod_missing {
-        let actions = Vec::from_iter(roster.members().filter_map(|member| restore_peer_urls(names, member)));
+        let changed =
+            roster.members().filter_map(|member| Some((member, peer_urls_to_restore(names, member)?)));
+        let mut actions = Vec::new();
+        for (member, peer_urls) in changed {
+            match member.listed {
+                Some(listed) if has_our_template && listed.peer_urls.len() > 1 => {
+                    postponed.push((listed.id, peer_urls));
+                }
+                _ => actions.push(Action::SetPeerUrls { name: member.name.clone(), peer_urls }),
+            }
+        }
         if !actions.is_empty() {
             plan.steps.push(Step::new("restore the peer URLs that the adoption changed", actions));
         }
@@ -47,6 +69,8 @@ pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
                 .to_owned(),
         );
     }
+    plan.warnings.extend(restart_warning(names, &roster, set));
+    plan.warnings.push(describe_going_back(names, &observed.live, &postponed));
     let replicas = roster.members().filter(|member| member.listed.is_some()).count();
     let commands = Vec::from_iter(
         roster.members().filter_map(|member| reenable_prestop_hook_command(names, member, replicas)),
@@ -61,12 +85,68 @@ pub fn undo_adoption(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     }
 }
 
-fn restore_peer_urls(names: &Names, member: &Known<'_>) -> Option<Action> {
+/// Whether the StatefulSet's pods read the bootstrap ConfigMap. Labels cannot show whose StatefulSet it is, because an
+/// interrupted release may have removed them.
+fn has_our_pod_template(names: &Names, set: &Object) -> bool {
+    let containers = items(&set.body["spec"]["template"]["spec"]["containers"]);
+    let mut variables = containers.flat_map(|container| items(&container["env"]));
+    variables.any(|variable| variable["valueFrom"]["configMapKeyRef"]["name"] == names.bootstrap().name)
+}
+
+/// Warns if a member would not come back after its pod is deleted.
+fn restart_warning(names: &Names, roster: &Roster<'_>, set: Option<&Object>) -> Option<String> {
+    let key = names.stateful_set();
+    let has_no_volume = roster.members().any(|member| member.pod.is_some_and(|pod| pod.mounts_no_claim));
+    let problem = match set {
+        None => format!("`{key}` does not exist, so a deleted pod is not recreated"),
+        Some(set) if has_no_volume && has_our_pod_template(names, set) => format!(
+            "the members keep their data in their pods, and a new pod of `{key}` cannot rejoin without data"
+        ),
+        Some(_) => return None,
+    };
+    Some(format!("{problem}. Return the cluster to its previous tool before any pod is deleted"))
+}
+
+/// Lists the steps that return the released cluster to its previous tool. `postponed` has the original peer URLs of
+/// the members that keep both URLs.
+fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>)]) -> String {
+    let kubectl = format!("kubectl --namespace {}", names.namespace);
+    let set = names.stateful_set().name;
+    let mut steps = vec![format!("`{kubectl} delete statefulset {set} --cascade=orphan --ignore-not-found`")];
+    steps.extend(postponed.iter().map(|(id, urls)| {
+        let urls = quoted(&urls.join(","));
+        format!("`etcdctl-stack connect FILE -- etcdctl member update {id} --peer-urls={urls}`")
+    }));
+    let mut objects = live.objects.values().filter_map(Lookup::found);
+    match objects.find_map(|object| object.annotation("meta.helm.sh/release-name")).map(quoted) {
+        Some(release) => steps.extend([
+            format!("`{kubectl} label secret -l name={release} owner=helm` (skip this for a subchart)"),
+            format!("upgrade the Helm release {release} with its previous chart and values (for a subchart, add `--take-ownership`)"),
+        ]),
+        None => steps.push(
+            "apply the previous manifests, or make the Helm release visible again and upgrade it".to_owned(),
+        ),
+    }
+    let why = if postponed.is_empty() {
+        ""
+    } else {
+        "the members keep both peer URLs, because new pods would start from this tool's StatefulSet. "
+    };
+    let to = if why.is_empty() { "to" } else { "To" };
+    format!(
+        "{why}{to} return the cluster to its previous tool after the release, take these steps in order (see \
+         \"Going back\" in docs/migrating.md):\n{}",
+        steps.join("\n")
+    )
+}
+
+/// Returns a member's original peer URLs, or `None` if the adoption has not changed them.
+fn peer_urls_to_restore(names: &Names, member: &Known<'_>) -> Option<Vec<String>> {
     let listed = &member.listed?.peer_urls;
     let our_urls = names.both_peer_urls(member.ordinal);
     let peer_urls = original_peer_urls(member.pod?, &our_urls);
     let was_changed = listed.iter().all(|url| our_urls.contains(url)) && *listed != peer_urls;
-    was_changed.then(|| Action::SetPeerUrls { name: member.name.clone(), peer_urls })
+    was_changed.then_some(peer_urls)
 }
 
 /// Returns the peer URLs that the pod advertises. A chart's scripts use these URLs to look up the pod's member.

@@ -181,3 +181,25 @@ fn releasing_a_stack_keeps_peer_urls_once_the_adoption_has_restarted_a_member() 
     assert!(!actions.any(|action| matches!(action, Action::SetPeerUrls { .. })));
     assert!(plan.warnings.concat().contains("has already restarted orders-2"));
 }
+
+#[test]
+fn release_keeps_both_peer_urls_once_the_adoption_has_replaced_the_stateful_set() {
+    let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
+    let ours = world.desired.stateful_set.clone();
+    // The labels are left out, as after an interrupted release.
+    world.body(&ours.key)["spec"] = ours.body["spec"].clone();
+    let plan = world.plan();
+    let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
+    assert!(!actions.any(|action| matches!(action, Action::SetPeerUrls { .. })));
+    let warnings = plan.warnings.concat();
+    let (before, after) = warnings.split_once("delete statefulset orders --cascade=orphan").unwrap();
+    assert_eq!([before, after].map(|text| text.matches("etcdctl member update").count()), [0, 3]);
+    assert!(after.contains("--peer-urls=http://orders-2.orders.etcd-orders.svc:2380"), "{after}");
+}
+
+#[test]
+fn release_warns_if_the_adoption_has_left_the_pods_without_a_stateful_set() {
+    let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
+    world.delete(&world.desired.names.stateful_set());
+    assert!(world.plan().warnings.concat().contains("a deleted pod is not recreated"));
+}
