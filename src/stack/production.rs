@@ -131,8 +131,8 @@ pub fn unmet_checklist_items(stack: &Stack) -> Vec<Gap> {
             "placement.affinity",
             "a custom affinity replaces the default pod anti-affinity, so one node failure can cause a \
              loss of quorum",
-            "add a required `podAntiAffinity`, or use `placement.node_selector` instead. The change causes \
-             a rolling restart",
+            "remove `placement.affinity`, so that each member must run on a different node. If you need \
+             its other rules, add a required `podAntiAffinity` instead. The change causes a rolling restart",
         ),
     ];
     checklist
