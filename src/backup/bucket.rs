@@ -34,6 +34,7 @@ use crate::{
 pub(crate) use connect::has_credentials;
 use connect::{Purpose, Server, Settings};
 use encryption::{Keys, is_encrypted};
+pub(crate) use help::help_for_wrong_setting;
 pub(crate) use relay::Relay;
 pub use snapshot::described::Described;
 pub(crate) use snapshots::plain_name;
@@ -375,11 +376,40 @@ fn server_message(error: &(dyn std::error::Error + 'static)) -> String {
     let text = format!("{error} {innermost}");
     let part = |name: &str| {
         let (_, rest) = text.split_once(&format!("<{name}>"))?;
-        rest.split_once(&format!("</{name}>")).map(|(inner, _)| inner.to_owned())
+        rest.split_once(&format!("</{name}>")).map(|(inner, _)| unescape_xml(inner))
     };
     match (part("Code"), part("Message")) {
         (Some(code), Some(message)) => format!("{code}: {}", message.lines().next().unwrap_or_default()),
         (Some(code), None) => code,
         _ => innermost.to_string().lines().next().unwrap_or_default().to_owned(),
+    }
+}
+
+/// Replaces XML's five predefined entities. Servers written in Go use numbers for the two quotation marks.
+fn unescape_xml(text: &str) -> String {
+    // `&amp;` comes last, so that its result is not unescaped again.
+    let entities = [
+        ("&quot;", "\""),
+        ("&#34;", "\""),
+        ("&apos;", "'"),
+        ("&#39;", "'"),
+        ("&lt;", "<"),
+        ("&gt;", ">"),
+        ("&amp;", "&"),
+    ];
+    entities.into_iter().fold(text.to_owned(), |text, (entity, character)| text.replace(entity, character))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn server_message_is_shown_without_xml_escapes() {
+        let reply = "<Code>Malformed</Code><Message>expecting &#34;us-east-1&#34;, not &amp;lt;</Message>";
+        assert_eq!(
+            server_message(&std::io::Error::other(reply)),
+            "Malformed: expecting \"us-east-1\", not &lt;"
+        );
     }
 }

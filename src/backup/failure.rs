@@ -81,6 +81,7 @@ impl Failure {
                 "a drill needs twice the snapshot's size in ephemeral-storage: ask your administrator to \
                  raise the namespace's LimitRange or ResourceQuota"
             }
+            _ if let Some(help) = bucket::help_for_wrong_setting(&error.to_string()) => help,
             _ => return extra_help,
         };
         Some(extra_help.map_or(cause_help.to_owned(), |extra_help| format!("{cause_help}; {extra_help}")))
@@ -97,4 +98,15 @@ impl Error {
 /// Tells the user where an unproven snapshot was left.
 pub(super) fn file_kept_message(file: &Path) -> String {
     format!("the file was kept: {}", file.display())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrong_region_in_a_pod_gets_the_advice_to_set_the_region() {
+        let error = Error::NotStored("listing s3://a failed: AuthorizationHeaderMalformed".to_owned());
+        assert!(Failure::InPod(error).help().unwrap().starts_with("set `backup.region`"));
+    }
 }

@@ -28,17 +28,23 @@ enum Login {
     Missing,
 }
 
+/// Returns advice if the server's error shows that the bucket's name or region is wrong. That advice applies whether
+/// this machine or a pod has sent the request.
+pub(crate) fn help_for_wrong_setting(reason: &str) -> Option<&'static str> {
+    let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
+    if mentions_any(&["NoSuchBucket", "InvalidBucketName", "ContainerNotFound", "InvalidResourceName"]) {
+        Some("create the bucket, or correct its name in `backup.bucket`")
+    } else if mentions_any(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
+        Some("set `backup.region` to the region of the bucket")
+    } else {
+        None
+    }
+}
+
 fn help_for_failed_request(reason: &str, cloud: Cloud, login: Login) -> Option<String> {
     let mentions_any = |words: &[&str]| words.iter().any(|word| reason.contains(word));
-    let help = if mentions_any(&[
-        "NoSuchBucket",
-        "InvalidBucketName",
-        "ContainerNotFound",
-        "InvalidResourceName",
-    ]) {
-        "create the bucket, or correct its name in `backup.bucket`"
-    } else if mentions_any(&["PermanentRedirect", "AuthorizationHeaderMalformed", "configured region"]) {
-        "set `backup.region` to the region of the bucket"
+    let help = if let Some(help) = help_for_wrong_setting(reason) {
+        help
     } else if mentions_any(&["AccessDenied", "AuthorizationPermissionMismatch"]) {
         "grant the permissions listed in docs/buckets.md, or use different credentials"
     } else if mentions_any(&["certificate"]) {

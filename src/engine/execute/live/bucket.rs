@@ -147,6 +147,10 @@ impl LiveWorld {
                 ));
             }
         } else if let Some(why) = &mut why
+            && let Some(help) = backup::help_for_wrong_setting(why)
+        {
+            *why = format!("{}; {help}", why.trim_end_matches('.'));
+        } else if let Some(why) = &mut why
             && let Some(hint) = self.read_egress_hint(why).await
         {
             *why = format!("{why}. {hint}");
