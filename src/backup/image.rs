@@ -24,31 +24,54 @@ const USER: &str = "65532:65532";
 ///
 /// Fails only if the program is too large for a tar archive.
 pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
-    build_image_archive(program, &Files::new(), name)
+    pack_layer(&build_layer(program, &Files::new())?, &[name])
 }
 
-/// Builds the image archive for a program and the files that it needs.
-pub(crate) fn build_image_archive(program: &[u8], needed: &Files, name: &str) -> io::Result<Vec<u8>> {
+/// An image archive, and a name that no other build has.
+pub(crate) struct Built {
+    pub archive: Vec<u8>,
+    /// The requested name, followed by a hash of the image's files. Nodes keep an image whose tag they already have,
+    /// so only a new tag makes them pull a new build of the same version.
+    pub unique_name: String,
+}
+
+/// Builds the image archive for a program and the files that it needs. The image gets `name`, which must end in a tag,
+/// and also a unique name.
+pub(crate) fn build_image_archive(program: &[u8], needed: &Files, name: &str) -> io::Result<Built> {
+    let layer = build_layer(program, needed)?;
+    let unique_name = format!("{name}-{}", hex(&Sha256::digest(&layer)[..4]));
+    Ok(Built { archive: pack_layer(&layer, &[name, &unique_name])?, unique_name })
+}
+
+/// The processor architecture of this program, by the name that images and nodes use.
+pub(crate) fn architecture() -> &'static str {
+    if ARCH == "aarch64" { "arm64" } else { "amd64" }
+}
+
+fn build_layer(program: &[u8], needed: &Files) -> io::Result<Vec<u8>> {
     let ca_bundle = system_ca_bundle();
     let mut files = vec![(Path::new(CA_BUNDLE_PATH), ca_bundle.as_bytes(), 0o644)];
     // The kernel only starts a loader that is executable.
     files.extend(needed.iter().map(|(path, content)| (path.as_path(), content.as_slice(), 0o755)));
     files.push((Path::new(PROGRAM), program, 0o755));
-    let layer = build_tar(&files)?;
-    let hash = hex(&Sha256::digest(&layer));
+    build_tar(&files)
+}
+
+fn pack_layer(layer: &[u8], names: &[&str]) -> io::Result<Vec<u8>> {
+    let hash = hex(&Sha256::digest(layer));
     let config = json!({
-        "architecture": if ARCH == "aarch64" { "arm64" } else { "amd64" },
+        "architecture": architecture(),
         "os": "linux",
         "created": "1970-01-01T00:00:00Z",
         "config": { "User": USER, "Entrypoint": [PROGRAM], "WorkingDir": "/" },
         "rootfs": { "type": "layers", "diff_ids": [format!("sha256:{hash}")] },
         "history": [{ "created": "1970-01-01T00:00:00Z" }],
     });
-    let manifest = json!([{ "Config": "config.json", "RepoTags": [name], "Layers": ["layer.tar"] }]);
+    let manifest = json!([{ "Config": "config.json", "RepoTags": names, "Layers": ["layer.tar"] }]);
     let text = |value: &Value| value.to_string().into_bytes();
     build_tar(&[
         ("config.json", &text(&config), 0o644),
-        ("layer.tar", &layer, 0o644),
+        ("layer.tar", layer, 0o644),
         ("manifest.json", &text(&manifest), 0o644),
     ])
 }
@@ -81,6 +104,16 @@ mod tests {
     use tar::Archive;
 
     use super::*;
+
+    #[test]
+    fn each_build_gets_a_name_of_its_own_besides_the_version() {
+        let build = |program: &[u8]| build_image_archive(program, &Files::new(), "tool:1").unwrap();
+        let Built { archive, unique_name } = build(b"old");
+        assert_eq!(unique_name, build(b"old").unique_name);
+        assert_ne!(unique_name, build(b"new").unique_name);
+        let tags = format!(r#""RepoTags":["tool:1","{unique_name}"]"#);
+        assert!(String::from_utf8_lossy(&archive).contains(&tags));
+    }
 
     #[test]
     fn container_image_archive_contains_the_binary_and_is_reproducible() {

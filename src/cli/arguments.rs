@@ -329,9 +329,9 @@ pub enum Command {
     Changes(Changes),
     /// Write a container image with this program, for backups and the guard
     ///
-    /// Scheduled backups and the guard run this image. Push it to your registry, and name it in
-    /// `backup.image` or `guard.image`. It holds this program, its libraries if it is dynamically
-    /// linked, and the CAs that this machine trusts. Needs Linux, and the nodes
+    /// Scheduled backups and the guard run this image. Push it to your registry with the tag that this
+    /// command prints, and name it in `backup.image` or `guard.image`. It holds this program, its libraries
+    /// if it is dynamically linked, and the CAs that this machine trusts. Needs Linux, and the nodes
     /// need the same architecture as this machine.
     #[command(after_help = examples::IMAGE)]
     Image(Image),

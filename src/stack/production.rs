@@ -158,7 +158,7 @@ const PLACEHOLDER: &str = "change-me";
 /// Returns the stack file that `init --production` writes.
 pub fn starter(name: &str) -> String {
     let version = crate::value::version::Version::DEFAULT;
-    let image = concat!("change-me/etcdctl-stack:", env!("CARGO_PKG_VERSION"));
+    let image = "change-me/etcdctl-stack:change-me-tag";
     format!(
         r#"# Replace each {PLACEHOLDER}, and then run `etcdctl-stack check --production` on this file.
 [stack]
@@ -181,7 +181,7 @@ requests = {{ cpu = "500m", memory = "3Gi" }}
 [backup]
 bucket = "s3://change-me-bucket/etcd" # add `region`, or the `endpoint` of your own server
 secret = "change-me-secret" # has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
-image = "{image}" # `etcdctl-stack image` writes it
+image = "{image}" # `etcdctl-stack image` writes it, and prints its tag
 schedule = "0 */6 * * *"
 keep = 28
 keep_daily = 30
@@ -194,7 +194,7 @@ labels = {{ release = "change-me-release" }} # kube-prometheus-stack needs the n
 separate_job_labels = true # keeps that chart's etcd alerts from counting the guard as a member
 
 [guard]
-image = "{image}"
+image = "{image}" # change both tags whenever you upgrade this tool
 repairs = ["certificates", "space"]
 
 [network]

@@ -52,7 +52,13 @@ pub(crate) const CANNOT_JOIN: &str = "cannot fetch cluster info";
 pub(crate) const ID_MISMATCH: &str = "cluster ID mismatch";
 pub(crate) const OTHER_CLUSTER: &str = "it belongs to a different cluster than one of its peers";
 
+/// The error that a container exits with if its node cannot run the program, and its explanation.
+pub(crate) const EXEC_FORMAT: &str = "exec format error";
+pub(crate) const OTHER_ARCHITECTURE: &str =
+    "its image was built for a different processor architecture than its node has (exec format error)";
+
 const CRASH_PATTERNS: &[Pattern] = &[
+    (EXEC_FORMAT, OTHER_ARCHITECTURE, None),
     (
         "couldn't find local name",
         "its volume is empty or has no write-ahead log, and the cluster is sealed: members without data cannot start",

@@ -187,7 +187,7 @@ Examples:
 pub(super) const IMAGE: &str = "\
 Examples:
   etcdctl-stack image etcdctl-stack.tar
-  skopeo copy docker-archive:etcdctl-stack.tar docker://registry.example.com/etcdctl-stack:0.1.0
+  skopeo copy docker-archive:etcdctl-stack.tar docker://registry.example.com/etcdctl-stack:TAG
   kind load image-archive etcdctl-stack.tar
   etcdctl-stack image - | docker load";
 

@@ -3,13 +3,14 @@
 use std::{env, fs, io::IsTerminal as _, path::Path};
 
 use crate::{
-    backup::image::{build_image_archive, libraries},
+    backup::image::{Built, architecture, build_image_archive, libraries},
     cli::{arguments::Image, exit::Exit, terminal::output::Output},
     output::render::size,
 };
 
 const NEEDS_LINUX_HELP: &str = "use a released image, or build dist/image.tar from a clone of the \
-                                repository: docker run --rm -v \"$PWD:/src\" -w /src rust:1.95 make image";
+                                repository, for the architecture of your nodes: docker run --rm \
+                                --platform linux/amd64 -v \"$PWD:/src\" -w /src rust:1.95 make image";
 const STATIC_BINARY_HELP: &str = "use a statically linked Linux binary, either from a release or built \
                                   with: cargo rustc --release --bin etcdctl-stack -- -C \
                                   target-feature=+crt-static";
@@ -25,19 +26,27 @@ pub fn image(arguments: &Image, output: &Output) -> Result<Exit, Exit> {
             .error("building an image requires the Linux binary of etcdctl-stack", Some(NEEDS_LINUX_HELP)));
     }
     let name = concat!("etcdctl-stack:", env!("CARGO_PKG_VERSION"));
-    let archive = build_archive(name, output)?;
-    if arguments.file == Path::new("-") {
-        return output.write(&archive).map(|()| Exit::Success);
-    }
-    let file = arguments.file.display();
-    fs::write(&arguments.file, &archive)
-        .map_err(|error| output.error(&format!("cannot write `{file}`: {error}"), None))?;
-    output.say(&format!("Wrote {name} to {file} ({})", size(archive.len() as u64)));
+    let Built { archive, unique_name } = build_archive(name, output)?;
+    let destination = if arguments.file == Path::new("-") {
+        output.write(&archive)?;
+        "standard output".to_owned()
+    } else {
+        let file = arguments.file.display();
+        fs::write(&arguments.file, &archive)
+            .map_err(|error| output.error(&format!("cannot write `{file}`: {error}"), None))?;
+        file.to_string()
+    };
+    output.say(&format!(
+        "Wrote {name} for linux/{} to {destination} ({})\n\
+         Push it as {unique_name}, because nodes keep an image whose tag they already have.",
+        architecture(),
+        size(archive.len() as u64)
+    ));
     Ok(Exit::Success)
 }
 
 /// Builds an image archive from the running executable and its shared libraries.
-fn build_archive(name: &str, output: &Output) -> Result<Vec<u8>, Exit> {
+fn build_archive(name: &str, output: &Output) -> Result<Built, Exit> {
     let unreadable = |error| output.error(&format!("cannot read this program: {error}"), None);
     let path = env::current_exe().map_err(unreadable)?;
     // If we were started as `ld.so PROGRAM`, `current_exe` returns the dynamic loader.

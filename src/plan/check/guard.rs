@@ -124,7 +124,8 @@ fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<S
         let name = &key.name;
         format!(
             "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
-             {namespace} logs deployment/{name}` to see why"
+             {namespace} logs deployment/{name}` to see why. If the guard is from another build of this tool, \
+             push this build's image with a new tag, set `guard.image` to it, and apply"
         )
     })
 }

@@ -93,7 +93,7 @@ pub fn older_image_failure(desired: &Desired) -> Option<String> {
     };
     Some(format!(
         "{OLDER_IMAGE}, which does not support `{key}`. New backups will fail, and no existing backups will be \
-         deleted. Update `backup.image` to an image of this release{log}"
+         deleted. Update `backup.image` to an image of this release, with a new tag{log}"
     ))
 }
 

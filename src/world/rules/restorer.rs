@@ -222,8 +222,17 @@ fn download_failure(container: &Value) -> Option<Progress> {
     tool_launch_error(container).map(Progress::NeedsHelp).or_else(failed)
 }
 
-/// Returns why this tool could not launch in a container: the container cannot start, or its image is too old.
+/// Returns why this tool could not launch in a container: the container cannot start, or its image is too old or is
+/// for another processor.
 fn tool_launch_error(container: &Value) -> Option<String> {
+    if termination_message(container).is_some_and(|message| message.contains(crash_log::EXEC_FORMAT)) {
+        return Some(format!(
+            "the pod cannot run: {}. Build {} for the architecture that `kubectl get nodes -L \
+             kubernetes.io/arch` shows",
+            crash_log::OTHER_ARCHITECTURE,
+            trimmed_text(&container["image"])
+        ));
+    }
     // An older image prints its usage when it gets an argument that it does not know.
     let is_older = termination_message(container).is_some_and(|message| message.contains("Usage:"));
     container_start_error(container).or_else(|| is_older.then(|| OLDER_IMAGE.to_owned()))
@@ -298,6 +307,15 @@ fn summarize_error(output: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn image_for_another_processor_is_explained() {
+        let ended =
+            serde_json::json!({ "exitCode": 255, "message": "exec /etcdctl-stack: exec format error" });
+        let container = serde_json::json!({ "image": "tool:1", "state": { "terminated": ended } });
+        let why = tool_launch_error(&container).unwrap();
+        assert!(why.contains("different processor architecture") && why.contains("Build tool:1"), "{why}");
+    }
 
     #[test]
     fn only_a_known_failure_proves_that_a_volume_has_no_database() {

@@ -16,6 +16,7 @@ pub fn filled_in(place: &Place, server: &Server) -> String {
         ("-bucket", "backups"),
         ("-secret", "bucket"),
         ("/", ""),
+        ("-tag", env!("CARGO_PKG_VERSION")),
         ("-app", "shop"),
         ("-release", "prometheus"),
     ];

@@ -142,8 +142,8 @@ impl LiveWorld {
             if why.is_none() {
                 drop(self.writer.record_backup_test(&self.names, None).await);
                 return Some(format!(
-                    "the backup was not fully tested, because {OLDER_IMAGE}: push an image that matches \
-                     this version of etcdctl-stack"
+                    "the backup was not fully tested, because {OLDER_IMAGE}: push this build's image \
+                     with a new tag, set `backup.image` to it, and apply"
                 ));
             }
         } else if let Some(why) = &mut why
