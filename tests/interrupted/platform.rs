@@ -28,6 +28,7 @@ impl Platform {
             is_default: name == self.default_class,
             expandable: false,
             binding_mode: "WaitForFirstConsumer".into(),
+            provisioner: None,
         };
         vec![class("gp2"), class("local")]
     }

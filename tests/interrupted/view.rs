@@ -89,6 +89,7 @@ impl Simulator {
             is_default: true,
             expandable: !state.ailments.are_full,
             binding_mode: "Immediate".into(),
+            provisioner: None,
         };
         let right = Permission {
             verb: "patch".into(),

@@ -15,6 +15,7 @@ pub mod maintaining;
 pub mod manual_edits;
 pub mod membership;
 mod path;
+mod provisioners;
 pub mod put_back;
 pub mod resized;
 pub mod restarting;

@@ -40,6 +40,7 @@ fn parse_classes(bodies: &[Value]) -> Vec<ListedClass> {
             is_default: default == Some(name),
             expandable: body["allowVolumeExpansion"] == true,
             binding_mode: body["volumeBindingMode"].as_str().unwrap_or("Immediate").to_owned(),
+            provisioner: body["provisioner"].as_str().map(str::to_owned),
         };
         ListedClass { class, has_provisioner: body["provisioner"] != NO_PROVISIONER }
     };

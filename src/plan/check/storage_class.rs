@@ -35,6 +35,7 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>) -> Checked {
         let detail = format!("StorageClass {} has not provided a volume", found.name);
         return (Check::new(NAME, Outcome::Fail, detail), None);
     }
+    warnings.extend(provisioner_warning(given, found));
     let grows = if found.expandable { "expandable" } else { "not expandable" };
     passed(NAME, format!("StorageClass {} ({grows}, {})", found.name, found.binding_mode))
 }
@@ -52,4 +53,29 @@ fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<String>
             cause.suggest_fix(&known.name)
         ))
     })
+}
+
+/// Warns about a provisioner that often fails a first `apply`.
+fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<String> {
+    let live = &given.observed.live;
+    let name = &class.name;
+    let has_several_nodes = live.nodes.found().is_some_and(|nodes| nodes.len() > 1);
+    let mut claims = live.claims.found().into_iter().flatten();
+    let has_provided_volume =
+        claims.any(|claim| claim.class.as_ref() == Some(name) && claim.phase == "Bound");
+    match class.provisioner.as_deref()? {
+        // https://github.com/kubernetes/minikube/issues/12360
+        "k8s.io/minikube-hostpath" if has_several_nodes => Some(format!(
+            "StorageClass `{name}` uses minikube's default provisioner, which only prepares volumes on the \
+             first node, so members on other nodes cannot write their data. Run `minikube addons enable \
+             storage-provisioner-rancher`, and set `storage.class` to \"local-path\""
+        )),
+        // Kubernetes passes the PVCs of this built-in provisioner on to the CSI driver.
+        "kubernetes.io/aws-ebs" if !has_provided_volume => Some(format!(
+            "StorageClass `{name}` uses `kubernetes.io/aws-ebs`, which creates no volumes unless the EBS CSI \
+             driver is installed. A new EKS cluster lacks that add-on: check with `kubectl get csidriver \
+             ebs.csi.aws.com`"
+        )),
+        _ => None,
+    }
 }

@@ -111,6 +111,9 @@ pub struct StorageClass {
     pub expandable: bool,
     /// `Immediate` or `WaitForFirstConsumer`.
     pub binding_mode: String,
+    /// The provisioner that creates the volumes, if known. Not serialized.
+    #[serde(skip)]
+    pub provisioner: Option<String>,
 }
 
 impl StorageClass {

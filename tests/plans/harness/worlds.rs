@@ -276,6 +276,7 @@ pub fn empty(desired: &Desired) -> Observed {
         is_default: true,
         expandable: false,
         binding_mode: "WaitForFirstConsumer".into(),
+        provisioner: None,
     };
     let live = Live {
         pause: None,
