@@ -12,6 +12,9 @@ use crate::{
 /// The prefix of every error about a failed OIDC token refresh.
 pub const NOT_REFRESHED: &str = "cannot refresh the OIDC token";
 
+/// The phrase in every error about a credential plugin that cannot be found.
+pub const NOT_INSTALLED: &str = "is not installed";
+
 /// Why a request failed.
 #[derive(Clone, Debug, Error, PartialEq)]
 pub enum Error {
@@ -156,6 +159,9 @@ impl Error {
             }
             Error::Plugin(message) if message.starts_with(NOT_REFRESHED) => {
                 "log in again, and check the settings under `auth-provider` in the kubeconfig"
+            }
+            Error::Plugin(message) if message.contains(NOT_INSTALLED) => {
+                "install the plugin, or add its directory to PATH"
             }
             Error::Plugin(_) => "log in again, or run the plugin yourself to see what is wrong",
             Error::Unreachable { .. } => {

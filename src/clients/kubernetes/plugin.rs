@@ -19,8 +19,11 @@ use serde::Deserialize;
 use serde_json::json;
 use tokio::{io::AsyncRead, process::Command};
 
-use super::Error;
-use crate::{clients::input, value::limit};
+use super::{Error, error::NOT_INSTALLED};
+use crate::{
+    clients::input,
+    value::{limit, shell::sanitize_untrusted},
+};
 
 /// The credential plugin of a kubeconfig's user.
 pub struct Plugin(ExecConfig);
@@ -66,7 +69,10 @@ impl Plugin {
     pub async fn run(&self) -> Result<Issued, Error> {
         let run_error = |error: io::Error| self.failure_error(&format!("cannot be run: {error}"));
         let has_terminal = io::stdin().is_terminal();
-        let mut child = self.command(has_terminal).spawn().map_err(run_error)?;
+        let mut child = self.command(has_terminal).spawn().map_err(|error| match error.kind() {
+            io::ErrorKind::NotFound => self.not_installed_error(),
+            _ => run_error(error),
+        })?;
         drop(child.stdin.take());
         let (printed, stderr) =
             tokio::try_join!(read_pipe(child.stdout.take()), read_pipe(child.stderr.take()))
@@ -88,6 +94,18 @@ impl Plugin {
         let printed: ExecCredential = serde_saphyr::from_slice(&printed)
             .map_err(|_| self.failure_error("did not print a valid ExecCredential"))?;
         printed.status.ok_or_else(|| self.failure_error("returned no credentials"))
+    }
+
+    /// Builds the error for a missing plugin, with the kubeconfig's `installHint` if it has one.
+    fn not_installed_error(&self) -> Error {
+        let words = Vec::from_iter(self.0.install_hint.iter().flat_map(|hint| hint.split_whitespace()));
+        if words.is_empty() {
+            return self.failure_error(NOT_INSTALLED);
+        }
+        self.failure_error(&format!(
+            "{NOT_INSTALLED}. The kubeconfig says: {}",
+            sanitize_untrusted(&words.join(" "))
+        ))
     }
 
     fn command(&self, has_terminal: bool) -> Command {
@@ -182,6 +200,19 @@ mod tests {
             r#"echo "$KUBERNETES_EXEC_INFO" | grep -q '"interactive":false' && echo "status: {token: $WHO}""#,
         );
         assert_eq!(plugin.run().await.unwrap().token.as_deref(), Some("me"));
+    }
+
+    #[tokio::test]
+    async fn missing_plugin_is_reported_with_its_install_hint() {
+        let command = Some("no-such-auth-plugin".to_owned());
+        let install_hint = Some("Run example-installer\n  first\n".to_owned());
+        let error = Plugin(ExecConfig { command, install_hint, ..script("").0 }).run().await.err().unwrap();
+        assert_eq!(
+            error.to_string(),
+            "the credential plugin `no-such-auth-plugin` is not installed. The kubeconfig says: Run \
+             example-installer first"
+        );
+        assert_eq!(error.help(), Some("install the plugin, or add its directory to PATH"));
     }
 
     #[test]
