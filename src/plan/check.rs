@@ -119,11 +119,13 @@ fn check_placement(
         results.extend(room::check_any_node_accepts_pods(given, warnings));
     }
     results.extend(restarted.into_iter().filter_map(|ordinal| room::check_stranded_volume(given, ordinal)));
+    let mut promised = placement::Promised::new();
     for ordinal in replaced {
         results.push(room::check_node_for_replacement(
             given,
             ordinal,
             replicas_at_join(moves, ordinal),
+            &mut promised,
             warnings,
         ));
     }

@@ -42,12 +42,27 @@ pub fn find_node_for_member<'a>(
     replicas: usize,
     old_volume: OldVolume,
 ) -> Result<&'a Node, Reasons> {
+    find_node_after_replacements(desired, live, ordinal, replicas, old_volume, &Promised::new())
+}
+
+/// The node that each earlier replacement in a plan is expected to take, by ordinal.
+pub type Promised<'a> = BTreeMap<usize, &'a Node>;
+
+/// Like [`find_node_for_member`], once the members in `promised` have moved to their new nodes.
+pub fn find_node_after_replacements<'a>(
+    desired: &Desired,
+    live: &'a Live,
+    ordinal: usize,
+    replicas: usize,
+    old_volume: OldVolume,
+    promised: &Promised<'a>,
+) -> Result<&'a Node, Reasons> {
     let nodes = live.nodes.found().map_or(&[][..], Vec::as_slice);
-    let is_gone = |other: usize| other == ordinal || other >= replicas;
+    let is_gone = |other: usize| other == ordinal || other >= replicas || promised.contains_key(&other);
     let pods = live.pods.found().into_iter().flatten();
     let pods = pods.filter(|pod| !desired.names.ordinal_named(&pod.name).is_some_and(is_gone));
-    let occupied: Vec<&Node> =
-        pods.filter_map(|pod| nodes.iter().find(|node| Some(&node.name) == pod.node.as_ref())).collect();
+    let staying = pods.filter_map(|pod| nodes.iter().find(|node| Some(&node.name) == pod.node.as_ref()));
+    let occupied: Vec<&Node> = staying.chain(promised.values().copied()).collect();
     let claim = desired.names.claim(ordinal);
     let old_pvc = format!("{}/{}", desired.names.namespace, claim.name);
     let is_free = |volume: &Volume| {

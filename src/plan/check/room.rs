@@ -18,11 +18,13 @@ use crate::{
 
 const AUTOSCALER_HELP: &str = "If an autoscaler adds nodes, set `autoscaler = true` under `[placement]`";
 
-/// Checks that a node can run a member's replacement, because removing the member cannot be undone.
-pub fn check_node_for_replacement(
-    given: Given<'_>,
+/// Checks that a node can run a member's replacement, because removing the member cannot be undone. Adds that node
+/// to `promised`, so that a later replacement cannot count on it too.
+pub fn check_node_for_replacement<'a>(
+    given: Given<'a>,
     ordinal: usize,
     replicas: usize,
+    promised: &mut placement::Promised<'a>,
     warnings: &mut Vec<String>,
 ) -> Checked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
@@ -30,8 +32,13 @@ pub fn check_node_for_replacement(
     let (Lookup::Found(_), Lookup::Found(_)) = (&live.nodes, &live.pods) else {
         return (skipped_node_check(given), None);
     };
-    let reasons = match placement::find_node_for_member(desired, live, ordinal, replicas, OldVolume::Occupied)
-    {
+    let [with_free_volume, with_any_volume] = [OldVolume::Occupied, OldVolume::Reusable].map(|old_volume| {
+        placement::find_node_after_replacements(desired, live, ordinal, replicas, old_volume, promised)
+    });
+    if let Ok(node) = with_free_volume.as_ref().or(with_any_volume.as_ref()) {
+        promised.insert(ordinal, node);
+    }
+    let reasons = match with_free_volume {
         Ok(node) if node.traits.is_none() => {
             return unchecked(Check::NODES, "the recording has no node labels or taints");
         }
@@ -41,7 +48,7 @@ pub fn check_node_for_replacement(
         }
         Err(reasons) => reasons,
     };
-    if placement::find_node_for_member(desired, live, ordinal, replicas, OldVolume::Reusable).is_ok() {
+    if with_any_volume.is_ok() {
         let detail = format!(
             "the only free volume for {member} is the volume it uses now, so the data on that volume has \
              to be deleted first"

@@ -75,6 +75,22 @@ fn replacement_can_run_on_the_node_of_the_old_member_or_on_a_spare_node() {
 }
 
 #[test]
+fn two_replacements_are_not_promised_the_same_free_node() {
+    let moving_two = |world: &mut World| {
+        world.intent.replace.insert("orders-2".into());
+        nodes(world).push(node(4));
+        [1, 4].into_iter().for_each(|number| label(world, number, "pool", "new"));
+    };
+    let mut world = replacing("[placement]\nnode_selector = { pool = 'new' }\n", &moving_two);
+    let plan = world.plan();
+    let [("plan::no_node", reason)] = reasons(&plan)[..] else { panic!("{:?}", plan.blocked) };
+    assert!(reason.ends_with(&format!("again: 2 excluded by `placement`; {OTHERS}")), "{reason}");
+    nodes(&mut world).push(node(5));
+    label(&mut world, 5, "pool", "new");
+    assert_eq!(reasons(&world.plan()), []);
+}
+
+#[test]
 fn scale_down_frees_a_node_for_the_replacement_of_a_member() {
     let mut world = World::of(5, "[cluster]\nmembers = 3\n");
     *nodes(&mut world) = [1, 3, 4, 5].map(node).into();
