@@ -183,12 +183,14 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
 const FLUX_PRUNE: &str = "kustomize.toolkit.fluxcd.io/prune";
 
 fn is_protected_from_pruning(set: &Object, applier: Applier) -> bool {
+    let has =
+        |key: &str, value: &str| set.annotation(key).is_some_and(|found| found.eq_ignore_ascii_case(value));
     match applier {
         Applier::Application => {
             set.annotation(PROTECTION[0].0).is_some_and(|options| options.contains("Prune=false"))
         }
-        Applier::Kustomization => set.annotation(FLUX_PRUNE).is_some(),
-        Applier::HelmRelease => set.annotation(KEPT_FROM_HELM.0).is_some(),
+        Applier::Kustomization => has(FLUX_PRUNE, "disabled"),
+        Applier::HelmRelease => has(KEPT_FROM_HELM.0, KEPT_FROM_HELM.1),
     }
 }
 

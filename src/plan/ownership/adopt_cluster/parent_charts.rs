@@ -73,13 +73,15 @@ struct ParentValues<'a> {
     chart: &'static str,
     version: &'a str,
     values: Vec<(&'static str, Value)>,
+    /// The last version on which the values were checked, if `version` is later than that.
+    last_checked: Option<(u32, u32)>,
 }
 
 impl<'a> ParentValues<'a> {
     /// Returns `None` unless we know the chart, its version, and how clients connect and authenticate.
     fn of(desired: &Desired, observed: &'a Observed) -> Option<Self> {
         let former = observed.live.former.found()?;
-        let [(chart, version)] =
+        let [(chart, version, minor)] =
             Vec::from_iter(former.charts.iter().filter_map(|chart| known_chart(chart)))[..]
         else {
             return None;
@@ -110,7 +112,15 @@ impl<'a> ParentValues<'a> {
             };
             values.push((*key, value));
         }
-        Some(ParentValues { chart: chart.name, version, values })
+        let last_checked = Some(*chart.checked.end()).filter(|last| minor > *last);
+        Some(ParentValues { chart: chart.name, version, values, last_checked })
+    }
+
+    /// Returns a line that ends with the advice `compare`, or nothing if the values were checked on this version.
+    fn unchecked_version_note(&self, compare: &str) -> String {
+        self.last_checked.map_or_else(String::new, |(major, minor)| {
+            format!("\nThese values were last checked on version {major}.{minor} of the chart. {compare}")
+        })
     }
 
     /// Formats the values as one line of JSON, which is also a valid values file.
@@ -128,14 +138,16 @@ impl<'a> ParentValues<'a> {
     }
 }
 
-/// Looks up a chart such as `apisix-2.14.0`, and also returns its version.
-fn known_chart(name_and_version: &str) -> Option<(&'static KnownChart, &str)> {
+/// Looks up a chart such as `apisix-2.14.0`, and also returns its version, both as text and as `(major, minor)`.
+/// Later minor versions than the checked ones are included, because only a major version should change the values.
+fn known_chart(name_and_version: &str) -> Option<(&'static KnownChart, &str, (u32, u32))> {
     KNOWN_CHARTS.iter().find_map(|chart| {
         let version = name_and_version.strip_prefix(chart.name)?.strip_prefix('-')?;
         let mut numbers = version.split('.').map(|number| number.parse::<u32>().ok());
         let major = numbers.next()??;
         let minor = numbers.next()??;
-        chart.checked.contains(&(major, minor)).then_some((chart, version))
+        let is_known = *chart.checked.start() <= (major, minor) && major <= chart.checked.end().0;
+        is_known.then_some((chart, version, (major, minor)))
     })
 }
 
@@ -160,18 +172,22 @@ pub fn describe_helm_upgrade(
         "after the adoption, Helm refuses to upgrade release {} until you switch etcd off",
         backquoted(&release.name)
     );
+    let compare = format!(
+        "Before you upgrade, compare the application's settings in `{helm} get manifest {name}` with those in \
+         `{helm} template {name} CHART --values NEW-VALUES`"
+    );
     match ParentValues::of(desired, observed) {
         Some(parent) => format!(
             "{rule}. This command does that, and keeps the application connected (replace CHART): `{helm} upgrade \
              {name} CHART --version {} --reuse-values {}`\n\
-             For later upgrades, merge the same values into your values file: {}",
+             For later upgrades, merge the same values into your values file: {}{}",
             quoted(&parent.version.replace('_', "+")),
             parent.helm_flags(),
-            parent.to_values_json()
+            parent.to_values_json(),
+            parent.unchecked_version_note(&compare)
         ),
         None => format!(
-            "{rule}{}. {} Before you upgrade, compare the application's settings in `{helm} get manifest {name}` with \
-             those in `{helm} template {name} CHART --values NEW-VALUES`",
+            "{rule}{}. {} {compare}",
             format_switch_suffix(switch),
             address_warning(desired, observed)
         ),
@@ -180,17 +196,19 @@ pub fn describe_helm_upgrade(
 
 /// Describes the commit that makes Argo CD or Flux stop applying etcd.
 pub fn describe_git_ops_commit(desired: &Desired, observed: &Observed, switch: Option<&str>) -> String {
+    let compare = "Before you commit, render the chart with the old and the new values, and compare the \
+                   application's settings: `helm template RELEASE CHART --values VALUES`";
     match ParentValues::of(desired, observed) {
         Some(parent) => format!(
             "in a single commit, switch etcd off in the chart and give the application the cluster's \
              address. Merge this into the values of chart {0} (under the key `{0}`, if your own chart \
-             wraps it): {1}",
+             wraps it): {1}{2}",
             parent.chart,
-            parent.to_values_json()
+            parent.to_values_json(),
+            parent.unchecked_version_note(compare)
         ),
         None => format!(
-            "remove etcd from Git, or switch it off in the chart's values{}. {} Before you commit, render the chart with \
-             the old and the new values, and compare the application's settings: `helm template RELEASE CHART --values VALUES`",
+            "remove etcd from Git, or switch it off in the chart's values{}. {} {compare}",
             format_switch_suffix(switch),
             address_warning(desired, observed)
         ),

@@ -50,6 +50,16 @@ fn known_parent_chart_gets_the_same_values_under_helm_and_argo_cd_and_flux() {
 }
 
 #[test]
+fn later_minor_version_of_a_known_chart_gets_the_values_and_the_advice_to_compare() {
+    let warnings = |chart| helm_release_of(chart).plan().warnings.concat();
+    let later = warnings("apisix-2.18.0");
+    for text in [r#""user":"""#, "last checked on version 2.14", "get manifest shop"] {
+        assert!(later.contains(text), "{later}");
+    }
+    assert!(!warnings("apisix-2.14.3").contains("last checked"));
+}
+
+#[test]
 fn suggested_apisix_values_reference_the_root_password_secret() {
     let mut world = helm_release_of("apisix-2.14.0");
     world.desired = settle(&stack(&format!("{INHERITED}root_password = 'login/key'\n")), &world.live);

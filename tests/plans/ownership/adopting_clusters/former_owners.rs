@@ -119,3 +119,13 @@ fn format_1_3_plan_and_recording_of_a_subchart_adoption_remain_readable() {
         .former;
     assert_eq!(former, owned_by(None, Some(GitOps::HasLetGo), Some(parent(true))).live.former);
 }
+
+#[test]
+fn flux_annotation_with_another_value_is_no_protection_from_pruning() {
+    let mut world = kept(owned_by(Some("kustomize.toolkit.fluxcd.io/name"), Some(GitOps::HasLetGo), None));
+    let asks_for_protection = |world: &World| told(world).contains("prune=disabled");
+    assert!(!asks_for_protection(&world));
+    let set = world.desired.names.stateful_set();
+    world.body(&set)["metadata"]["annotations"]["kustomize.toolkit.fluxcd.io/prune"] = json!("enabled");
+    assert!(asks_for_protection(&world));
+}
