@@ -7,6 +7,8 @@
 //! For example, the only policy selects every pod and allows ingress from `podSelector: {}`. That only matches pods
 //! in the policy's own namespace, so all clients in another namespace, such as `shop`, are blocked.
 
+use std::net::Ipv4Addr;
+
 use serde_json::{Value, json};
 
 use crate::value::object::{
@@ -42,11 +44,31 @@ pub fn is_client_blocked(policies: &[&Value], port: u16, client: Client<'_>) -> 
     let may_admit = |policy: &&Value| {
         items(&policy["spec"]["ingress"]).any(|rule| {
             let is_local = policy["metadata"]["namespace"] == client.namespace;
-            is_empty_or_any_matches(&rule["ports"], |allowed| matches_client_port(allowed, port))
+            is_empty_or_any_matches(&rule["ports"], |allowed| matches_port(allowed, port, "client"))
                 && is_empty_or_any_matches(&rule["from"], |peer| may_match_client(peer, is_local, client))
         })
     };
     !policies.is_empty() && !policies.iter().any(may_admit)
+}
+
+/// Whether a policy lets an address that belongs to no pod reach the metrics port.
+pub fn admits_address_to_metrics(policy: &Value, port: u16, address: Ipv4Addr) -> bool {
+    let is_in_block = |peer: &Value| {
+        let block = &peer["ipBlock"];
+        is_in_cidr(address, &block["cidr"]) && !items(&block["except"]).any(|cidr| is_in_cidr(address, cidr))
+    };
+    items(&policy["spec"]["ingress"]).any(|rule| {
+        is_empty_or_any_matches(&rule["ports"], |allowed| matches_port(allowed, port, "metrics"))
+            && is_empty_or_any_matches(&rule["from"], is_in_block)
+    })
+}
+
+fn is_in_cidr(address: Ipv4Addr, cidr: &Value) -> bool {
+    let Some((network, length)) = cidr.as_str().and_then(|cidr| cidr.split_once('/')) else { return false };
+    let (Ok(network), Ok(length)) = (network.parse::<Ipv4Addr>(), length.parse::<u32>()) else {
+        return false;
+    };
+    (network.to_bits() ^ address.to_bits()).leading_zeros() >= length
 }
 
 /// Whether any item matches or the list is empty. In a NetworkPolicy rule, an empty list matches everything.
@@ -54,12 +76,12 @@ fn is_empty_or_any_matches(list: &Value, is_match: impl Fn(&Value) -> bool) -> b
     items(list).next().is_none() || items(list).any(is_match)
 }
 
-fn matches_client_port(allowed: &Value, port: u16) -> bool {
+fn matches_port(allowed: &Value, port: u16, port_name: &str) -> bool {
     let is_tcp = allowed["protocol"].as_str().is_none_or(|protocol| protocol == "TCP");
     is_tcp
         && match allowed["port"].as_u64() {
             Some(first) => (first..=allowed["endPort"].as_u64().unwrap_or(first)).contains(&port.into()),
-            None => allowed["port"].as_str().is_none_or(|name| name == "client"),
+            None => allowed["port"].as_str().is_none_or(|name| name == port_name),
         }
 }
 

@@ -128,3 +128,23 @@ fn plan_warns_when_a_network_policy_blocks_the_istio_ambient_port() {
     assert!(!warns("", 80) && !warns(policy, 15008));
     assert!(!warns(&format!("{policy}[pod.labels]\n'istio.io/dataplane-mode' = 'none'"), 80));
 }
+
+#[test]
+fn plan_warns_until_the_probes_of_ambient_mode_may_reach_the_metrics_port() {
+    let warns = |metrics: &str| {
+        let mut world = World::applied(&format!("[network]\npolicy = true\n{metrics}"));
+        let namespace = world.desired.namespace.key.clone();
+        world.body(&namespace)["metadata"]["labels"]["istio.io/dataplane-mode"] = json!("ambient");
+        let ingress = json!([{ "ports": [{ "port": 15008 }] }]);
+        let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
+        world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
+        plan(&world.desired, &world.observed(), &world.intent, NOW)
+            .warnings
+            .concat()
+            .contains("169.254.7.127")
+    };
+    assert!(!warns(""));
+    assert!(warns("allow_metrics = [{ podSelector = {} }]"));
+    assert!(warns("allow_metrics = [{ ipBlock = { cidr = '0.0.0.0/0', except = ['169.254.0.0/16'] } }]"));
+    assert!(!warns("allow_metrics = [{ ipBlock.cidr = '169.254.7.127/32' }]"));
+}
