@@ -74,6 +74,8 @@ impl Reader {
             });
         }
         let mut rejections: Vec<Rejection> = logs.into_iter().flatten().flatten().collect();
+        // Older versions of etcd log a rejected peer in the same words as a rejected client.
+        rejections.retain(|rejection| pods.iter().all(|pod| pod.ip != Some(rejection.address)));
         rejections.sort_by_key(|rejection| std::cmp::Reverse(rejection.at));
         let mut latest: BTreeMap<IpAddr, Timestamp> = BTreeMap::new();
         for rejection in &rejections {

@@ -49,10 +49,7 @@ fn notes_for_matching_rejections(
     };
     let mut notes: Vec<String> = latest.iter().take(MAX_CLIENT_NOTES).map(note).collect();
     if latest.len() > MAX_CLIENT_NOTES {
-        notes.push(
-            "for more TLS failures, search the members' logs for \"rejected connection on client endpoint\""
-                .to_owned(),
-        );
+        notes.push("for more TLS failures, search the members' logs for \"rejected connection\"".to_owned());
     }
     notes
 }

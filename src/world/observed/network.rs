@@ -82,7 +82,9 @@ impl Rejection {
                 error: sanitize_untrusted(&redact(error)),
             })
         };
-        let lines = log.lines().filter(|line| line.contains("rejected connection on client endpoint"));
+        // Before etcd 3.5.15, the message was the same for clients and peers.
+        let messages = ["rejected connection on client endpoint", "\"rejected connection\""];
+        let lines = log.lines().filter(|line| messages.iter().any(|message| line.contains(message)));
         lines.filter_map(rejection).collect()
     }
 }
@@ -95,6 +97,16 @@ fn is_host_name(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn rejection_is_found_in_the_wording_of_older_etcd_but_not_for_the_peer_port() {
+        let count = |message: &str| {
+            let entry =
+                serde_json::json!({ "msg": message, "remote-addr": "10.0.0.1:5", "error": "tls: bad" });
+            Rejection::in_log("a-0", &format!("2027-01-01T00:00:00Z {entry}"), str::to_owned).len()
+        };
+        assert_eq!([count("rejected connection"), count("rejected connection on peer endpoint")], [1, 0]);
+    }
 
     #[test]
     fn the_guards_own_certificate_checks_are_not_reported() {
