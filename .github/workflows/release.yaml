@@ -127,11 +127,13 @@ jobs:
           subject-name: ${{ steps.pushed.outputs.image }}
           subject-digest: ${{ steps.pushed.outputs.image_digest }}
           push-to-registry: true
+          create-storage-record: false
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-name: ${{ steps.pushed.outputs.chart }}
           subject-digest: ${{ steps.pushed.outputs.chart_digest }}
           push-to-registry: true
+          create-storage-record: false
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
