@@ -47,6 +47,7 @@ mod streamer;
 mod trust;
 mod way_in;
 mod within;
+mod zones;
 
 pub(crate) use crate::world::observed::Clue;
 use advice::{RunState, Situation};

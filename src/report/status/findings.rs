@@ -5,7 +5,7 @@ use jiff::Timestamp;
 
 use super::{
     ClusterStatus, Next, State, attention, clients, differences, disks, guard, monitoring, rejected,
-    schedule, slowness, streamer,
+    schedule, slowness, streamer, zones,
 };
 use crate::{
     desired::Desired,
@@ -58,6 +58,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.attention.extend(clients::resized_pod_warnings(desired, live, &roster));
     status.attention.extend(disks::disk_warnings(desired, &roster));
     status.notes.extend(rejected::notes(desired, live));
+    status.notes.extend(zones::note(live, &roster));
     status.notes.extend(plan::applications::notes(desired, live));
     // Before a cluster is recorded, `apply` replaces the first member's PVC without `--replace`.
     let is_bootstrapping = live

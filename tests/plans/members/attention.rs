@@ -3,12 +3,12 @@
 use etcdctl_stack::{
     report::status::{self, ClusterStatus, State},
     value::{member::Role, vitals::Vitals},
-    world::observed::{Intended, LeaseHolder, Lookup},
+    world::observed::{Intended, LeaseHolder, Lookup, Node},
 };
 
 use crate::harness::{
     records::run,
-    worlds::{NOW, World, days},
+    worlds::{NOW, World, days, node},
 };
 
 fn status(world: &World) -> ClusterStatus {
@@ -86,4 +86,20 @@ fn status_shows_the_watcher_count_of_an_oom_killed_member() {
     world.reading().vitals.insert("orders-1".into(), Ok(vitals));
     let attention = status(&world).attention.concat();
     assert!(attention.contains("orders-1 now has 1959 watchers"), "{attention}");
+}
+
+#[test]
+fn members_that_share_one_of_three_zones_get_only_a_note() {
+    let notes = |zones: &[&str]| {
+        let mut world = World::founded();
+        let in_zone =
+            |(number, zone): (usize, &&str)| Node { zone: Some((*zone).to_owned()), ..node(number) };
+        world.live.nodes = Lookup::Found((1..).zip(zones).map(in_zone).collect());
+        let told = status(&world);
+        assert_eq!((told.state, told.attention), (State::Healthy, status(&World::founded()).attention));
+        told.notes.concat()
+    };
+    assert!(notes(&["a", "a", "b", "c"]).contains("orders-0 and orders-1 share the zone `a`"));
+    assert!(!notes(&["a", "b", "c", "a"]).contains("zone"));
+    assert!(!notes(&["a", "a", "a", "b"]).contains("zone"));
 }
