@@ -420,8 +420,8 @@ fn values_path_flag_is_not_suggested_if_the_input_is_not_values_for_this_chart()
     let cases = [
         ("name: a\ndata-dir: /var/lib/etcd\nmetrics: basic\n", ".", "etcd's own configuration"),
         (&druid, "spec.sharedConfig", "the resource of an etcd operator"),
-        ("etcd: {replicaCount: 3, tls: {peer: {enabled: true}}}", "etcd", "the `tls` table"),
-        ("{replicaCount: 3, persistence: {size: 2Gi}, tls: {peer: {enabled: true}}}", ".", "the `tls` table"),
+        ("etcd: {replicaCount: 3, storage: {size: 2Gi}}", "etcd", "`storage` configures the volumes"),
+        ("{replicaCount: 3, persistentVolume: {storage: 2Gi}}", ".", "`persistentVolume` configures"),
         (
             "etcd: {replicas: 3, sharedConfig: {autoCompactionMode: periodic}}",
             "etcd.sharedConfig",
@@ -471,5 +471,30 @@ fn user_is_told_to_create_the_service_account_only_if_the_chart_created_it() {
                 .text;
         assert!(text.contains("service_account = \"kv\""), "{text}");
         assert_eq!(text.contains("create this ServiceAccount yourself"), is_created, "{text}");
+    }
+}
+
+#[test]
+fn stray_key_is_listed_by_its_full_name() {
+    for (stray, name) in [
+        ("tls: {enabled: false}", "tls.enabled"),
+        ("tls: {peer: {enabled: true}}", "tls.peer.enabled"),
+        ("storage: {size: 2Gi}", "storage.size"),
+    ] {
+        let values = format!(
+            "replicaCount: 5\npersistence: {{size: 30Gi}}\nauth: {{rbac: {{create: false}}}}\n{stray}"
+        );
+        same_stack(&[&values], "ETCD");
+        let text = made(&[&values], "").text;
+        assert!(text.contains(&format!("#   {name}: the chart has no such value")), "{text}");
+    }
+}
+
+#[test]
+fn no_chart_is_suggested_or_accepted_if_it_would_lose_the_volume_settings() {
+    let values = "etcd: {replicas: 3, storage: {requestedSize: 40Gi, className: fast}}";
+    for chart in ["bitnami/etcd", "incubator/etcd", "kubernetes-etcd-cluster"] {
+        let UnusableValues { help, .. } = init(&[values], &format!("--chart {chart}")).expect_err(chart);
+        assert!(help.starts_with("to generate a stack file from the running cluster"), "{chart}: {help}");
     }
 }

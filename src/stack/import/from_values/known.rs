@@ -8,6 +8,9 @@ use super::{
     values::{at, is_empty, is_within, is_yaml_anchor_key, leaves},
 };
 
+/// The names that etcd charts give to the table that configures the volumes.
+const STORAGE_TABLES: [&str; 3] = ["storage", "persistence", "persistentVolume"];
+
 /// The set of values that a chart accepts.
 pub struct KnownValues<'c> {
     /// The chart that accepts these values.
@@ -91,6 +94,11 @@ impl<'c> KnownValues<'c> {
             return self.has_only_retired_values(table, name)
                 && (self.is_etcd_specific(table) || self.has_member_count_at_old_path(table));
         }
+        // One chart's `storage` is a size, whereas other charts have a table with that name.
+        let is_size = self.chart.keys.iter().any(|(path, key, _)| *path == name && *key == "storage.size");
+        if is_size && table[name].is_object() {
+            return false;
+        }
         let is_known =
             |leaf: &String| self.paths.iter().any(|path| is_within(leaf, path) || is_within(path, leaf));
         !name.contains('.') && leaves(name, &table[name]).iter().any(is_known)
@@ -128,6 +136,13 @@ impl<'c> KnownValues<'c> {
         let mut all = CHARTS.into_iter().flat_map(member_count_paths);
         let path = all.find(|path| at(table, path).is_some())?;
         if self.has_member_count(table) { None } else { Some(path) }
+    }
+
+    /// If the table configures the volumes only through another chart's table, returns that table's name.
+    pub fn other_chart_storage_key<'v>(&self, table: &'v Value) -> Option<&'v str> {
+        let keys = self.keys(table);
+        let is_storage = |name: &&str| STORAGE_TABLES.contains(name) && table[*name].is_object();
+        if keys.known.iter().any(is_storage) { None } else { keys.unknown.into_iter().find(is_storage) }
     }
 
     /// Returns the path of a member count nested under an unknown key. Only applies to tables that have

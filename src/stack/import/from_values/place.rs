@@ -106,14 +106,14 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
                 "`{key}` sets the number of members {place}, but {chart} does not use that key"
             ));
         }
-        let is_essential =
-            |name: &&str| ["tls", "storage", "persistence"].contains(name) && table[*name].is_object();
         let is_etcd = known.is_etcd_specific(table)
             || (path.depth() == 0 || is_etcd_name(path.name())) && known.has_member_count(table);
-        if let Some(name) = known.keys(table).unknown.into_iter().find(is_essential)
+        if let Some(name) = known.other_chart_storage_key(table)
             && is_etcd
         {
-            return Some(format!("{chart} does not recognise any key in the `{name}` table {place}"));
+            return Some(format!(
+                "`{name}` configures the volumes {place}, but {chart} does not use its keys"
+            ));
         }
         let has_options = |name: &&str| {
             !is_etcd_name(name)

@@ -105,8 +105,8 @@ fn join_path(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
-/// Collects the leaves that differ from their default. Tables with `enabled: false` have no effect and are
-/// skipped.
+/// Collects the leaves that differ from their default. A table with `enabled: false` has no effect and is skipped. If
+/// such a table has no default, it may be unknown to the chart, so its `enabled` is collected.
 fn collect_non_default_leaves(
     path: &str,
     value: &Value,
@@ -115,7 +115,9 @@ fn collect_non_default_leaves(
 ) {
     match value {
         _ if is_empty(value) || Some(value) == default || is_yaml_anchor_key(path) => {}
-        Value::Object(fields) if fields.get("enabled") == Some(&Value::Bool(false)) => {}
+        Value::Object(fields) if fields.get("enabled") == Some(&Value::Bool(false)) => {
+            rest.extend(default.is_none().then(|| (join_path(path, "enabled"), Value::Bool(false))));
+        }
         Value::Object(fields) => {
             for (name, value) in fields {
                 collect_non_default_leaves(
