@@ -498,3 +498,19 @@ fn no_chart_is_suggested_or_accepted_if_it_would_lose_the_volume_settings() {
         assert!(help.starts_with("to generate a stack file from the running cluster"), "{chart}: {help}");
     }
 }
+
+#[test]
+fn automatic_tls_overrides_an_existing_secret() {
+    for (side, create) in [("peer", false), ("client", false), ("client", true)] {
+        let values = |secret: &str| {
+            let tls = format!("{{secureTransport: true, useAutoTLS: true, existingSecret: '{secret}'}}");
+            format!("{{replicaCount: 3, auth: {{rbac: {{create: {create}}}, {side}: {tls}}}}}")
+        };
+        same_stack(&[&values("old-certs")], &values(""));
+        let text = made(&[&values("old-certs")], "").text;
+        assert!(
+            text.contains(&format!("auth.{side}.existingSecret: `auth.{side}.useAutoTLS` overrides")),
+            "{text}"
+        );
+    }
+}

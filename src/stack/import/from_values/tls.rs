@@ -8,12 +8,30 @@ use crate::stack::draft::to_inline_toml;
 /// The comment for `tls.client.accept_plain`.
 pub const PLAINTEXT_NOTE: &str = "clients connect without TLS; remove this line once they all use TLS";
 
+/// Where the chart's members get their certificates for one side.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Certificates {
+    Unused,
+    /// Each member signs its own. Certificates from the stack's CA replace these.
+    SelfSigned,
+    FromSecret,
+}
+
+impl Certificates {
+    /// Takes the values of `secureTransport` and `useAutoTLS`. In the charts, `useAutoTLS` overrides a Secret.
+    pub fn of(is_secure: bool, is_automatic: bool) -> Self {
+        match (is_secure, is_automatic) {
+            (false, _) => Certificates::Unused,
+            (true, true) => Certificates::SelfSigned,
+            (true, false) => Certificates::FromSecret,
+        }
+    }
+}
+
 /// Carries over `auth.client`.
 pub fn clients(values: &mut Transfer) {
     let is_secure = values.take_bool("auth.client.secureTransport");
     let requires_certificate = values.take_bool("auth.client.enableAuthentication");
-    // Certificates from the stack's own CA replace self-signed ones.
-    values.take("auth.client.useAutoTLS");
     match (is_secure, requires_certificate) {
         (true, true) => {}
         (true, false) => {
@@ -27,33 +45,39 @@ pub fn clients(values: &mut Transfer) {
             }
         }
     }
-    convert_existing_certificates(values, "client", is_secure);
+    let is_automatic = values.take_bool("auth.client.useAutoTLS");
+    convert_existing_certificates(values, "client", Certificates::of(is_secure, is_automatic));
 }
 
 /// Carries over `auth.peer`. `useAutoTLS` and `enableAuthentication` need no keys in the stack file, because peers use
 /// mutual TLS with a generated CA by default.
 pub fn convert_peer_tls(values: &mut Transfer) {
     let is_secure = values.take_bool("auth.peer.secureTransport");
-    let tls_features =
-        ["useAutoTLS", "enableAuthentication"].map(|name| values.take_bool(&format!("auth.peer.{name}")));
-    if !is_secure && tls_features == [false, false] {
+    let is_automatic = values.take_bool("auth.peer.useAutoTLS");
+    let requires_certificate = values.take_bool("auth.peer.enableAuthentication");
+    if !is_secure && !is_automatic && !requires_certificate {
         let from = "auth.peer.secureTransport";
         values.set("tls.peer.mode", "off", from, "remove this line to enable TLS between members");
     }
-    convert_existing_certificates(values, "peer", is_secure);
+    convert_existing_certificates(values, "peer", Certificates::of(is_secure, is_automatic));
 }
 
 /// Carries over `existingSecret` for `side`, which is `client` or `peer`. Returns true if the Secret is in
 /// use.
-pub fn convert_existing_certificates(values: &mut Transfer, side: &str, is_secure: bool) -> bool {
+pub fn convert_existing_certificates(values: &mut Transfer, side: &str, source: Certificates) -> bool {
     let path = |name: &str| format!("auth.{side}.{name}");
     let secret = values.take(&path("existingSecret"));
     let files = [("caFilename", "ca.crt"), ("certFilename", "cert.pem"), ("certKeyFilename", "key.pem")];
     let files =
         files.map(|(name, default)| values.take(&path(name)).map_or(default.into(), |file| text(&file)));
     let Some(secret) = secret else { return false };
-    if !is_secure {
+    if source == Certificates::Unused {
         report_no_effect(values, &path("existingSecret"), &path("secureTransport"));
+        return false;
+    }
+    if source == Certificates::SelfSigned {
+        let why = format!("`{}` overrides it, so the stack issues its own certificates", path("useAutoTLS"));
+        values.report_not_carried_over(&path("existingSecret"), &why);
         return false;
     }
     let [ca, cert, key] = files;

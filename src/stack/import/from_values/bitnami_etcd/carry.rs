@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 use crate::stack::import::from_values::{
     image,
     pods::{convert_affinity, keep_memory_unlimited, use_volume_storage, variables},
-    tls::{clients, convert_existing_certificates},
+    tls::{Certificates, clients, convert_existing_certificates},
     transfer::{Transfer, WRONG_FORM},
     typed::{secret_names, text, unchanged},
 };
@@ -163,10 +163,9 @@ fn take_password_auth_setting(values: &mut Transfer) -> Option<&'static str> {
 pub fn convert_client_auth(values: &mut Transfer) {
     let Some(from) = take_password_auth_setting(values) else { return clients(values) };
     let is_secure = values.take_bool("auth.client.secureTransport");
-    for part in ["enableAuthentication", "useAutoTLS"] {
-        values.take(&format!("auth.client.{part}"));
-    }
-    if convert_existing_certificates(values, "client", is_secure) {
+    let is_automatic = values.take_bool("auth.client.useAutoTLS");
+    values.take("auth.client.enableAuthentication");
+    if convert_existing_certificates(values, "client", Certificates::of(is_secure, is_automatic)) {
         let why = "set `tls.existing.operator_secret` to a certificate for `root`, then add `[auth]`";
         return values.report_not_carried_over(from, why);
     }
