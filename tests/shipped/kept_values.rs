@@ -514,3 +514,29 @@ fn automatic_tls_overrides_an_existing_secret() {
         );
     }
 }
+
+#[test]
+fn defaults_of_a_wrapped_chart_are_reported_as_ignored_until_they_are_nested() {
+    let defaults = "etcd: {replicaCount: 3, auth: {rbac: {create: false}}}";
+    let values = "gateway: {etcd: {persistence: {storageClass: fast}}}";
+    let advice = "nest its contents under `gateway`";
+    assert!(init(&[defaults, values], "").unwrap_err().help.contains(advice));
+    let notes = made(&[defaults, values], "--values-path gateway.etcd").notes.concat();
+    for text in ["found under `gateway.etcd` in b.", "no values under `gateway.etcd` in a.", advice] {
+        assert!(notes.contains(text), "{notes}");
+    }
+    same_stack(
+        &[&format!("gateway: {{{defaults}}}"), values],
+        "{replicaCount: 3, auth: {rbac: {create: false}}, persistence: {storageClass: fast}}",
+    );
+}
+
+#[test]
+fn stated_chart_version_is_pointed_out_unless_its_defaults_are_used() {
+    let mentions = |text: String| made(&[&text], "").notes.concat().contains("The chart version is");
+    assert!(mentions(flux("a", "etcd, version: 8.5.0", "values: ETCD")));
+    assert!(mentions(argo_cd("etcd, targetRevision: 8.5.0", "{valuesObject: ETCD}")));
+    assert!(mentions(object("HelmChart", "a", "spec: {chart: etcd, version: 8.5.0, values: ETCD}")));
+    assert!(!mentions(flux("a", "etcd, version: 12.0.18", "values: ETCD")));
+    assert!(!mentions(flux("a", "apisix, version: 2.14.0", "values: {etcd: ETCD}")));
+}

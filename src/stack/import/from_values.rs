@@ -62,6 +62,8 @@ pub struct Chart {
     defaults: &'static str,
     /// The phrase for `defaults` in generated comments. It names the chart version if the defaults vary by version.
     default_label: &'static str,
+    /// The chart version that `defaults` come from, as `MAJOR.MINOR`. `None` if the chart has no versions.
+    defaults_version: Option<&'static str>,
 }
 
 impl Chart {

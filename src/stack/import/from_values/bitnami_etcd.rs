@@ -140,6 +140,7 @@ pub const CHART: Chart = Chart {
         "startFromSnapshot",
     ],
     default_label: "assumed, as the default of chart 12.0",
+    defaults_version: Some("12.0"),
     defaults: "
         replicaCount: 1
         clusterDomain: cluster.local

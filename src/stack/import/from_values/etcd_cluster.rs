@@ -42,6 +42,7 @@ pub const CHART: Chart = Chart {
     retired: &[],
     etcd_specific: &["service.serverPort", "tls.certValidityDuration"],
     default_label: "the chart's default",
+    defaults_version: None,
     defaults: "
         replicaCount: 3
         baseDomain: '*.io'

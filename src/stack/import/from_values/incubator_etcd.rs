@@ -66,6 +66,7 @@ pub const CHART: Chart = Chart {
     retired: &[],
     etcd_specific: &["peerPort", "PeerPort", "memoryMode", "auth.peer", "auth.client.secureTransport"],
     default_label: "the chart's default",
+    defaults_version: Some("0.7"),
     defaults: "
         replicas: 3
         clientPort: 2379

@@ -37,6 +37,7 @@ pub const CHART: Chart = Chart {
     etcd_specific: &["cron.defragschedule", "storage.datasize", "args.quota-backend-bytes"],
     // The chart has no defaults, because each of its values files is complete.
     default_label: "the chart's default",
+    defaults_version: None,
     defaults: "{ preamble: '', image: '', affinity_key: '', affinity_selector: '', args: {} }",
 };
 

@@ -36,7 +36,13 @@ pub fn search_error(
                 "the values of etcd could be {}",
                 join_list(places.iter().map(ValuePath::describe), "or")
             ),
-            format!("choose one with {}", suggest_path_flags(places, flags)),
+            format!(
+                "choose one with {}{}",
+                suggest_path_flags(places, flags),
+                find_wrapper(places)
+                    .map(|wrapper| format!(". {}", nesting_help(&wrapper)))
+                    .unwrap_or_default()
+            ),
         ),
         SearchFailure::SwitchedOff { cause, place } => {
             let otherwise = match place {
@@ -79,6 +85,24 @@ pub fn search_error(
         help = format!("if the unread values configure etcd, {UNREAD_VALUES_HELP}. Otherwise, {help}");
     }
     UnusableValues::new(reason, help)
+}
+
+/// Returns `gateway` if the paths include both `etcd` and `gateway.etcd`, as they do when a chart's defaults are
+/// combined with the values of a chart that wraps it.
+fn find_wrapper(places: &[ValuePath]) -> Option<ValuePath> {
+    let is_wrapper_of = |wrapper: &ValuePath, place: &ValuePath| {
+        places.iter().any(|inner| place.to_string() == format!("{wrapper}.{inner}"))
+    };
+    places.iter().find_map(|place| place.parents().find(|parent| is_wrapper_of(parent, place)))
+}
+
+/// Advice on how to combine a chart's defaults with the values of a chart that includes it at `wrapper`.
+pub fn nesting_help(wrapper: &ValuePath) -> String {
+    format!(
+        "If a file has the defaults of the chart {}, first nest its contents {}",
+        shell::backquoted(wrapper.name()),
+        wrapper.describe()
+    )
 }
 
 fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -> String {

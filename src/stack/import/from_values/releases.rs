@@ -7,8 +7,9 @@ use serde_json::{Map, Value};
 
 use super::{
     NOT_VALUES_HELP, UnusableValues, ValuesFile,
+    path::ValuePath,
     resources::{self, InFile, Resource, are_equal_or_unset},
-    values::merge,
+    values::{is_empty, merge},
     yaml,
 };
 
@@ -20,16 +21,28 @@ pub struct Release {
     pub resource: Option<String>,
     /// The chart's name, path or URL. Falls back to the resource's name.
     pub chart: String,
+    /// The chart's version or version range, if the resource states one.
+    pub chart_version: Option<String>,
     /// Whether `values` is a whole Kubernetes object, because we do not know where its kind keeps Helm values.
     pub is_other_object: bool,
     /// The release's merged values.
     pub values: Value,
     /// The names of the files that the values came from.
     pub files: Vec<String>,
+    /// The values of each plain values document, with the name of its file.
+    pub plain_values: Vec<(String, Value)>,
     /// The files and objects that hold more values, but were not read.
     pub unread: Vec<String>,
     /// Notes for the user.
     pub notes: Vec<String>,
+}
+
+impl Release {
+    /// Whether `file` consists of plain values, none of which are at `path`.
+    pub fn has_nothing_in(&self, file: &str, path: &ValuePath) -> bool {
+        let mut documents = self.plain_values.iter().filter(|(name, _)| name == file).peekable();
+        documents.peek().is_some() && documents.all(|(_, values)| path.get(values).is_none_or(is_empty))
+    }
 }
 
 /// Returns the releases that `files` describe. The result is never empty.
@@ -157,8 +170,16 @@ fn merge_into_release(files: &[ValuesFile], group: &[&InFile<Resource>]) -> Rele
     let (used, unused): (Vec<_>, Vec<_>) = files.iter().enumerate().partition(is_used);
     let mut notes: Vec<String> = parts().flat_map(|part| part.notes.clone()).collect();
     notes.extend(unused.iter().map(|(_, file)| format!("No values were taken from {}.", file.name)));
+    let plain = group.iter().filter(|part| is_plain_values(part));
+    let plain_values = plain
+        .flat_map(|part| {
+            part.content.values.iter().map(|values| (files[part.file].name.clone(), values.clone()))
+        })
+        .collect();
     Release {
         id,
+        chart_version: parts().map(|part| &part.chart_version).rfind(|version| !version.is_empty()).cloned(),
+        plain_values,
         resource: resource.map(Resource::describe),
         chart,
         is_other_object: false,

@@ -32,6 +32,8 @@ pub struct Resource {
     pub source: usize,
     /// The chart's name, path or URL. Empty if it is not set.
     pub chart: String,
+    /// The chart's version or version range. Empty if it is not set.
+    pub chart_version: String,
     /// Tables of values. Later ones override earlier ones.
     pub values: Vec<Value>,
     /// Individual values, as passed to `--set`. They override `values`.
@@ -138,6 +140,12 @@ fn read_flux_helm_release(
         Some(source) => first_text_at_paths(&source.content, &["spec.url", "spec.chart"]),
         None => first_text_at_paths(spec, &["chart.spec.chart", "chartRef.name", "chart.name", "chart.path"]),
     };
+    release.chart_version = match source {
+        Some(source) => {
+            first_text_at_paths(&source.content, &["spec.ref.semver", "spec.ref.tag", "spec.version"])
+        }
+        None => first_text_at_paths(spec, &["chart.spec.version", "chart.version"]),
+    };
     release.record_unread_files(non_null_items(&spec["chart"]["spec"]["valuesFiles"]), "valuesFiles");
     release.record_unread_files(at(spec, "chart.spec.valuesFile").into_iter(), "valuesFile");
     for reference in non_null_items(&spec["valuesFrom"]) {
@@ -195,6 +203,10 @@ fn read_argo_cd_application(application: &Resource, spec: &Value) -> Result<Vec<
         let mut release = Resource { source: index, ..application.clone() };
         let is_at_root = source["path"] == ".";
         release.chart = first_text_at_paths(source, &["chart", if is_at_root { "repoURL" } else { "path" }]);
+        // For a chart in Git, `targetRevision` is a Git revision.
+        if at(source, "chart").is_some() {
+            release.chart_version = first_text_at_paths(source, &["targetRevision"]);
+        }
         if !is_chart(source) {
             release.record_unread_files(at(source, "path").into_iter(), "path");
         }
@@ -231,6 +243,7 @@ fn read_argo_cd_values(mut release: Resource, helm: &Value) -> Result<Resource, 
 /// <https://docs.k3s.io/add-ons/helm>
 fn read_k3s_helm_chart(mut chart: Resource, spec: &Value) -> Result<Resource, String> {
     chart.chart = first_text_at_paths(spec, &["chart"]);
+    chart.chart_version = first_text_at_paths(spec, &["version"]);
     chart.add_embedded_values(spec, "valuesContent")?;
     chart.add_embedded_values(spec, "values")?;
     let secrets = non_null_items(&spec["valuesSecrets"]).map(|secret| first_text_at_paths(secret, &["name"]));

@@ -11,7 +11,7 @@ use super::{
     refusal::{self, PARENT_DEFAULTS_HELP, UNREAD_VALUES_HELP, join_list},
     releases::{self, Release},
     switched_off,
-    values::{Values, at, is_empty},
+    values::{Values, at, is_empty, is_within},
     yaml,
 };
 use crate::value::shell;
@@ -66,12 +66,21 @@ pub fn find_etcd_values(
         return Err(UnusableValues::new(reason, values_path_help(&known, release)));
     }
     let resource = release.resource.iter().map(|resource| format!(" of {resource}")).collect::<String>();
-    let in_files = join_list(release.files.iter().cloned(), "and");
+    let (mut ignored, mut used): (Vec<String>, Vec<String>) =
+        release.files.iter().cloned().partition(|file| release.has_nothing_in(file, &path));
+    // If no file has values at the path, another note says so.
+    if used.is_empty() {
+        used.append(&mut ignored);
+    }
+    let in_files = join_list(used.into_iter(), "and");
+    let mut notes = collect_notes(&known, release, &path, &table);
+    notes.extend(ignored.iter().map(|file| format!("There are no values {} in {file}.", path.describe())));
+    notes.extend(chart_version_note(chart, release, &path));
     Ok(EtcdValues {
         place: format!("The values were found {}{resource} in {in_files}.", path.describe()),
         is_obvious: files.len() == 1 && release.resource.is_none() && path.depth() == 0,
         has_parent: path.depth() > 0,
-        notes: collect_notes(&known, release, &path, &table),
+        notes,
         values: subchart_values(chart, &release.values, &path, table),
     })
 }
@@ -235,12 +244,29 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
                 known.chart.name
             ));
         }
+        let wrapper = path.parents().filter(|parent| parent.depth() > 0).max_by_key(ValuePath::depth);
+        let nest =
+            wrapper.map(|wrapper| format!(" {}.", refusal::nesting_help(&wrapper))).unwrap_or_default();
         notes.push(format!(
             "A parent chart may have its own defaults for etcd. If those defaults are missing from this \
-             stack file, {PARENT_DEFAULTS_HELP}."
+             stack file, {PARENT_DEFAULTS_HELP}.{nest}"
         ));
     }
     notes
+}
+
+/// Points out a chart version whose defaults are not the ones that were used. If etcd's values are nested, the version
+/// is the parent chart's, and says nothing about etcd's chart.
+fn chart_version_note(chart: &Chart, release: &Release, path: &ValuePath) -> Option<String> {
+    let stated = release.chart_version.as_deref().filter(|_| path.depth() == 0)?;
+    let used = chart.defaults_version?;
+    (!is_within(stated.trim_start_matches(['v', '=', '~']), used)).then(|| {
+        format!(
+            "The chart version is {}, but this file has the defaults of version {used}. Check the settings \
+             that come from a default, and set `cluster.version` to the etcd version that you run.",
+            shell::backquoted(stated)
+        )
+    })
 }
 
 /// Returns the values that a subchart receives: its own table, plus its parents' `global` values.
