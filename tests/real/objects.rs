@@ -2,6 +2,7 @@
 
 pub mod admission;
 pub mod autoscaler;
+pub mod first_apply;
 pub mod monitoring;
 pub mod outside;
 pub mod platforms;
