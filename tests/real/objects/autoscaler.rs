@@ -1,10 +1,16 @@
 //! Tests node pools that grow only when a pod is pending. The tests simulate the autoscaler by labelling a
 //! node to add it to a pool.
 
-use std::process::Stdio;
+use std::{
+    io::{BufRead, BufReader},
+    process::Stdio,
+};
 
 use crate::{
-    harness::kubernetes::{Ended, Place, kubectl, may_break, says, wait_until},
+    harness::{
+        kubernetes::{Ended, Place, kubectl, may_break, says, wait_until},
+        s3::{IMAGE, SECRET, server, store_keys},
+    },
     objects::root_volumes::{host_volume, spare_host_volume},
 };
 
@@ -115,4 +121,49 @@ fn hibernating_on_local_volumes_with_an_autoscaler_needs_allow_data_loss() {
     says(&apply(&["--snapshot-dir", "kept"]).expect(3), &["kubectl annotate", &allow.join(" ")]);
     apply(&["--snapshot-dir", "kept", allow[0], allow[1]]).expect(0);
     place.kubectl(&["get", "pod", "emptied-0"]).expect(1);
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
+fn soak_backup_test_waits_for_a_node_and_records_no_failure_if_none_comes() {
+    if !may_break("labels on nodes") {
+        return;
+    }
+    let place = Place::new("late", "");
+    let server = server();
+    let pools = Pools(format!("example.test/{}", place.namespace));
+    let stack = format!(
+        "[cluster]\nmembers = 1\n[placement]\nautoscaler = true\nnode_selector.'{}' = 'a'\n",
+        pools.0
+    );
+    let with_backup = |prefix: &str| {
+        let bucket = format!("bucket = 's3://backups/{prefix}'\nendpoint = 'http://{}'", server.address);
+        format!("{stack}[backup]\n{bucket}\nimage = '{IMAGE}'\nsecret = 'bucket'\n")
+    };
+    let node = &nodes()[0];
+    pools.put(node, "a");
+    place.write(&stack);
+    place.apply(&[]);
+    store_keys(&place, SECRET);
+    // The member keeps running, but new pods find no node.
+    pools.put(node, "b");
+
+    place.write(&with_backup("first"));
+    let applied = place.apply(&[]);
+    println!("{}", applied.stderr);
+    says(&applied, &["the backup was not tested: gave up after 180 s", "nodes are available"]);
+    let status = place.tool("status", &["--detailed-exitcode"]).expect(0);
+    assert!(!status.stdout.contains("failed its test"), "{}", status.stdout);
+
+    place.write(&with_backup("second"));
+    let mut apply = place.spawn_apply();
+    let progress = BufReader::new(apply.stderr.take().expect("piped")).lines().map_while(Result::ok);
+    let add_node = |line: &String| {
+        if line.contains("late-snapshot to start (") {
+            pools.put(node, "a");
+        }
+    };
+    let said = Vec::from_iter(progress.inspect(add_node)).join("\n");
+    assert!(apply.wait().expect("the tool ends").success(), "{said}");
+    assert!(said.contains("the backup has passed its test"), "{said}");
 }
