@@ -17,6 +17,7 @@ use crate::harness::{
 mod by_hand;
 mod flux;
 mod git_ops;
+mod going_back;
 mod known_parent;
 mod manifests;
 mod own_keys;
