@@ -21,6 +21,7 @@ mod permissions;
 mod platform;
 #[path = "../bucket/port.rs"]
 mod port;
+mod provisioner;
 #[path = "../forge/server.rs"]
 #[expect(dead_code, reason = "the tests of comments use the rest")]
 mod server;

@@ -71,9 +71,16 @@ fn planning_a_directory_reports_each_file_once_and_prints_a_summary() {
 #[test]
 #[ignore = "needs a real Kubernetes: make test-all"]
 fn tutorial_commands_print_the_documented_output() {
+    follow_the_tutorial("");
+}
+
+/// Runs the tutorial's commands, and checks their output. `settings` are added to the stack file that `init` writes.
+pub fn follow_the_tutorial(settings: &str) {
     let place = Place::new("orders", "");
     let shop = Place::new("app", "");
+    const FIRST_PLAN: &str = "etcdctl-stack plan orders.toml\n";
     let page = include_str!("../../../docs/tutorial.md")
+        .replacen(FIRST_PLAN, &format!("printf '%s' '{settings}' >> orders.toml\n{FIRST_PLAN}"), 1)
         .replace("etcd-orders", &place.namespace)
         .replace("shop", &shop.namespace);
     let blocks = |language: &str| {
