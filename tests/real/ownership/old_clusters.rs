@@ -14,6 +14,7 @@ use crate::harness::{
     load::Load,
 };
 
+mod bitnami_guide;
 mod by_hand;
 mod flux;
 mod git_ops;
