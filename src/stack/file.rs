@@ -416,8 +416,8 @@ pub(super) struct BackupSection {
     /// change to the bucket within seconds. Needs `schedule`, and etcd 3.5.18 or newer.
     #[schemars(extend("examples" = ["72h"]))]
     pub continuous: Option<String>,
-    /// Encrypt everything in the bucket to these [age](https://age-encryption.org) public keys. To decrypt, set
-    /// ESTACK_AGE_KEY to one of the private keys, both on your machine and in `secret`.
+    /// Encrypt everything in the bucket to these [age](https://age-encryption.org) public keys. To decrypt, put
+    /// one of the private keys into `secret` as ESTACK_AGE_KEY. Without `image`, set that variable on your machine.
     #[schemars(length(min = 1), extend("examples" = [["age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"]]))]
     pub encrypt_to: Option<Vec<String>>,
     /// Secret with the variables that give pods access to the bucket, such as AWS_ACCESS_KEY_ID and

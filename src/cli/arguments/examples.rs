@@ -66,7 +66,7 @@ allowance or an approval, or an unhealthy wave held it back; 4 if the plan has
 changed since it was approved; 5 if apply stopped part way; 6 if another run
 holds the lock; and 130 or 143 after a signal.
 
-The manual's page \"Commands\" has more about each flag.";
+The manual's page \"Commands\" links to the guide for each operation.";
 
 pub(super) const SHOW: &str = "\
 Examples:

@@ -11,7 +11,7 @@ const STARTER: &str = r#"#:schema ./stack.schema.json
 [stack]
 name = "NAME"
 namespace = "etcd-NAME"
-# context = "production"      # accept no other kubeconfig context
+# context = "production"      # the kubeconfig context to use
 
 [cluster]
 members = 3                   # 3 tolerate 1 failure, 5 tolerate 2
