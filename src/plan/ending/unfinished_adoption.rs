@@ -130,9 +130,13 @@ fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>
     let why = if postponed.is_empty() {
         ""
     } else {
-        "the members keep both peer URLs, because new pods would start from this tool's StatefulSet. "
+        "the members keep both peer URLs, because new pods would start from this tool's StatefulSet. Such a pod \
+         only accepts peers at the URL that the adoption added, so check the pods' ages before you go back. If a \
+         pod has been recreated since the release, the steps below can make the cluster lose its quorum: skip \
+         them, and leave the StatefulSet and the peer URLs as they are. The cluster then keeps running, but its \
+         previous tool can no longer manage it. "
     };
-    let to = if why.is_empty() { "to" } else { "To" };
+    let to = if why.is_empty() { "to" } else { "If no pod has been recreated and you want to" };
     format!(
         "{why}{to} return the cluster to its previous tool after the release, take these steps in order (see \
          \"Going back\" in docs/migrating.md):\n{}",

@@ -213,3 +213,16 @@ fn release_warns_if_the_adoption_has_left_the_pods_without_a_stateful_set() {
     world.delete(&world.desired.names.stateful_set());
     assert!(world.plan().warnings.concat().contains("a deleted pod is not recreated"));
 }
+
+#[test]
+fn steps_for_going_back_require_that_no_pod_has_been_recreated() {
+    let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
+    let ours = world.desired.stateful_set.clone();
+    world.body(&ours.key)["spec"] = ours.body["spec"].clone();
+    let warnings = world.plan().warnings.concat();
+    let (before, _) = warnings.split_once("delete statefulset").unwrap();
+    for text in ["If a pod has been recreated", "lose its quorum", "leave the StatefulSet and the peer URLs"]
+    {
+        assert!(before.contains(text), "{before}");
+    }
+}
