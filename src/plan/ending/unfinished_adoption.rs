@@ -18,7 +18,7 @@ use crate::{
         shell::quoted,
     },
     world::{
-        observed::{Live, Lookup, Observed, Pod},
+        observed::{Live, Observed, Pod},
         roster::{Known, Roster},
     },
 };
@@ -117,7 +117,9 @@ fn describe_going_back(names: &Names, live: &Live, postponed: &[(Id, Vec<String>
         let urls = quoted(&urls.join(","));
         format!("`etcdctl-stack connect FILE -- etcdctl member update {id} --peer-urls={urls}`")
     }));
-    let mut objects = live.objects.values().filter_map(Lookup::found);
+    // Other objects, such as the Namespace, may belong to another Helm release.
+    let keys = [names.stateful_set(), names.client_service(), names.peer_service()];
+    let mut objects = keys.iter().filter_map(|key| live.object(key));
     match objects.find_map(|object| object.annotation("meta.helm.sh/release-name")).map(quoted) {
         Some(release) => steps.extend([
             format!("`{kubectl} label secret -l name={release} owner=helm` (skip this for a subchart)"),

@@ -226,3 +226,18 @@ fn steps_for_going_back_require_that_no_pod_has_been_recreated() {
         assert!(before.contains(text), "{before}");
     }
 }
+
+#[test]
+fn steps_for_going_back_ignore_the_helm_release_of_the_namespace() {
+    let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
+    let names = world.desired.names.clone();
+    let annotation = "meta.helm.sh/release-name";
+    for key in [names.stateful_set(), names.peer_service()] {
+        world.body(&key)["metadata"]["annotations"] = json!({});
+    }
+    world.body(&names.namespace_key())["metadata"]["annotations"][annotation] = json!("tenants");
+    assert!(!world.plan().warnings.concat().contains("tenants"));
+    world.body(&names.peer_service())["metadata"]["annotations"][annotation] = json!("shop");
+    let warnings = world.plan().warnings.concat();
+    assert!(warnings.contains("upgrade the Helm release shop "), "{warnings}");
+}
