@@ -137,6 +137,16 @@ fn pvc_that_is_bound_after_the_plan_was_made_is_kept() {
 }
 
 #[test]
+fn bound_pvc_that_the_user_has_deleted_is_replaced_with_an_allowance() {
+    let world = edited(stuck(MISSING_IMAGE), "");
+    world.state.borrow_mut().claims.get_mut(&0).unwrap().terminating = true;
+    let plan = world.plan();
+    assert_eq!(plan.needs().data_loss, ["data-orders-0".to_owned()].into());
+    assert_one_apply_is_enough(&world);
+    assert!(titles(&plan).iter().any(|title| title.starts_with("finish deleting ")), "{:?}", titles(&plan));
+}
+
+#[test]
 fn pending_pvc_is_not_replaced_if_its_predecessor_may_have_been_bound() {
     let world = edited(stuck(NO_PROVISIONER), WORKING_CLASS);
     world.state.borrow_mut().claims.get_mut(&0).unwrap().uid = "recreated".to_owned();

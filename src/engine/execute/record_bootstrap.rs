@@ -62,6 +62,9 @@ impl<W: World> Run<'_, W> {
     /// Deletes the first member's PVC, and removes its UID from the journal so that a new PVC is accepted. Unless
     /// `may_hold_data` is set, fails if the PVC has been bound.
     ///
+    /// A PVC that was already terminating disappears with its pod, before this step. Its UID is then only removed if
+    /// `may_hold_data` is set, because nothing shows any more whether the PVC was bound.
+    ///
     /// The journal is written first. Otherwise a run that is killed in between would leave the UID of a deleted PVC in
     /// the journal, which blocks the bootstrap. The deletion is conditional on the `resourceVersion`, so a PVC that is
     /// bound after the check is checked again.
@@ -69,18 +72,20 @@ impl<W: World> Run<'_, W> {
         let key = self.names.claim(0);
         self.retry_transient_failures(SECOND, async |run| {
             let claim = run.read_member_pvc(0).await?.filter(|claim| claim.uid == uid);
-            let (Some(claim), Some(bootstrap)) = (claim, &mut run.journal.founding) else {
-                return Ok(Ok(()));
-            };
-            if !may_hold_data && !was_never_bound(&claim, bootstrap) {
-                return Err(Halt::because(format!(
-                    "PVC `{}` was bound to a volume after the plan was made, so it was not deleted",
-                    claim.name
-                )));
+            let Some(bootstrap) = &mut run.journal.founding else { return Ok(Ok(())) };
+            if !may_hold_data {
+                let Some(claim) = &claim else { return Ok(Ok(())) };
+                if !was_never_bound(claim, bootstrap) {
+                    return Err(Halt::because(format!(
+                        "PVC `{}` was bound to a volume after the plan was made, so it was not deleted",
+                        claim.name
+                    )));
+                }
             }
             if bootstrap.claim_uid.take_if(|recorded| recorded == uid).is_some() {
                 run.write_journal().await?;
             }
+            let Some(claim) = claim else { return Ok(Ok(())) };
             let body = json!({ "metadata": { "uid": uid, "resourceVersion": claim.version } });
             Ok(run.world.delete_as_read(&Object { key: key.clone(), body }).await)
         })

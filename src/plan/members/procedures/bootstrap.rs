@@ -93,6 +93,9 @@ fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstClaim) -> Step {
     let key = inputs.desired.names.claim(0);
     let title = match first {
         FirstClaim::NeverBound => format!("delete {key}, which has never had a volume"),
+        FirstClaim::MayHoldData if is_first_pvc_terminating(inputs) => {
+            format!("finish deleting {key}, which is already terminating, and its volume")
+        }
         FirstClaim::MayHoldData => format!("delete {key} and its volume, which does not fit the stack file"),
     };
     let may_hold_data = first == FirstClaim::MayHoldData;
@@ -100,6 +103,10 @@ fn discard_pvc_step(inputs: &Inputs<'_>, first: FirstClaim) -> Step {
     Step::new(title, vec![Action::DiscardBootstrapClaim { claim: key.name.clone(), uid, may_hold_data }])
         .requires([Precondition::NeverFounded])
         .costing(may_hold_data.then_some(Cost::DataLoss { claim: key.name }))
+}
+
+fn is_first_pvc_terminating(inputs: &Inputs<'_>) -> bool {
+    inputs.roster.at(0).and_then(|known| known.claim).is_some_and(|claim| claim.terminating)
 }
 
 fn allow_bootstrap_step(inputs: &Inputs<'_>) -> Step {
