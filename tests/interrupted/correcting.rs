@@ -147,6 +147,24 @@ fn bound_pvc_that_the_user_has_deleted_is_replaced_with_an_allowance() {
 }
 
 #[test]
+fn stateful_set_is_kept_if_its_deletion_would_delete_the_pvc() {
+    let world = edited(stuck(NO_PROVISIONER), WORKING_CLASS);
+    let plan = world.plan();
+    let step = titles(&plan).iter().position(|title| title.starts_with("delete StatefulSet/")).unwrap();
+    let bind_and_own = |state: &mut State| {
+        state.claims.get_mut(&0).unwrap().is_bound = true;
+        let set = state.objects.get_mut(&state.names.stateful_set()).unwrap();
+        set.body["spec"]["persistentVolumeClaimRetentionPolicy"]["whenDeleted"] = "Delete".into();
+    };
+    world.state.borrow_mut().before_step = Some((step + 1, bind_and_own));
+    assert_eq!(
+        reason_for_stopping(world.run(&plan)),
+        "PVC `data-orders-0` belongs to StatefulSet/orders and would be deleted with it"
+    );
+    assert!(!world.read().claims[&0].terminating);
+}
+
+#[test]
 fn pending_pvc_is_not_replaced_if_its_predecessor_may_have_been_bound() {
     let world = edited(stuck(NO_PROVISIONER), WORKING_CLASS);
     world.state.borrow_mut().claims.get_mut(&0).unwrap().uid = "recreated".to_owned();

@@ -83,8 +83,15 @@ fn discard_stateful_set_step(inputs: &Inputs<'_>, before: &State) -> Step {
     let names = &inputs.desired.names;
     let key = names.stateful_set();
     let title = format!("delete {key}, so that {} can start with the new settings", names.member(0));
+    // Kubernetes would garbage-collect a PVC that the StatefulSet owns, even if it was bound after the plan was made.
+    let pvc_stays = if is_first_pvc_terminating(inputs) {
+        None
+    } else {
+        Some(Precondition::ClaimsStay { ordinals: vec![0] })
+    };
     Step::new(title, vec![Action::Delete { key: key.clone(), uid: uid(inputs, &key) }])
         .requires([Precondition::NeverFounded, Precondition::Replicas { one_of: vec![before.replicas] }])
+        .requires(pvc_stays)
         .requires([no_new_foreign_fields(inputs, &key)])
         .waits_for([Wait::Gone { ordinal: 0 }])
 }
