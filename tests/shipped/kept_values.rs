@@ -491,6 +491,19 @@ fn stray_key_is_listed_by_its_full_name() {
 }
 
 #[test]
+fn unused_storage_table_is_refused_even_without_a_member_count() {
+    let table = "{storage: {requestedSize: 40Gi, className: fast}, resources: {requests: {cpu: 1}}}";
+    for (values, path) in [(table.to_owned(), "."), (format!("etcd: {table}"), "etcd")] {
+        for flags in [String::new(), format!("--values-path {path}")] {
+            let flags = format!("--chart incubator/etcd {flags}");
+            let UnusableValues { reason, help, .. } = init(&[&values], &flags).expect_err(&flags);
+            assert!(reason.starts_with("`storage` configures the volumes"), "{values} {flags}: {reason}");
+            assert!(help.starts_with("to generate a stack file from the running cluster"), "{help}");
+        }
+    }
+}
+
+#[test]
 fn no_chart_is_suggested_or_accepted_if_it_would_lose_the_volume_settings() {
     let values = "etcd: {replicas: 3, storage: {requestedSize: 40Gi, className: fast}}";
     for chart in ["bitnami/etcd", "incubator/etcd", "kubernetes-etcd-cluster"] {

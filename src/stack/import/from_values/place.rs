@@ -42,6 +42,8 @@ pub enum Rejection {
     MostlyUnknownKeys(ValuePath),
     /// The table belongs to a different etcd chart. The string describes the evidence.
     OtherEtcdChart(ValuePath, String),
+    /// The table configures the volumes under this key, in a form that the chart does not read.
+    UnusedStorage(ValuePath, String),
     /// The top level was rejected because the release names a chart other than etcd.
     OtherChart,
     /// The top level was rejected because this key suggests a parent chart.
@@ -77,6 +79,7 @@ pub fn find_values_path(known: &KnownValues, tree: &Value, chart: &str) -> Resul
                 // Users copy a suggestion without checking it, so only suggest paths that match well.
                 let fits = |table: &Value| {
                     known.is_importable(table)
+                        && known.other_chart_storage_key(table).is_none()
                         && (known.has_member_count(table) || known.keys(table).are_mostly_known())
                 };
                 guesses.retain(|path| {
@@ -111,9 +114,7 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
         if let Some(name) = known.other_chart_storage_key(table)
             && is_etcd
         {
-            return Some(format!(
-                "`{name}` configures the volumes {place}, but {chart} does not use its keys"
-            ));
+            return Some(describe_unused_storage(known, &path, name));
         }
         let has_options = |name: &&str| {
             !is_etcd_name(name)
@@ -129,6 +130,15 @@ pub fn other_chart_evidence(known: &KnownValues, tree: &Value, path: &ValuePath)
             shell::backquoted(name)
         ))
     })
+}
+
+/// Explains that the chart does not read the storage table `name`, which is in the table at `path`.
+pub fn describe_unused_storage(known: &KnownValues, path: &ValuePath, name: &str) -> String {
+    format!(
+        "`{name}` configures the volumes {}, but {} does not use its keys",
+        path.describe(),
+        known.chart.name
+    )
 }
 
 /// If the table sets the member count through another chart's key, returns that key. Nested keys are only considered if
@@ -225,13 +235,17 @@ fn try_top_level_as_etcd_values(
     let global = at(tree, "global.etcd").map(|_| "global.etcd");
     // The chart's name is not enough, because a wrapper chart is often called `etcd` too.
     let is_certain = known.is_etcd_specific(tree) || is_etcd_name(chart) && aliases.is_empty();
-    let why = match keys.unknown.iter().copied().find(suggests_parent).or(global) {
+    let parent_key = keys.unknown.iter().copied().find(suggests_parent).or(global);
+    // If etcd may be a subchart, a storage table at the top level may be the parent's.
+    let storage_key = known.other_chart_storage_key(tree).filter(|_| aliases.is_empty());
+    let why = match (storage_key, parent_key) {
         _ if keys.are_mostly_known() && is_certain => return Ok(top),
         _ if !chart.is_empty() && !is_etcd_name(chart) => Rejection::OtherChart,
+        (Some(name), _) => Rejection::UnusedStorage(top.clone(), name.to_owned()),
         _ if !keys.are_mostly_known() => Rejection::MostlyUnknownKeys(top.clone()),
-        Some(name) => Rejection::ParentKey(name.to_owned()),
-        None if image(tree).is_some_and(|image| !image.contains("etcd")) => Rejection::OtherImage,
-        None => return Ok(top),
+        (None, Some(name)) => Rejection::ParentKey(name.to_owned()),
+        _ if image(tree).is_some_and(|image| !image.contains("etcd")) => Rejection::OtherImage,
+        _ => return Ok(top),
     };
     Err(SearchFailure::NotFound {
         why,

@@ -64,12 +64,14 @@ pub fn search_error(
                 Rejection::OtherChart if release.unread.is_empty() => {
                     format!("if that chart runs etcd with its defaults, {PARENT_DEFAULTS_HELP}. Otherwise, ")
                 }
-                Rejection::MostlyUnknownKeys(path) | Rejection::OtherEtcdChart(path, _) => {
+                Rejection::MostlyUnknownKeys(path)
+                | Rejection::OtherEtcdChart(path, _)
+                | Rejection::UnusedStorage(path, _) => {
                     suggest_other_chart(known, release, path).unwrap_or_default()
                 }
                 _ => String::new(),
             };
-            let last = if matches!(why, Rejection::OtherEtcdChart(..)) {
+            let last = if matches!(why, Rejection::OtherEtcdChart(..) | Rejection::UnusedStorage(..)) {
                 ADOPT_HELP.to_owned()
             } else {
                 values_path_help(guesses, flags)
@@ -110,6 +112,7 @@ fn describe_rejection(known: &KnownValues, release: &Release, why: &Rejection) -
     match why {
         Rejection::MostlyUnknownKeys(path) => describe_unknown_keys(known, release, path),
         Rejection::OtherEtcdChart(_, why) => format!("these values are for a different etcd chart: {why}"),
+        Rejection::UnusedStorage(path, name) => place::describe_unused_storage(known, path, name),
         Rejection::OtherChart => {
             // Only print the last segment, because the rest of a URL could contain a password.
             let name = release.chart.rsplit(['/', '@']).find(|part| !part.is_empty()).unwrap_or_default();

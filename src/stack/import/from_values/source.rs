@@ -58,6 +58,11 @@ pub fn find_etcd_values(
             SearchFailure::NotFound { why: Rejection::OtherEtcdChart(path, why), guesses: Vec::new() };
         return Err(refusal::search_error(&known, release, &failure, ""));
     }
+    if let Some(name) = known.other_chart_storage_key(&table) {
+        let why = Rejection::UnusedStorage(path, name.to_owned());
+        let failure = SearchFailure::NotFound { why, guesses: Vec::new() };
+        return Err(refusal::search_error(&known, release, &failure, ""));
+    }
     if !known.is_importable(&table) {
         let reason = format!(
             "nothing would be carried over: {}",
