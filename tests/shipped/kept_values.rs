@@ -491,6 +491,13 @@ fn stray_key_is_listed_by_its_full_name() {
 }
 
 #[test]
+fn disabled_storage_table_of_another_chart_is_only_listed() {
+    let values = "{replicaCount: 5, auth: {rbac: {create: false}}, storage: {enabled: false}}";
+    let text = made(&[values], "").text;
+    assert!(text.contains("#   storage.enabled: the chart has no such value"), "{text}");
+}
+
+#[test]
 fn unused_storage_table_is_refused_even_without_a_member_count() {
     let table = "{storage: {requestedSize: 40Gi, className: fast}, resources: {requests: {cpu: 1}}}";
     for (values, path) in [(table.to_owned(), "."), (format!("etcd: {table}"), "etcd")] {

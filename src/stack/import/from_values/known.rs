@@ -138,11 +138,15 @@ impl<'c> KnownValues<'c> {
         if self.has_member_count(table) { None } else { Some(path) }
     }
 
-    /// If the table configures the volumes only through another chart's table, returns that table's name.
+    /// If the table configures the volumes only through another chart's table, returns that table's name. A table
+    /// with `enabled: false` does not count, because it has no size or class to lose.
     pub fn other_chart_storage_key<'v>(&self, table: &'v Value) -> Option<&'v str> {
         let keys = self.keys(table);
         let is_storage = |name: &&str| STORAGE_TABLES.contains(name) && table[*name].is_object();
-        if keys.known.iter().any(is_storage) { None } else { keys.unknown.into_iter().find(is_storage) }
+        if keys.known.iter().any(is_storage) {
+            return None;
+        }
+        keys.unknown.into_iter().filter(is_storage).find(|name| table[*name]["enabled"] != false)
     }
 
     /// Returns the path of a member count nested under an unknown key. Only applies to tables that have
