@@ -73,8 +73,22 @@ pub fn describe(FailedTest { at, why }: &FailedTest) -> String {
 }
 
 /// Describes a test whose pod never started. Such a test says nothing about the settings, so no failure is recorded.
-pub fn describe_untested(why: &str) -> String {
-    format!("the backup was not tested: {why}. Run `etcdctl-stack backup FILE` to test it")
+///
+/// With a schedule, the advice is to run the CronJob. `backup` could succeed through the user's machine even though
+/// the CronJob's pods cannot reach the bucket.
+pub fn describe_untested(desired: &Desired, why: &str) -> String {
+    let has_schedule = desired.stack.backup.as_ref().is_some_and(|backup| backup.schedule.is_some());
+    let advice = if has_schedule {
+        format!(
+            "To test it, run `kubectl -n {} create job backup-test --from=cronjob/{}`, and check that the Job \
+             completes",
+            desired.names.namespace,
+            desired.names.backup().name
+        )
+    } else {
+        "Run `etcdctl-stack backup FILE` to test it".to_owned()
+    };
+    format!("the backup was not tested: {why}. {advice}")
 }
 
 /// Returns the error message for a `backup.image` from an older release. Returns `None` unless the stack file sets a
@@ -157,6 +171,15 @@ mod tests {
         assert_eq!(hint("Ingress", refused), None);
         assert_eq!(hint("Egress", "listing s3://c failed: AccessDenied"), None);
         assert_eq!(hint("Egress", "a-0: cannot be reached: Connection refused"), None);
+    }
+
+    #[test]
+    fn advice_for_an_untested_backup_runs_the_cron_job_if_there_is_one() {
+        let mut desired = with_backup("");
+        let advice = describe_untested(&desired, "no node");
+        assert!(advice.contains("`kubectl -n b create job backup-test --from=cronjob/a-backup`"), "{advice}");
+        desired.stack.backup.as_mut().unwrap().schedule = None;
+        assert!(describe_untested(&desired, "no node").contains("`etcdctl-stack backup FILE`"));
     }
 
     #[test]

@@ -135,7 +135,9 @@ impl LiveWorld {
         let mut why = match tested {
             Ok(()) => None,
             Err(Setback::Failed(failure)) => Some(failure.to_string()),
-            Err(Setback::NotStarted(why)) => return Some(describe_untested(&why)),
+            Err(Setback::NotStarted(why)) => {
+                return Some(describe_untested(self.helper_pod_runner().ok()?.desired, &why));
+            }
         };
         if why.as_deref() == Some(OLDER_IMAGE) {
             why = older_image_failure(self.helper_pod_runner().ok()?.desired);
