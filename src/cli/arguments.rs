@@ -239,8 +239,8 @@ pub enum Command {
     /// Stop managing a stack, and leave its members running
     ///
     /// Removes this tool's two labels and its field ownership from every object, and deletes the stack's guard,
-    /// journal and lock. If an adoption is unfinished, it also restores the members' original peer URLs. No
-    /// member restarts.
+    /// journal and lock. If an adoption is unfinished, it restores the members' original peer URLs if that is
+    /// safe. Otherwise, the plan says why the URLs stay as they are. No member restarts.
     ///
     /// Afterwards the objects no longer belong to the stack, so `plan` and `apply` refuse to change them unless
     /// you adopt them again.
