@@ -141,7 +141,8 @@ fn check_snapshot_access(f: &mut Finder, stack: &Stack, guard: &Guard, listed: &
         )
         .help(format!(
             "{instead}give the ServiceAccount `{}-guard` access to the bucket by linking it to a cloud \
-             identity with `guard.service_account_annotations`",
+             identity with `guard.service_account_annotations`. EKS Pod Identity needs no annotation: create \
+             an association for that ServiceAccount, and ignore this warning",
             stack.name
         ));
 }
