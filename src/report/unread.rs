@@ -1,6 +1,9 @@
 //! Groups failed reads so that each cause is reported once, however many objects it affects.
 
-use crate::world::observed::{Tried, Unread, without_names};
+use crate::{
+    value::quantity::join_with_and,
+    world::observed::{Tried, Unread, without_names},
+};
 
 /// What the reads of one group have in common.
 #[derive(PartialEq)]
@@ -52,10 +55,8 @@ fn describe_failure_group(cause: &Cause, failures: &[&Unread]) -> String {
 /// Lists up to three subjects. Longer lists become `a, b and N more`.
 fn format_subject_list(subjects: &[String]) -> String {
     match subjects {
-        [only] => only.clone(),
-        [rest @ .., last] if rest.len() < 3 => format!("{} and {last}", rest.join(", ")),
-        [first, second, rest @ ..] => format!("{first}, {second} and {} more", rest.len()),
-        [] => String::new(),
+        [first, second, rest @ ..] if rest.len() > 1 => format!("{first}, {second} and {} more", rest.len()),
+        few => join_with_and(few),
     }
 }
 

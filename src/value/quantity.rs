@@ -4,6 +4,7 @@
 //! exactly what we send. Quantities compare by value: `1000m` equals `1`.
 
 use std::{
+    borrow::Borrow,
     cmp::Ordering,
     fmt::{self, Display},
     ops::{Add, Mul, Sub},
@@ -33,6 +34,14 @@ const BINARY_SUFFIXES: [(&str, u32); 6] = [("Ki", 1), ("Mi", 2), ("Gi", 3), ("Ti
 /// Formats a number with a singular or plural noun: `1 member`, `3 members`.
 pub fn count(number: usize, noun: &str) -> String {
     if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
+}
+
+/// Joins words as in `a, b and c`.
+pub(crate) fn join_with_and(words: &[impl Borrow<str>]) -> String {
+    match words {
+        [rest @ .., last] if !rest.is_empty() => format!("{} and {}", rest.join(", "), last.borrow()),
+        _ => words.concat(),
+    }
 }
 
 /// A quantity such as `250m`, `8Gi` or `1.5`, exact to a billionth.

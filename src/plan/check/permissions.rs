@@ -3,6 +3,7 @@
 use super::{Checked, passed, unchecked};
 use crate::{
     plan::{Blocked, Check, Code, Outcome, model::blocked::NOBODY_ASKED},
+    value::quantity::join_with_and,
     world::observed::Permission,
 };
 
@@ -109,12 +110,4 @@ fn group_by_key<K: PartialEq, V>(pairs: impl Iterator<Item = (K, V)>) -> Vec<(K,
         }
     }
     groups
-}
-
-/// Joins words as in `a, b and c`.
-fn join_with_and(words: &[&str]) -> String {
-    match words {
-        [rest @ .., last] if !rest.is_empty() => format!("{} and {last}", rest.join(", ")),
-        _ => words.concat(),
-    }
 }

@@ -9,7 +9,7 @@ use crate::{
     plan::{Plan, Verb},
     value::{
         object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES, Kind, items},
-        quantity::count,
+        quantity::{count, join_with_and},
         retention::{Policy, Reduction},
         shell::backquoted,
     },
@@ -82,7 +82,7 @@ impl Plan {
         let cause = match before {
             None => "the backup CronJob is created with retention settings".to_owned(),
             Some(_) if has_moved => "retention now applies to another location".to_owned(),
-            Some(_) => enumerate(reductions.iter().map(describe_reduction).collect()),
+            Some(_) => join_with_and(&Vec::from_iter(reductions.iter().map(describe_reduction))),
         };
         let only_starts_log = matches!(reductions[..], [Reduction::Continuous { from: None, .. }]);
         let is_certain = !has_moved && !only_starts_log;
@@ -142,15 +142,9 @@ fn describe_deleted(job: &Job<'_>, reductions: &[Reduction]) -> String {
     format!(
         "this cluster's older snapshots in {}. It keeps only {}{}",
         backquoted(job.location),
-        enumerate(kept.into_iter().flatten().collect()),
+        join_with_and(&Vec::from_iter(kept.into_iter().flatten())),
         log.map(|log| format!(". It also deletes {log}")).unwrap_or_default()
     )
-}
-
-/// Joins phrases as in "a, b and c".
-fn enumerate(mut phrases: Vec<String>) -> String {
-    let last = phrases.pop().unwrap_or_default();
-    if phrases.is_empty() { last } else { format!("{} and {last}", phrases.join(", ")) }
 }
 
 /// Formats seconds as the stack file would, such as `72h`.
