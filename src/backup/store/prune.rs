@@ -14,7 +14,7 @@ use crate::{
         },
         snapshot::{self, Kept, marks},
     },
-    stack::Cloud,
+    stack::{Address, Cloud},
     value::{backup_trouble::KeptForever, install::Install, quantity::count},
 };
 
@@ -93,23 +93,26 @@ impl Store<'_> {
         Some(KeptForever::new(names.collect()))
     }
 
+    /// Deletes snapshots from the store's bucket or PVC. They share one client, which fetches its credentials once.
     async fn delete_all(&self, snapshots: &[Kept], mut say: impl FnMut(&str)) -> Result<(), String> {
+        let Location::Bucket(below) = &self.place else { return Ok(()) };
+        let bucket = self.open(below).await.map_err(|error| error.to_string())?;
         let mut first_failure = None;
         for snapshot in snapshots {
-            match self.delete(snapshot).await {
-                Ok(()) => say(&format!("Deleted {}", snapshot.path.display())),
+            let Ok(address) = snapshot.path.to_string_lossy().parse::<Address>() else { continue };
+            match bucket.delete_marked_snapshot(&address, &snapshot.marks).await {
+                Ok(()) => say(&format!("Deleted {address}")),
                 Err(error) => {
                     say(&error.to_string());
-                    // The advice for a PVC is about reading it, which has worked.
-                    let is_on_pvc = matches!(error, Error::Bucket(Cloud::Claim, _));
-                    first_failure.get_or_insert(if is_on_pvc {
-                        error.to_string()
-                    } else {
-                        error.with_help()
-                    });
+                    first_failure.get_or_insert(Error::Bucket(below.cloud, error));
                 }
             }
         }
-        first_failure.map_or(Ok(()), Err)
+        match first_failure {
+            None => Ok(()),
+            // The advice for a PVC is about reading it, which has worked.
+            Some(error) if below.cloud == Cloud::Claim => Err(error.to_string()),
+            Some(error) => Err(error.with_help()),
+        }
     }
 }
