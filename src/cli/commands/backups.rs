@@ -46,10 +46,12 @@ pub async fn backups(arguments: &Backups, global: &Global, output: &Output) -> R
     let (catalog, place) = snapshots::with_reader_pod(&loaded, global, snapshots::Reads::Names, all).await?;
     let now = output.now();
     // Retention only applies to buckets. Local snapshots are never deleted.
-    let retention = retention_of(&loaded.checked.stack, now).filter(|_| Cloud::of(&place).is_some());
-    let reasons = match retention.filter(|retention| retention.keep.is_some()) {
-        Some(retention) => reasons_to_keep(retention, &catalog, cluster::install(&loaded, global).await, now),
-        None => None,
+    let is_in_bucket = Cloud::of(&place).is_some();
+    let reasons = match retention_of(&loaded.checked.stack, now) {
+        Some(retention) if is_in_bucket && retention.keep.is_some() => {
+            reasons_to_keep(retention, &catalog, cluster::install(&loaded, global).await, now)
+        }
+        _ => None,
     };
     let mut reasons = reasons.into_iter().flatten();
     let Catalog { snapshots, timelines, known, skipped, .. } = catalog;

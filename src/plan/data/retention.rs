@@ -74,8 +74,11 @@ impl Plan {
         let has_moved = before
             .as_ref()
             .is_some_and(|before| (before.location, &before.server) != (after.location, &after.server));
-        let earlier_policy = before.as_ref().filter(|_| !has_moved).map(|before| before.policy);
-        let reductions = after.policy.reductions_from(earlier_policy.unwrap_or_default());
+        let earlier_policy = match &before {
+            Some(before) if !has_moved => before.policy,
+            _ => Policy::default(),
+        };
+        let reductions = after.policy.reductions_from(earlier_policy);
         if reductions.is_empty() {
             return None;
         }
@@ -86,14 +89,14 @@ impl Plan {
         };
         let only_starts_log = matches!(reductions[..], [Reduction::Continuous { from: None, .. }]);
         let is_certain = !has_moved && !only_starts_log;
-        let deleted = match after.policy.continuous.filter(|_| only_starts_log) {
-            Some(seconds) => {
+        let deleted = match after.policy.continuous {
+            Some(seconds) if only_starts_log => {
                 format!(
                     "any earlier change log of this stack, as far as it is older than {}",
                     duration(seconds)
                 )
             }
-            None => describe_deleted(&after, &reductions),
+            _ => describe_deleted(&after, &reductions),
         };
         let warning = format!(
             "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
