@@ -25,6 +25,14 @@ pub fn binary(release: &str) -> PathBuf {
     PathBuf::from(env::var_os("EARLIER_RELEASES").expect("tests/run sets it")).join(release)
 }
 
+/// Gives the nodes an image of an earlier release, and returns the image's name.
+fn load_image(release: &str) -> String {
+    let image = format!("etcdctl-stack:{release}");
+    run(Command::new("tests/cluster/load-tool").arg(binary(release)).arg(&image).env_remove("KUBECONFIG"))
+        .expect(0);
+    image
+}
+
 /// Every release that has fixtures.
 fn releases() -> Vec<String> {
     let folders =
@@ -106,9 +114,7 @@ fn soak_outdated_backup_image_rejects_new_options_and_deletes_no_snapshots() {
     if !may_break("an earlier image") {
         return;
     }
-    let earlier = "etcdctl-stack:fb603f9";
-    run(Command::new("tests/cluster/load-tool").arg(binary("fb603f9")).arg(earlier).env_remove("KUBECONFIG"))
-        .expect(0);
+    let earlier = &load_image("fb603f9");
     let server = server();
     let place = months::with_an_old_snapshot("outdated", &server);
     let stored = || {
@@ -136,9 +142,8 @@ fn soak_backups_from_before_install_marks_are_still_pruned_and_restored() {
     if !may_break("an earlier image") {
         return;
     }
-    let earlier = "etcdctl-stack:530aeec";
-    run(Command::new("tests/cluster/load-tool").arg(binary("530aeec")).arg(earlier).env_remove("KUBECONFIG"))
-        .expect(0);
+    let image = load_image("530aeec");
+    let earlier = image.as_str();
     let server = server();
     let file = |image: &str| months::file(&server, image, "").replace("keep = 1", "keep = 3");
     let mut place = Place::new("unmarked", &file(earlier));
