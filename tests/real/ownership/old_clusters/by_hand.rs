@@ -2,7 +2,7 @@
 
 use std::{fs, path::PathBuf};
 
-use super::described;
+use super::{described, printed::serves};
 use crate::harness::{
     kubernetes::{Place, kubectl, says, wait_until},
     typing::quoted,
@@ -26,7 +26,8 @@ fn running(changes: &[(&str, &str)]) -> Place {
     let place = Place::new("locks", "");
     kubectl(&["create", "namespace", &place.namespace]).expect(0);
     place.kubectl(&["apply", "-f", &manifest(&place, changes).to_string_lossy()]).expect(0);
-    wait_until("the member serves", 90, || place.etcdctl(&["put", "lock", "mine"]).code == 0);
+    serves(&place, 1);
+    place.etcdctl(&["put", "lock", "mine"]).expect(0);
     place
 }
 

@@ -27,11 +27,15 @@ pub fn plain(changes: &[(&str, &str)]) -> String {
 pub const ALONE: [(&str, &str); 2] =
     [("replicas: 3", "replicas: 1"), (",kv-1=http://kv-1.kv:2380,kv-2=http://kv-2.kv:2380", "")];
 
-/// Waits until this many members serve.
+/// Waits until this many members serve clients, and their pods are Ready.
+///
+/// `kubectl exec` can succeed while the pod's status still says `ContainerCreating`. `init --from` would then treat
+/// the member as not running, and would not read its options.
 #[track_caller]
 pub fn serves(place: &Place, members: usize) {
-    let is_healthy = |one| place.etcdctl_in(one, &["endpoint", "health"]).code == 0;
-    wait_until("every member serves", 180, || (0..members).all(is_healthy));
+    let is_healthy = |ordinal| place.etcdctl_in(ordinal, &["endpoint", "health"]).code == 0;
+    let is_serving = |ordinal| place.is_ready(&place.member(ordinal)) && is_healthy(ordinal);
+    wait_until("every member serves", 180, || (0..members).all(is_serving));
 }
 
 /// An adoption under way, with clients writing.
