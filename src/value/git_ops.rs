@@ -17,6 +17,8 @@ use crate::value::shell::backquoted;
 pub(crate) const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 /// The label with which many Argo CD 2 installations track an object.
 pub(crate) const ARGO_INSTANCE: &str = "argocd.argoproj.io/instance";
+/// The annotation and value that stop a Flux Kustomization from pruning an object.
+pub(crate) const KEPT_FROM_FLUX: (&str, &str) = ("kustomize.toolkit.fluxcd.io/prune", "disabled");
 
 /// A kind of GitOps resource that applies objects from a Git repository.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

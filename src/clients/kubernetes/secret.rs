@@ -12,6 +12,7 @@ use crate::{
         access::SecretVersion,
         certificate::{Authority, Credentials, Pair, Usage},
         field::{self, OURS},
+        git_ops::{KEPT_FROM_FLUX, TRACKING_ID},
         hook,
         object::{Kind, NOT_SHOWN, Object, ObjectKey, items},
         options,
@@ -226,16 +227,20 @@ pub fn redact_command_line(command: &str) -> String {
 /// Annotations that are never secret, each with the reason. Any other annotation may contain a copy of the object
 /// or of a Secret that the object uses. For example, kubectl and kapp store such copies. Annotations from the stack
 /// file need no entry, because that file is meant to be committed.
-const HARMLESS_ANNOTATIONS: [(&str, &str); 9] = [
+///
+/// If a plan depends on the value of someone else's annotation, list it here. Otherwise the plan only sees
+/// [`NOT_SHOWN`].
+const HARMLESS_ANNOTATIONS: [(&str, &str); 10] = [
     (crate::value::binding::COPY, "a name"),
     (CLUSTER_ID, "a number that etcd tells every client"),
     (FOLDER, "a name"),
     (MISSING_KEYS, "the place of a snapshot"),
     ("kubectl.kubernetes.io/restartedAt", "a time"),
     (KEPT_FROM_HELM.0, "one word"),
+    (KEPT_FROM_FLUX.0, "one word"),
     ("meta.helm.sh/release-name", "a name"),
     ("meta.helm.sh/release-namespace", "a name"),
-    ("argocd.argoproj.io/tracking-id", "the names of an application and this object"),
+    (TRACKING_ID, "the names of an application and this object"),
 ];
 
 /// Returns JSON pointers to the fields that earlier applies of the stack have set.
@@ -348,6 +353,17 @@ mod tests {
         };
         assert!(["ETCD_DATA_DIR", "ETCD_LISTEN_CLIENT_URLS", "BASE"].into_iter().all(seen));
         assert!(!seen("ETCD_ROOT_PASSWORD"));
+    }
+
+    #[test]
+    fn annotations_that_prevent_pruning_are_not_redacted() {
+        let live = json!({ "kind": "StatefulSet", "metadata": { "annotations": {
+            "argocd.argoproj.io/sync-options": "Prune=false",
+            "helm.sh/resource-policy": "keep",
+            "kustomize.toolkit.fluxcd.io/prune": "disabled",
+        } } });
+        let seen = object(&ObjectKey::new(Kind::StatefulSet, "ns", "orders"), live.clone(), &Value::Null);
+        assert_eq!(seen.body, live);
     }
 
     #[test]

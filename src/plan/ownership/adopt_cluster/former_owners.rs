@@ -12,7 +12,7 @@ use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
     plan::{Action, Blocked, Code, Fact, Step, model::given::Given},
     value::{
-        git_ops::{ARGO_INSTANCE, Applier, Mark, TRACKING_ID, is_written_by_argo},
+        git_ops::{ARGO_INSTANCE, Applier, KEPT_FROM_FLUX, Mark, TRACKING_ID, is_written_by_argo},
         object::Object,
         references,
         shell::{backquoted, quoted, sanitize_untrusted},
@@ -184,9 +184,6 @@ pub fn git_ops_blocker(desired: &Desired, observed: &Observed, set: &Object) -> 
     Some(Blocked::because(Code::AdoptCluster, reason, help).with_facts(facts))
 }
 
-/// The Flux annotation that protects an object from pruning.
-const FLUX_PRUNE: &str = "kustomize.toolkit.fluxcd.io/prune";
-
 fn is_protected_from_pruning(set: &Object, applier: Applier) -> bool {
     let has =
         |key: &str, value: &str| set.annotation(key).is_some_and(|found| found.eq_ignore_ascii_case(value));
@@ -194,7 +191,7 @@ fn is_protected_from_pruning(set: &Object, applier: Applier) -> bool {
         Applier::Application => {
             set.annotation(PROTECTION[0].0).is_some_and(|options| options.contains("Prune=false"))
         }
-        Applier::Kustomization => has(FLUX_PRUNE, "disabled"),
+        Applier::Kustomization => has(KEPT_FROM_FLUX.0, KEPT_FROM_FLUX.1),
         Applier::HelmRelease => has(KEPT_FROM_HELM.0, KEPT_FROM_HELM.1),
     }
 }
@@ -210,7 +207,9 @@ fn detach_instructions(
     let annotations = match mark.applier {
         Applier::Application => PROTECTION.map(|(name, value)| format!("{name}={value}")).join(" "),
         // Flux removes fields that kubectl sets under its usual field managers.
-        Applier::Kustomization => format!("{FLUX_PRUNE}=disabled --field-manager=flux-client-side-apply"),
+        Applier::Kustomization => {
+            format!("{}={} --field-manager=flux-client-side-apply", KEPT_FROM_FLUX.0, KEPT_FROM_FLUX.1)
+        }
         Applier::HelmRelease => format!("{}={}", KEPT_FROM_HELM.0, KEPT_FROM_HELM.1),
     };
     let objects = objects_to_protect(desired, live, set, mark.applier).join(" ");
