@@ -302,8 +302,7 @@ impl<'a, W: World> Run<'a, W> {
     async fn run_all_steps(&mut self, plan: &Plan, done: &mut usize) -> Result<(), Halt> {
         let steps_before = self.number;
         self.require_failing_before_rollback().await?;
-        self.record_run_start(plan).await?;
-        self.store_template_record(self.template_change.record_at_start.clone()).await?;
+        self.record_run_and_template_change(plan).await?;
         if steps_until_restored_data_is_served(plan, self.names) == Some(0) {
             self.record_choice().await?;
         }

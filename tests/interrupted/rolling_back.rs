@@ -377,3 +377,15 @@ fn failed_fix_for_a_member_that_was_already_down_is_not_blamed_for_the_fault() {
     let advice = format!("{:?}", user.status().remedy);
     assert!(advice.contains("orders-1 runs out of memory"), "{advice}");
 }
+
+#[test]
+fn upgrade_that_is_killed_before_its_first_step_is_never_reverted_to_the_older_version() {
+    let mut user = User::with_cluster(3, Executor::RollsBack);
+    user.step_timeout = 60;
+    user.edit("3.6.17", TOO_MUCH_CPU_FOR_ONE_NODE);
+    for call in 0..4 {
+        let killed = user.clone();
+        killed.world.fault(call, Fault::CrashAfter);
+        assert_eq!(check_history(killed, "3.6.17", false), Ok(()), "killed after call {call}");
+    }
+}

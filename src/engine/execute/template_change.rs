@@ -25,7 +25,7 @@ const NEXT_CRASH_TIMEOUT: Duration = Duration::from_secs(60);
 /// What a run does about its change to the pod template, besides the plan's steps.
 #[derive(Default)]
 pub(crate) struct TemplateChange {
-    /// The record to store once the run is in the journal.
+    /// The record to store before the first step.
     pub record_at_start: Option<TemplateRecord>,
     /// The record to store after the last step.
     pub record_at_end: Option<TemplateRecord>,
@@ -71,6 +71,21 @@ pub(crate) async fn execute_template_change<W: World>(
 }
 
 impl<W: World> Run<'_, W> {
+    /// Records the run in the journal and its change on the peer Service, in an order that survives a kill between the
+    /// two writes.
+    pub(super) async fn record_run_and_template_change(&mut self, plan: &Plan) -> Result<(), Halt> {
+        let record = self.template_change.record_at_start.clone();
+        if self.template_change.rollback.is_some() {
+            // This record says that the journal has a rollback, so it must not come first.
+            self.record_run_start(plan).await?;
+            self.store_template_record(record).await
+        } else {
+            // The journal is about to lose the previous stack file and version, from which the record is derived.
+            self.store_template_record(record).await?;
+            self.record_run_start(plan).await
+        }
+    }
+
     /// Stores the record on the peer Service. Does nothing if `record` is `None`.
     pub(super) async fn store_template_record(&mut self, record: Option<TemplateRecord>) -> Result<(), Halt> {
         let Some(record) = record else { return Ok(()) };
