@@ -54,8 +54,8 @@ impl Reader {
     /// such release can be read in the stack's namespace.
     ///
     /// The adoption removes Helm's annotations from the objects that it applies. The release's name is then taken from
-    /// the labels that charts give their pods. Other tools set those labels too, so the release only counts if it shows
-    /// a trace of etcd.
+    /// the labels that charts give their pods. Other tools set those labels too, so the release only counts if one of
+    /// its revisions has contained the StatefulSet.
     pub(crate) async fn release_before_adoption(
         &self,
         names: &Names,
@@ -67,10 +67,10 @@ impl Reader {
             .or(labels.into_iter().flatten().next().map(String::as_str));
         let name = name.filter(|name| is_name(name))?;
         let history = list_revisions_even_if_hidden(&self.http, &names.namespace, name).await.ok()?;
-        let has_trace = |revision: &stored::Revision| {
-            revision.release().is_ok_and(|release| Manifest::of(&release, names).has_trace_of_etcd())
+        let had_etcd = |revision: &stored::Revision| {
+            revision.release().is_ok_and(|release| Manifest::of(&release, names).has_ever_contained_etcd())
         };
-        if !history.iter().any(has_trace) {
+        if !history.iter().any(had_etcd) {
             return None;
         }
         describe_release(names, &names.namespace, name, &history).ok()?

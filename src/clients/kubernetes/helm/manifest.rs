@@ -132,13 +132,18 @@ impl<'a> Manifest<'a> {
         self.etcd_document().is_some()
     }
 
-    /// Whether the manifest contains the stack's StatefulSet, or the chart has a dependency or a template named after
-    /// etcd. An adoption removes etcd from the manifest, but not from the chart.
-    pub fn has_trace_of_etcd(&self) -> bool {
-        let chart = &self.release["chart"];
-        let mut parts = items(&chart["metadata"]["dependencies"]).chain(items(&chart["templates"]));
-        self.contains_etcd()
-            || parts.any(|part| part["name"].as_str().is_some_and(|name| name.contains("etcd")))
+    /// Whether the manifest contains the stack's StatefulSet, or did until an adoption removed it.
+    pub fn has_ever_contained_etcd(&self) -> bool {
+        let comment = self.removal_comment();
+        self.contains_etcd() || self.documents.iter().any(|document| document.text.contains(&comment))
+    }
+
+    /// Returns the line that an adoption leaves in the manifest. The line is a stored format, and `v1` is its version.
+    ///
+    /// An annotation on the revision's Secret would not last, because Helm overwrites the Secret at the next upgrade.
+    fn removal_comment(&self) -> String {
+        let Names { namespace, stack, .. } = self.names;
+        format!("# etcdctl-stack/removed.v1: StatefulSet/{stack} in namespace {namespace}\n")
     }
 
     /// Whether the StatefulSet may be inside a `List` or an unparsable document, where we cannot remove it.
@@ -222,14 +227,14 @@ impl<'a> Manifest<'a> {
         condition.split(',').next().map(|first| first.trim().to_owned())
     }
 
-    /// Returns the manifest without `objects`. `None` if the revision does not contain etcd. In such a revision,
-    /// objects with these names serve another purpose.
+    /// Returns the manifest without `objects`, under a comment that records the removal. `None` if the revision does
+    /// not contain etcd. In such a revision, objects with these names serve another purpose.
     pub fn text_without_objects(&self, objects: &BTreeSet<String>) -> Option<String> {
         let should_keep = |document: &&Document<'_>| {
             !self.is_in_stack_namespace(document) || !objects.contains(&document.name())
         };
-        self.contains_etcd()
-            .then(|| self.documents.iter().filter(should_keep).map(|document| document.text).collect())
+        let kept: String = self.documents.iter().filter(should_keep).map(|document| document.text).collect();
+        self.contains_etcd().then(|| self.removal_comment() + &kept)
     }
 }
 
@@ -252,6 +257,33 @@ mod tests {
         json!({ "namespace": names.namespace, "manifest": documents.concat(), "chart": chart })
     }
 
+    fn text_after_adoption(manifest: &Manifest<'_>) -> String {
+        manifest.text_without_objects(&manifest.etcd_objects()).expect("a manifest with etcd")
+    }
+
+    #[test]
+    fn revision_that_an_adoption_has_edited_is_recognized_by_its_stack_only() {
+        let names = Names::for_tests();
+        let stored = include_str!("../../../../tests/fixtures/helm_manifests/1.yaml");
+        let edited = release(&names, &[stored.to_owned()]);
+        let manifest = Manifest::of(&edited, &names);
+        assert!(manifest.has_ever_contained_etcd() && !manifest.contains_etcd() && !manifest.may_hide_etcd());
+        assert_eq!(Vec::from_iter(manifest.other_workloads()), ["Deployment/web"]);
+
+        for (stack, namespace) in [("order", "etcd"), ("orders", "etc")] {
+            let other = Names::with_default_settings(stack, namespace);
+            assert!(!Manifest::of(&edited, &other).has_ever_contained_etcd(), "{namespace}/{stack}");
+        }
+    }
+
+    #[test]
+    fn release_that_only_mentions_etcd_has_never_contained_it() {
+        let names = Names::for_tests();
+        let mut client = release(&names, &[document("shop", "ConfigMap", "etcd-endpoints", "")]);
+        client["chart"]["templates"] = json!([{ "name": "templates/etcd-endpoints.yaml" }]);
+        assert!(!Manifest::of(&client, &names).has_ever_contained_etcd());
+    }
+
     #[test]
     fn removing_a_subchart_keeps_its_jobs_and_the_parent_chart() {
         let names = Names::for_tests();
@@ -260,7 +292,7 @@ mod tests {
         let removed = [in_subchart("StatefulSet", &names.stack), in_subchart("Secret", "root")];
         let release = release(&names, &[removed[0].clone(), kept.concat(), removed[1].clone()]);
         let manifest = Manifest::of(&release, &names);
-        assert_eq!(manifest.text_without_objects(&manifest.etcd_objects()), Some(kept.concat()));
+        assert_eq!(text_after_adoption(&manifest), manifest.removal_comment() + &kept.concat());
         assert_eq!(Vec::from_iter(manifest.other_workloads()), ["CronJob/defragment", "Deployment/web"]);
         assert_eq!(manifest.subchart_condition().as_deref(), Some("store.enabled"));
     }
@@ -276,7 +308,7 @@ mod tests {
         ];
         let release = release(&names, &all);
         let manifest = Manifest::of(&release, &names);
-        assert_eq!(manifest.text_without_objects(&manifest.etcd_objects()), Some(all[2..].concat()));
+        assert_eq!(text_after_adoption(&manifest), manifest.removal_comment() + &all[2..].concat());
         assert_eq!(Vec::from_iter(manifest.shared_objects()), ["ServiceAccount/shop"]);
         assert_eq!(manifest.dedicated_chart(), None);
     }

@@ -114,6 +114,22 @@ fn soak_commands_that_release_prints_return_a_hidden_release_to_helm() {
 
 #[test]
 #[ignore = "needs a real Kubernetes: make soak"]
+fn soak_release_does_not_name_a_helm_release_that_only_shares_a_label_with_etcd() {
+    let place = place();
+    helm(&place, &format!("install shop {} --set store.enabled=false", parent(&place, &[])));
+    place.gets(&plain(&[LABELLED]));
+    serves(&place, 3);
+    super::described(&place);
+
+    let printed = release_after(&place, "replace StatefulSet/").stdout;
+    assert!(
+        printed.contains("apply the previous manifests") && !printed.contains("upgrade shop"),
+        "{printed}"
+    );
+}
+
+#[test]
+#[ignore = "needs a real Kubernetes: make soak"]
 fn soak_commands_that_release_prints_return_a_subchart_to_helm_and_survive_a_rollback() {
     let place = place();
     let chart = parent(&place, &[LABELLED]);
