@@ -40,13 +40,13 @@ fn completed_rollback(desired: &Desired, live: &Live) -> Option<FailedTemplate> 
     let run = live.journal.found()?.unfinished()?;
     let TemplateRecord { trial, failure } = read_record(desired, live);
     let is_restored = run.steps.done == run.steps.all
-        || trial.is_some_and(|trial| current_revision(desired, live) == Some(&trial.previous_revision));
+        || trial.is_some_and(|trial| update_revision(desired, live) == Some(&trial.previous_revision));
     failure.filter(|failure| failure.rollback == run.digest && is_restored)
 }
 
 /// Returns the ControllerRevision from which the StatefulSet creates pods.
-fn current_revision<'a>(desired: &Desired, live: &'a Live) -> Option<&'a str> {
-    live.object(&desired.stateful_set.key)?.body["status"]["updateRevision"].as_str()
+fn update_revision<'a>(desired: &Desired, live: &'a Live) -> Option<&'a str> {
+    live.object(&desired.stateful_set.key)?.update_revision()
 }
 
 fn template(desired: &Desired) -> &Value {
@@ -167,7 +167,7 @@ pub(crate) fn record_at_start(
     let live = &observed.live;
     let mut record = read_record(desired, live);
     let Some(steps) = steps_of_rollout(plan, desired) else { return record };
-    let Some(revision) = current_revision(desired, live) else { return record };
+    let Some(revision) = update_revision(desired, live) else { return record };
     let journal = live.journal.found();
     let running_version = journal.and_then(|journal| journal.version.as_ref());
     let new = Trial {

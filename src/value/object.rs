@@ -228,6 +228,12 @@ impl Object {
         self.body.pointer("/spec/replicas")?.as_u64()?.try_into().ok()
     }
 
+    /// The ControllerRevision from which a StatefulSet creates pods. It lags behind an edit of the pod template until
+    /// the controller has observed that edit.
+    pub(crate) fn update_revision(&self) -> Option<&str> {
+        self.body.pointer("/status/updateRevision")?.as_str()
+    }
+
     /// The value of an annotation.
     pub fn annotation(&self, name: &str) -> Option<&str> {
         self.body.get("metadata")?.get("annotations")?.get(name)?.as_str()

@@ -198,10 +198,9 @@ impl<W: World> Run<'_, W> {
             return Err(Halt::because(format!("`{key}` is gone")));
         };
         let number = |pointer: &str| live.body.pointer(pointer).and_then(Value::as_u64).unwrap_or(0);
-        let revision = live.body.pointer("/status/updateRevision").and_then(Value::as_str);
         Ok(Template {
             settled: number("/status/observedGeneration") >= number("/metadata/generation"),
-            revision: revision.map(str::to_owned),
+            revision: live.update_revision().map(str::to_owned),
         })
     }
 

@@ -152,8 +152,7 @@ fn other_members<'a>(
 /// Returns the template that a pod was created from, if it is the StatefulSet's or the revisions could be read.
 fn template_of<'a>(desired: &Desired, live: &'a Live, pod: &Pod) -> Option<&'a Value> {
     let name = pod.revision.as_deref()?;
-    let set =
-        live.object(&desired.stateful_set.key).filter(|set| set.body["status"]["updateRevision"] == name);
+    let set = live.object(&desired.stateful_set.key).filter(|set| set.update_revision() == Some(name));
     let revision = live.revisions.found().into_iter().flatten().find(|revision| revision.name == name);
     revision.map(|revision| &revision.template).or(set.map(|set| &set.body["spec"]["template"]))
 }

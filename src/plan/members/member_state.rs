@@ -489,5 +489,5 @@ pub fn current_revision<'a>(live: &'a Live, stateful_set: &'a Object) -> Option<
         let template = body.pointer("/spec/template")?;
         return Some(template::revision(live, stateful_set, template).unwrap_or_default());
     }
-    body.pointer("/status/updateRevision")?.as_str()
+    stateful_set.update_revision()
 }

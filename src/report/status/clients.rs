@@ -15,9 +15,7 @@ use crate::{
 pub fn resized_pod_warnings(desired: &Desired, live: &Live, roster: &Roster<'_>) -> Vec<String> {
     let warning = |known: &Known<'_>, resource: &str| {
         let set = live.object(&desired.names.stateful_set())?;
-        let pod = known
-            .pod
-            .filter(|pod| pod.revision.as_deref() == set.body["status"]["updateRevision"].as_str())?;
+        let pod = known.pod.filter(|pod| pod.revision.as_deref() == set.update_revision())?;
         let wanted: Quantity = set.etcd()?["resources"]["requests"][resource].as_str()?.parse().ok()?;
         let limit = pod
             .counted
