@@ -256,9 +256,11 @@ pub(crate) fn missing_reads(
 /// Returns the reads that `status` needs in addition to those of its plan.
 pub(crate) fn for_status(desired: &Desired, observed: &Observed) -> Reads {
     let streamer = desired.streamer.as_ref().and_then(|wanted| observed.live.object(&wanted.key));
-    let streamer = streamer.filter(|_| !desired.stack.hibernate).map(|found| &found.body["status"]);
-    let is_streamer_unavailable = streamer
-        .is_some_and(|status| status["unavailableReplicas"].is_number() || status["readyReplicas"].is_null());
+    let streamer_status = streamer.map(|found| &found.body["status"]);
+    let is_streamer_unavailable = !desired.stack.hibernate
+        && streamer_status.is_some_and(|status| {
+            status["unavailableReplicas"].is_number() || status["readyReplicas"].is_null()
+        });
     let cron_jobs = [desired.names.backup(), desired.names.defragment()];
     let has_service = observed.live.object(&desired.names.client_service()).is_some();
     select_reads([

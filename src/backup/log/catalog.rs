@@ -169,9 +169,11 @@ impl Catalog {
         let describe = |head: &KnownSnapshot| {
             let mark =
                 self.known.ancestry.marks.get(snapshot_base_name(&head.path)).and_then(|marks| marks.first());
-            let install =
-                mark.filter(|_| rivals.is_some()).map(|mark| format!(", installation {}", mark.install));
-            format!("cluster {}{}: {head}", head.cluster_id, install.unwrap_or_default())
+            let install = match mark {
+                Some(mark) if rivals.is_some() => format!(", installation {}", mark.install),
+                _ => String::new(),
+            };
+            format!("cluster {}{install}: {head}", head.cluster_id)
         };
         Err(Error::Undecided {
             what: format!("cannot tell which proven snapshot is the latest: {why}"),

@@ -38,17 +38,19 @@ impl<'a> JobPod<'a> {
 
     /// Returns when the work succeeded.
     pub fn succeeded_at(self) -> Option<Timestamp> {
-        self.finished_at().filter(|_| self.exit_code() == Some(0))
+        if self.exit_code() == Some(0) { self.finished_at() } else { None }
     }
 
     /// Returns when the work failed. For a pod that was evicted before any container exited, returns its creation time.
     pub fn failed_at(self) -> Option<Timestamp> {
         let status = &self.pod.body["status"];
         let has_failed = self.exit_code().map_or(status["phase"] == "Failed", |code| code != 0);
+        if !has_failed {
+            return None;
+        }
         let last_init_exit = || items(&status["initContainerStatuses"]).filter_map(exit_time).max();
         // The kubelet reports the Unix epoch for a container that it has lost track of.
-        let at = self.finished_at().or_else(last_init_exit).max(self.pod.created());
-        at.filter(|_| has_failed)
+        self.finished_at().or_else(last_init_exit).max(self.pod.created())
     }
 
     /// Returns why the work has failed or cannot start, in the words of the container, the kubelet or the scheduler.

@@ -161,7 +161,7 @@ impl<'a> Runs<'a> {
 
 fn evidence_of_pod(pod: JobPod<'_>) -> Evidence {
     // A `BackupTrouble` takes the place of the container's error message, and is reported separately.
-    let reason = pod.reason().filter(|_| !has_reported_trouble(pod.pod));
+    let reason = if has_reported_trouble(pod.pod) { None } else { pod.reason() };
     let detail = reason.map(|reason| describe_reason(pod.job, &reason) + &permission_hint(pod.pod, &reason));
     Evidence { detail: detail.unwrap_or_default(), object: format!("pod {}", quoted(&pod.pod.key.name)) }
 }

@@ -84,7 +84,8 @@ fn stopped_at(deployment: &Object, available: &Value, live: &Live) -> Option<Tim
         .filter(|timeline| is_current_cluster(timeline.cluster_id, live))
         .map(|timeline| timeline.end.1);
     let is_dated = available["status"] == "False" && deployment.body["metadata"]["generation"] == 1;
-    end.max().or_else(|| available["lastTransitionTime"].as_str().filter(|_| is_dated)?.parse().ok())
+    let transition = if is_dated { available["lastTransitionTime"].as_str() } else { None };
+    end.max().or_else(|| transition?.parse().ok())
 }
 
 fn is_current_cluster(cluster: Id, live: &Live) -> bool {

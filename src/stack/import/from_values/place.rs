@@ -260,7 +260,7 @@ fn try_top_level_as_etcd_values(
     let is_certain = known.is_etcd_specific(tree) || is_etcd_name(chart) && aliases.is_empty();
     let parent_key = keys.unknown.iter().copied().find(suggests_parent).or(global);
     // If etcd may be a subchart, a storage table at the top level may be the parent's.
-    let storage_key = known.other_chart_storage_key(tree).filter(|_| aliases.is_empty());
+    let storage_key = if aliases.is_empty() { known.other_chart_storage_key(tree) } else { None };
     let why = match (storage_key, parent_key) {
         _ if keys.are_mostly_known() && is_certain => return Ok(top),
         _ if !chart.is_empty() && !is_etcd_name(chart) => Rejection::OtherChart,

@@ -56,7 +56,8 @@ pub fn find_etcd_values(
     let table =
         yaml::parse_embedded_values(path.get(&release.values).unwrap_or(&Value::Null), &path.to_string())
             .map_err(|reason| UnusableValues::new(reason, values_path_help(&known, release)))?;
-    let named_chart = || place::describe_unsupported_release(&release.chart).filter(|_| path.depth() == 0);
+    let named_chart =
+        || if path.depth() == 0 { place::describe_unsupported_release(&release.chart) } else { None };
     if let Some(why) = place::other_chart_evidence(&known, &release.values, &path).or_else(named_chart) {
         let failure =
             SearchFailure::NotFound { why: Rejection::OtherEtcdChart(path, why), guesses: Vec::new() };
@@ -268,7 +269,7 @@ fn collect_notes(known: &KnownValues, release: &Release, path: &ValuePath, table
 /// Returns the stated version of etcd's chart. If etcd's values are nested, the release's version is the parent chart's,
 /// and says nothing about etcd's chart.
 fn etcd_chart_version<'r>(release: &'r Release, path: &ValuePath) -> Option<&'r str> {
-    release.chart_version.as_deref().filter(|_| path.depth() == 0)
+    if path.depth() == 0 { release.chart_version.as_deref() } else { None }
 }
 
 /// Points out a chart version whose defaults are not the ones that were used.

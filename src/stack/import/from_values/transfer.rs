@@ -233,7 +233,8 @@ impl Transfer {
             return Some(value);
         }
         let from = self.original_path(from);
-        let Some(annotations) = value.as_object_mut().filter(|_| key.ends_with(".annotations")) else {
+        let annotations = if key.ends_with(".annotations") { value.as_object_mut() } else { None };
+        let Some(annotations) = annotations else {
             self.draft.leave_out(key, &from, UNRENDERED_TEMPLATE);
             return None;
         };
