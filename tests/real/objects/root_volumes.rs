@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::harness::{
     changing::members,
-    kubernetes::{Place, may_break, says},
+    kubernetes::{Place, kubectl, may_break, says, wait_until},
     policies::ClusterWide,
 };
 
@@ -31,16 +31,22 @@ pub fn spare_host_volume(place: &Place) -> ClusterWide {
 
 fn volume(place: &Place, ordinal: usize, claim: &Value) -> ClusterWide {
     fs::create_dir(folder(place, ordinal)).expect("a writable folder");
+    let name = format!("{}-{ordinal}", place.namespace);
     let volume: Value = json!({
         "apiVersion": "v1", "kind": "PersistentVolume",
-        "metadata": { "name": format!("{}-{ordinal}", place.namespace) },
+        "metadata": { "name": name },
         "spec": {
             "capacity": { "storage": "8Gi" }, "accessModes": ["ReadWriteOnce"], "storageClassName": "",
             "claimRef": claim,
             "hostPath": { "path": folder(place, ordinal) },
         },
     });
-    ClusterWide::new(place, &format!("volume-{ordinal}.json"), &volume)
+    let created = ClusterWide::new(place, &format!("volume-{ordinal}.json"), &volume);
+    // A plan does not count a volume as free while it is Pending.
+    wait_until("the controller has seen the volume", 120, || {
+        kubectl(&["get", "pv", &name, "-o", "jsonpath={.status.phase}"]).expect(0).stdout != "Pending"
+    });
+    created
 }
 
 fn file(count: usize, pod: &str) -> String {
