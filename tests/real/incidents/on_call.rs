@@ -32,12 +32,13 @@ impl<'a> OnCall<'a> {
     #[track_caller]
     pub fn follows(&mut self, words: &[&str]) -> Ended {
         let mut command = None;
-        // While another member is still starting, the line says what the command waits for.
+        // While another member is still starting, the line says what the command waits for, or only refers to `plan`.
         wait_until("the next step is a command", 120, || {
             let status = self.sees(words).stdout;
             let next = status.lines().find_map(|line| line.strip_prefix("Next: "));
             command = next
                 .filter(|it| it.starts_with("etcdctl-stack ") || it.starts_with("kubectl "))
+                .filter(|it| !it.starts_with("etcdctl-stack plan "))
                 .map(str::to_owned);
             command.is_some()
         });
