@@ -33,7 +33,7 @@ impl Disks {
             "allowVolumeExpansion": true,
         })];
         for node in ["node-1", "node-2", "node-3"] {
-            let script = r#"truncate -s 1G "$1"; mkfs.ext4 -q -m 0 "$1"; losetup --find --show "$1""#;
+            let script = r#"truncate -s 1G "$1"; mkfs.ext4 -q -m 0 -N 1024 "$1"; losetup --find --show "$1""#;
             let device = shell(script, &[&disks.path(node)]).expect(0).stdout.trim().to_owned();
             let on_node = json!({ "key": "kubernetes.io/hostname", "operator": "In", "values": [node] });
             objects.push(json!({
@@ -63,8 +63,14 @@ impl Disks {
         self.on_volume(place, member, &script);
     }
 
+    /// Leaves no room for another file on the volume of a member. etcd then fails at every start, whereas it may start
+    /// and serve for a while on a volume that only lacks blocks.
+    pub fn use_up_inodes(&self, place: &Place, member: &str) {
+        self.on_volume(place, member, "mkdir filler; cd filler; seq 2048 | xargs touch 2> /dev/null || true");
+    }
+
     pub fn free(&self, place: &Place, member: &str) {
-        self.on_volume(place, member, "rm filler");
+        self.on_volume(place, member, "rm -r filler");
     }
 
     /// The UIDs of the members' claims, which stay the same unless one is deleted.

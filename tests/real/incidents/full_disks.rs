@@ -6,7 +6,7 @@ use crate::harness::{
     changing::members,
     ext4::Disks,
     identities::Identity,
-    kubernetes::{Place, may_break, run, says, wait_until},
+    kubernetes::{Place, fault, may_break, run, says, wait_until},
     snapshots::{ALLOWED, saved},
     typing::after,
 };
@@ -74,8 +74,11 @@ fn soak_guard_deletes_no_pvc_when_one_or_all_disks_are_full() {
     person.sees(&["the guard is blocked: orders-2 does not run", "no proof that its data is lost"]);
     wait_until("the member has crashed four times", 300, || restarts(&place, "orders-2") >= 4);
 
-    ["orders-0", "orders-1"].iter().for_each(|member| disks.fill(&place, member, 200));
-    overflow(&place);
+    for member in ["orders-0", "orders-1"] {
+        fault(&["kill", &place.namespace, member, "STOP"]);
+        disks.use_up_inodes(&place, member);
+        fault(&["kill", &place.namespace, member]);
+    }
     wait_until("all members keep crashing", 300, || (0..2).all(|n| restarts(&place, &place.member(n)) >= 3));
     let status = person.sees(&["the disk is full", "`storage.size`"]).stdout;
     println!("{status}");

@@ -141,9 +141,10 @@ fn soak_recovery_replaces_full_unexpandable_volumes_with_larger_ones() {
         fault(&["kill", &place.namespace, member, "STOP"]);
     }
     for (member, folder) in &folders {
-        // Without the room that etcd has reserved in its files, so that the next write fails.
-        let script = "cd \"$1\"; rm -f data/member/wal/*.tmp; mount -t tmpfs -o size=80M full \"$1\"
-                      cp -a --sparse=always data \"$1\"; rm -r data; cat /dev/zero > \"$1/filler\" || true";
+        // With a free inode, etcd would start between its crashes, and briefly restore the quorum.
+        let script = r#"cd "$1"; rm -f data/member/wal/*.tmp; mount -t tmpfs -o size=80M,nr_inodes=100 full "$1"
+                        cp -a --sparse=always data "$1"; rm -r data; cd "$1"
+                        cat /dev/zero > filler || true; seq 100 | xargs touch || true"#;
         shell(script, folder).expect(0);
         place.delete_pods(&[member, "--grace-period=1"]);
     }
