@@ -1,4 +1,4 @@
-//! Kills or interrupts `apply` at a chosen step or a random moment.
+//! Kills, freezes or interrupts `apply` at a chosen step or a random moment.
 
 use std::{
     io::{BufRead, BufReader},
@@ -113,6 +113,20 @@ pub fn interrupted_in(place: &Place, flags: &[&str], words: &str) -> Ended {
     }
     let stdout = events.collect::<Vec<_>>().join("\n");
     Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }.expect(143)
+}
+
+/// Runs `apply`, and freezes it for `meanwhile` as the first step whose title has these words begins.
+#[track_caller]
+pub fn frozen_in(place: &Place, words: &str, meanwhile: impl FnOnce()) -> Ended {
+    let mut child = place.apply_command().arg("--json").spawn().expect("the tool starts");
+    let mut events = BufReader::new(child.stdout.take().expect("piped")).lines().map_while(Result::ok);
+    if events.any(|event| event.contains("\"step_start\"") && event.contains(words)) {
+        signal(&child, "-STOP");
+        meanwhile();
+        signal(&child, "-CONT");
+    }
+    let stdout = events.collect::<Vec<_>>().join("\n");
+    Ended { stdout, ..Ended::of(child.wait_with_output().expect("our own child")) }
 }
 
 /// Starts `apply` with these further flags, and kills it as the first step whose title has these words begins.

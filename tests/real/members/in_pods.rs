@@ -1,10 +1,9 @@
 //! Tests members with in-memory storage, which lose their data with their pod and get it back from their
 //! peers.
 
-use std::thread;
-
 use crate::harness::{
-    kubernetes::{Place, run, says, wait_until},
+    killing::frozen_in,
+    kubernetes::{Place, says, wait_until},
     load::Load,
 };
 
@@ -52,14 +51,11 @@ fn soak_no_empty_cluster_forms_when_all_pods_are_deleted() {
         if is_repairing {
             place.delete_pods(&["cache-0"]);
             wait_until("it is missed", 60, || place.status()["healthy"] == false);
-            thread::scope(|scope| {
-                let apply = scope.spawn(|| run(&mut place.apply_command()));
-                wait_until("the bootstrap list is open", 90, || !place.has_a_sealed_list());
-                place.loses_all_pods();
-                let stopped = apply.join().expect("it ends").expect(5);
-                println!("{}{}", stopped.stdout, stopped.stderr);
-                says(&stopped, &["was lost with the pods"]);
-            });
+            // The bootstrap list is open during this step. Waiting for the pods to go could outlast the lock.
+            let delete =
+                ["delete", "pod", "--ignore-not-found", "--wait=false", "cache-0", "cache-1", "cache-2"];
+            let stopped = frozen_in(&place, "start cache-0", || drop(place.kubectl(&delete))).expect(5);
+            says(&stopped, &["was lost with the pods"]);
         } else {
             place.loses_all_pods();
         }
