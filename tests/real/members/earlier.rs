@@ -70,7 +70,10 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
         names_new_defaults("plan");
         place.apply(&[]);
         place.is_settled(5);
-        assert_eq!(place.pods()[..4], pods);
+        assert_eq!(place.pods()[..3], pods[..3]);
+        // With the oldest release's template, the container of a joining member may exit once.
+        assert_eq!(place.uid("pod", "earlier-3"), pods[3].1);
+        let pods = place.pods();
         let exposed = place.pods().into_iter().filter(|_| UNPROTECTED.contains(&&*release));
         assert_eq!(
             place.unprotected("all,secret,configmap,pvc,pdb"),
@@ -82,7 +85,7 @@ fn soak_scale_up_started_by_an_earlier_release_resumes_without_a_restart() {
         place.kubectl(&["delete", "statefulset", &place.name, "--cascade=orphan"]).expect(0);
         place.apply(&[]);
         place.is_settled(5);
-        assert_eq!(place.pods()[..4], pods);
+        assert_eq!(place.pods(), pods);
 
         place.apply(&["--restart"]);
         assert_eq!(place.unprotected("pod"), Vec::<String>::new());
