@@ -177,13 +177,17 @@ impl Place {
         is_ready && pod["metadata"]["deletionTimestamp"].is_null()
     }
 
-    /// The uid of every pod and how often each was restarted.
+    /// The name, UID and restart count of every pod.
+    ///
+    /// The tool deletes the pod of a drill, a transfer or a probe without waiting until it is gone, so such a
+    /// pod is left out once it is terminating. A terminating member is included, because it may still serve.
     pub fn pods(&self) -> Vec<(String, String, i64)> {
         let list = self.kubectl(&["get", "pods", "-o", "json"]).expect(0).json();
         let items = list["items"].as_array().cloned().unwrap_or_default();
         items
             .iter()
             .filter(|pod| pod["metadata"]["name"] != "client")
+            .filter(|pod| is_member(pod) || pod["metadata"]["deletionTimestamp"].is_null())
             .map(|pod| {
                 let text = |pointer: &str| {
                     pod.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned()
@@ -204,6 +208,11 @@ impl Drop for Place {
         // Volumes are made anew by the cluster once their claims are gone.
         super::cleaning::delete_namespace(&self.namespace);
     }
+}
+
+/// Whether a StatefulSet has created this pod. The label stays even if the StatefulSet is deleted.
+fn is_member(pod: &Value) -> bool {
+    pod["metadata"]["labels"]["statefulset.kubernetes.io/pod-name"].is_string()
 }
 
 /// Runs a program to its end.
