@@ -15,7 +15,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::space::{Space, cluster, kubectl, live};
+use crate::{
+    expected,
+    space::{Space, cluster, kubectl, live},
+};
 
 const STACKS: [(&str, &str); 4] = [
     ("production", include_str!("../../stacks/production.toml")),
@@ -69,26 +72,21 @@ async fn table_of_defaults_matches_what_the_api_server_sets() {
     }
     found.retain(|_, table| !table.is_empty());
     let minor = live(&reader, &space.stack()).await.unwrap().kubernetes.expect("a version");
-    says_the_same(&minor, &found);
+    says_the_same(&minor, found);
 }
 
-/// Compares with the file, or writes it.
-fn says_the_same(minor: &str, found: &Kinds) {
+/// Compares with the table's entry for this version of Kubernetes.
+fn says_the_same(minor: &str, found: Kinds) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/plan/model/defaults.json");
     let text = fs::read_to_string(&file).expect("the table");
     let mut table: BTreeMap<String, Kinds> = serde_json::from_str(&text).expect("a table");
-    if std::env::var("UPDATE").is_ok() {
-        table.insert(minor.to_owned(), found.clone());
-        let text = serde_json::to_string_pretty(&table).expect("JSON");
-        fs::write(&file, format!("{text}\n")).expect("a writable folder");
-        return;
-    }
-    let Some(known) = table.get(minor) else {
+    if !table.contains_key(minor) && !expected::is_updating() {
         return crate::own_cluster::left_out(&format!(
             "the defaults of Kubernetes {minor}, which the table lacks"
         ));
-    };
-    assert_eq!(known, found, "UPDATE=1 writes {}", file.display());
+    }
+    table.insert(minor.to_owned(), found);
+    expected::compare(file, &format!("{:#}\n", json!(table)));
 }
 
 #[test]

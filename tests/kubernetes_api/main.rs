@@ -14,6 +14,8 @@ mod cleaning;
 mod connecting;
 mod defaults;
 mod deleting;
+#[path = "../expected/file.rs"]
+mod expected;
 mod foreign;
 mod large;
 mod left_out;

@@ -29,6 +29,8 @@ mod statuses;
 mod summaries;
 mod worlds;
 
+#[path = "../expected/file.rs"]
+mod expected;
 #[path = "../schema/valid.rs"]
 mod valid;
 

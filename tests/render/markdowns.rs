@@ -1,8 +1,6 @@
 //! Compares Markdown plans and pull request comments with the golden files in
 //! `tests/render/markdown`. Run with `UPDATE=1` to regenerate those files, then review the diff.
 
-use std::{fs, path::Path};
-
 use etcdctl_stack::{
     output::{
         plan_file::{Content, Made, Saved},
@@ -26,7 +24,6 @@ use serde_json::json;
 use crate::{
     access::access,
     judge::judge,
-    shows,
     worlds::{self, field, key, made, step},
 };
 
@@ -71,12 +68,7 @@ pub fn body(plans: &[(Saved, State)], limit: Limit) -> Body {
 
 #[track_caller]
 pub fn is_as_kept(name: &str, text: &str) {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/render/markdown/{name}.md"));
-    if std::env::var("UPDATE").is_ok() {
-        fs::create_dir_all(file.parent().expect("a folder")).expect("made");
-        fs::write(&file, text).expect("written");
-    }
-    shows(text, &fs::read_to_string(&file).expect("UPDATE=1 writes it"));
+    crate::expected::compare(format!("tests/render/markdown/{name}.md"), text);
 }
 
 #[track_caller]

@@ -77,11 +77,7 @@ fn chart_values_schema_is_derived_from_the_stack_file_schema() {
         let keys = schema.pointer_mut(&format!("{table}/properties")).unwrap().as_object_mut().unwrap();
         assert_eq!(keys.insert(key.to_owned(), json!({})), None, "{theirs}");
     }
-    let (path, wanted) = ("deploy/chart/values.schema.json", format!("{schema:#}\n"));
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(format!("{}/{path}", env!("CARGO_MANIFEST_DIR")), &wanted).unwrap();
-    }
-    assert!(read(path) == wanted, "{path} is out of date: run this test with UPDATE=1");
+    crate::expected::compare("deploy/chart/values.schema.json", &format!("{schema:#}\n"));
 }
 
 fn granted<'a>(rules: impl Iterator<Item = &'a Value>) -> BTreeSet<String> {

@@ -42,9 +42,5 @@ fn codes_page_documents_every_diagnostic_code_in_the_source() {
     };
     let rows: Vec<String> = codes_in(&root.join("src")).into_iter().map(row).collect();
     assert_eq!(rows.len(), meanings.lines().count(), "codes.txt has a code that the source lacks");
-    let text = HEAD.to_owned() + &rows.concat();
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write(root.join("docs/codes.md"), &text).unwrap();
-    }
-    assert!(read("docs/codes.md") == text, "docs/codes.md is out of date: run this with UPDATE=1");
+    crate::expected::compare("docs/codes.md", &(HEAD.to_owned() + &rows.concat()));
 }

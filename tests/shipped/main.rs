@@ -11,6 +11,8 @@ mod charts;
 mod codes;
 mod dashboard;
 mod deploy;
+#[path = "../expected/file.rs"]
+mod expected;
 mod from_charts;
 mod kept_values;
 mod parts;

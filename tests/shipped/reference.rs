@@ -6,8 +6,6 @@ use std::fmt::Write as _;
 use etcdctl_stack::stack;
 use serde_json::{Map, Value, json};
 
-use crate::read;
-
 const HEAD: &str = "\
 # Stack file
 
@@ -100,9 +98,5 @@ fn stack_file_reference_page_matches_the_schema() {
     for (name, part) in schema["properties"].as_object().expect("sections") {
         section(&schema, name, &resolved(&schema, part), &mut text);
     }
-    let path = "docs/stack-file.md";
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::write(std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(path), &text).expect("written");
-    }
-    assert!(read(path) == text, "{path} is not what the schema says: run this with UPDATE=1");
+    crate::expected::compare("docs/stack-file.md", &text);
 }

@@ -6,7 +6,7 @@
 
 use std::{
     collections::BTreeMap,
-    env, fs,
+    fs,
     path::{Path, PathBuf},
 };
 
@@ -20,6 +20,8 @@ use miette::{GraphicalReportHandler, GraphicalTheme};
 use serde_json::Value;
 
 mod damaged;
+#[path = "../expected/file.rs"]
+mod expected;
 mod limits;
 mod mistakes;
 mod shared;
@@ -44,15 +46,6 @@ fn file_name(path: &Path) -> &str {
     path.file_name().and_then(|name| name.to_str()).expect("names are plain")
 }
 
-/// Compares with a file, or writes it when `UPDATE` is set.
-fn compare(path: &Path, actual: &str) {
-    if env::var_os("UPDATE").is_some() {
-        fs::write(path, actual).expect("it can be written");
-    }
-    let expected = fs::read_to_string(path).unwrap_or_default();
-    assert!(expected == actual, "{} differs; it would now be:\n{actual}", path.display());
-}
-
 fn rendered(findings: &[Finding]) -> String {
     let handler = GraphicalReportHandler::new_themed(GraphicalTheme::unicode_nocolor())
         .with_width(100)
@@ -73,7 +66,7 @@ fn every_stack_file_error_is_shown_at_its_location() {
             Err(findings) => (findings.all.clone(), findings.count()),
         };
         assert!(!all.is_empty(), "{} has no mistake", path.display());
-        compare(&path.with_extension("txt"), &format!("{}{count}\n", rendered(&all)));
+        expected::compare(path.with_extension("txt"), &format!("{}{count}\n", rendered(&all)));
     }
 }
 
@@ -82,7 +75,7 @@ fn stack_file_findings_serialize_to_the_expected_json() {
     let path = root().join("tests/fixtures/stack_files/five_mistakes.toml");
     let findings = parse_and_check(file_name(&path), &read(&path)).expect_err("it has five mistakes");
     let json = serde_json::to_string_pretty(&findings).expect("findings are plain data");
-    compare(&path.with_extension("json"), &format!("{json}\n"));
+    expected::compare(path.with_extension("json"), &format!("{json}\n"));
 }
 
 #[test]
@@ -95,8 +88,8 @@ fn example_stack_files_are_valid_and_parse_to_the_expected_settings() {
         let expected: &[&str] = if name == "single.toml" { &["stack::single_member"] } else { &[] };
         assert_eq!(warnings, expected, "{name}");
         let json = serde_json::to_string_pretty(&checked.stack).expect("a stack is plain data");
-        compare(
-            &root().join("tests/fixtures/stack_files/checked").join(name).with_extension("json"),
+        expected::compare(
+            root().join("tests/fixtures/stack_files/checked").join(name).with_extension("json"),
             &format!("{json}\n"),
         );
     }
@@ -137,7 +130,7 @@ fn stack_files_in_the_docs_are_valid_without_warnings() {
 #[test]
 fn published_stack_file_schema_matches_the_rust_types() {
     let json = serde_json::to_string_pretty(&schema()).expect("a schema is plain data");
-    compare(&root().join("stack.schema.json"), &format!("{json}\n"));
+    expected::compare(root().join("stack.schema.json"), &format!("{json}\n"));
 }
 
 /// The reference page is made of these descriptions.

@@ -1,11 +1,14 @@
 //! Checks that `docs/command-reference.md` matches the definition of the command line. To regenerate the page, run
 //! `UPDATE=1 cargo test --lib command_reference`, and review the result.
 
-use std::{collections::BTreeMap, fs, path::Path};
+use std::collections::BTreeMap;
 
 use clap::{Arg, Command, CommandFactory as _, builder::StyledStr};
 
 use super::Arguments;
+
+#[path = "../../../tests/expected/file.rs"]
+mod expected;
 
 const PATH: &str = "docs/command-reference.md";
 
@@ -20,13 +23,7 @@ explains what several commands have in common, such as allowances, the lock and 
 
 #[test]
 fn command_reference_page_matches_the_command_line() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(PATH);
-    let text = reference_page();
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write(&path, &text).unwrap();
-    }
-    let committed = fs::read_to_string(&path).unwrap();
-    assert!(committed == text, "{PATH} is out of date: run this with UPDATE=1");
+    expected::compare(PATH, &reference_page());
 }
 
 #[test]
