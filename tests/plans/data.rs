@@ -3,7 +3,7 @@
 pub mod ending;
 pub mod kept;
 pub mod keys;
-mod moving;
+pub mod moving;
 mod own_folder;
 pub mod pod_progress;
 pub mod recovering;

@@ -20,12 +20,12 @@ use crate::harness::{
     worlds::{Change, NOW, World, days, titles},
 };
 
-mod cluster;
-mod members;
+pub mod cluster;
+pub mod members;
 mod vetting;
 
 const EMPTY: &str = "couldn't find local name";
-const LOST_VOLUME: &str = "repairs = [\"lost-volume\"]";
+pub const LOST_VOLUME: &str = "repairs = [\"lost-volume\"]";
 
 /// A stack file with a bucket, and these lines under `[guard]`.
 fn file(guard: &str) -> String {
@@ -33,8 +33,8 @@ fn file(guard: &str) -> String {
 }
 
 /// A world, and a guard that watches it.
-struct Guard {
-    world: World,
+pub struct Guard {
+    pub world: World,
     waits: Waits,
 }
 
@@ -50,7 +50,7 @@ impl Guard {
     }
 
     /// Looks at the world, this many seconds after `NOW`.
-    fn decides(&mut self, seconds: i64) -> Decision {
+    pub fn decides(&mut self, seconds: i64) -> Decision {
         let world = &mut self.world;
         world.desired = settle(&world.desired, &world.live);
         decide(&world.desired, &world.observed(), &mut self.waits, NOW + SignedDuration::from_secs(seconds))
@@ -96,7 +96,7 @@ impl Guard {
 }
 
 /// The volume of orders-1 looks empty.
-fn wiped(guard: &str) -> Guard {
+pub fn wiped(guard: &str) -> Guard {
     let mut guard = Guard::with(guard);
     dies(&mut guard.world, 1, EMPTY);
     guard

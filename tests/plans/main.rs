@@ -2,8 +2,11 @@
 //! checks the resulting plan.
 
 mod data;
+#[path = "../expected/file.rs"]
+mod expected;
 mod failed_reads;
 mod foreign_text;
+mod golden;
 mod guard;
 mod harness;
 mod members;

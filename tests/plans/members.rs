@@ -22,7 +22,7 @@ pub mod restarting;
 mod restarts;
 mod retries;
 pub mod room;
-mod scheduling;
+pub mod scheduling;
 pub mod slowness;
 pub mod stopping;
 pub mod upgrading;

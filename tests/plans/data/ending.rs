@@ -189,7 +189,7 @@ fn destroy_without_a_journal_identifies_objects_by_their_labels() {
 }
 
 /// No member answers, but all objects still exist.
-fn silent(more: &str, delete: &[&str]) -> World {
+pub fn silent(more: &str, delete: &[&str]) -> World {
     let mut world = destroyed(World::wanting(more), delete);
     world.members = Members::Failed("connection refused".into());
     world
@@ -518,7 +518,7 @@ fn apply_after_destroy_reissues_certificates_from_kept_cas_without_data_loss() {
     assert!(plan.needs().data_loss.is_empty());
 }
 
-fn with_namespace(neighbours: Neighbours) -> World {
+pub fn with_namespace(neighbours: Neighbours) -> World {
     let all = with_claims(&["Secret/orders-client-ca", "Secret/orders-peer-ca", "Namespace/etcd-orders"]);
     let mut world = destroyed(World::founded(), &named(&all));
     world.live.neighbours = neighbours;

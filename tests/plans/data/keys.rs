@@ -25,7 +25,7 @@ fn found(keys: &[(Fate, u64)]) -> Option<Result<KeyChanges, NotCompared>> {
     Some(Ok(found))
 }
 
-fn asking(rest: &str) -> World {
+pub fn asking(rest: &str) -> World {
     let mut world = World::applied(rest);
     let (restore, prefix) = (Some(Restore::Revision(7)), Some(Key(b"/app/".to_vec())));
     world.intent = Intent { restore, prefix, planned_at: Some(9), ..Intent::default() };

@@ -23,7 +23,7 @@ const READER: &str = "[auth]\nenabled = true\nusers = [{ name = 'app', roles = [
                       roles = [{ name = 'r', permissions = [{ access = 'read', prefix = '/' }] }]\n";
 
 /// A new stack with these lines, and a healthy source of three members whose clients have certificates.
-fn moving(rest: &str) -> World {
+pub fn moving(rest: &str) -> World {
     let (mut world, desired) = (World::with_namespace(), stack(rest));
     let etcd = reading(&desired, 3);
     let url = |name: &str| format!("https://{name}:2379");

@@ -21,7 +21,7 @@ use crate::harness::{
 };
 
 /// Every member exits, because its log is damaged.
-fn after_a_power_cut() -> World {
+pub fn after_a_power_cut() -> World {
     let mut world = World::founded();
     for pod in world.pods() {
         let (reason, last_words) = ("Error".into(), Some("walpb: crc mismatch".into()));

@@ -16,7 +16,7 @@ use crate::harness::worlds::{World, codes, titles};
 
 const GIB: u64 = 1 << 30;
 
-fn restoring(mut world: World, bytes: u64) -> World {
+pub fn restoring(mut world: World, bytes: u64) -> World {
     let (path, sha256) = ("monday.db".into(), "5a".into());
     world.intent.restore = Some(Restore::Snapshot { path, sha256, bytes, contents: Default::default() });
     world

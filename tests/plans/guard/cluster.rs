@@ -16,7 +16,7 @@ use super::Guard;
 use crate::harness::worlds::{World, claim, days, node, pod};
 
 /// etcd has raised NOSPACE, and this many bytes of each database are in use.
-fn full(in_use: u64) -> Guard {
+pub fn full(in_use: u64) -> Guard {
     let mut guard = Guard::with("repairs = [\"space\", \"history\"]\n[etcd]\nquota = \"1000Mi\"");
     let reading = guard.world.reading();
     reading.alarms.push(Alarm { member_id: Id(0xa0), name: "NOSPACE".into() });

@@ -30,10 +30,14 @@ pub const CLUSTER: Id = Id(0xc1);
 /// The revision of the current pod template.
 pub const TEMPLATE: &str = "orders-6c";
 
+/// The text of a stack file with these lines.
+pub fn stack_file(rest: &str) -> String {
+    format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{rest}")
+}
+
 /// The desired state for a stack file with these lines.
 pub fn stack(rest: &str) -> Desired {
-    let text = format!("[stack]\nname = \"orders\"\nnamespace = \"etcd-orders\"\n{rest}");
-    desired(&parse_and_check("orders.toml", &text).expect("a good file").stack)
+    desired(&parse_and_check("orders.toml", &stack_file(rest)).expect("a good file").stack)
 }
 
 /// The one thing that a test changes.

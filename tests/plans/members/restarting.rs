@@ -326,7 +326,7 @@ fn lagging_voter_restarts_first_if_outdated_and_otherwise_blocks_restarts() {
 }
 
 /// A database of 50 MiB, of which 12 are in use.
-fn grown(mut world: World) -> World {
+pub fn grown(mut world: World) -> World {
     for member in ["orders-0", "orders-1", "orders-2"] {
         let status = world.status(member);
         (status.db_size, status.db_size_in_use) = (50 << 20, 12 << 20);
@@ -334,7 +334,7 @@ fn grown(mut world: World) -> World {
     world
 }
 
-fn full(mut world: World) -> World {
+pub fn full(mut world: World) -> World {
     let member_id = etcdctl_stack::value::member::Id(0xa1);
     world.reading().alarms = vec![Alarm { member_id, name: "NOSPACE".into() }];
     world

@@ -57,7 +57,7 @@ fn anti_affinity_of_a_running_pod_blocks_a_replacement_on_its_node() {
     );
 }
 
-fn with_foreign_selector() -> World {
+pub fn with_foreign_selector() -> World {
     let mut world = World::founded();
     let stateful_set = world.desired.names.stateful_set();
     sets(&mut world, &stateful_set, "etcdctl-stack", json!({}));

@@ -44,7 +44,7 @@ fn earlier() -> World {
 }
 
 /// The same before its first apply with this release.
-fn unprotected() -> World {
+pub fn unprotected() -> World {
     let mut world = earlier();
     for object in stack("").objects() {
         let annotations =

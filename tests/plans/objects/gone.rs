@@ -19,7 +19,7 @@ fn gone() -> World {
 }
 
 /// Its pods are gone too, but its claims are not.
-fn destroyed() -> World {
+pub fn destroyed() -> World {
     let mut world = gone();
     world.live.pods = Lookup::Found(Vec::new());
     world.members = Members::NotRunning;
@@ -33,7 +33,7 @@ fn exceeded(world: &mut World, key: ObjectKey) {
 }
 
 /// Someone deleted the journal as a leftover of `destroy`, which keeps claims.
-fn forgotten() -> World {
+pub fn forgotten() -> World {
     let mut world = destroyed();
     world.live.journal = Lookup::Absent;
     world

@@ -9,10 +9,10 @@ use serde_json::json;
 
 use crate::harness::worlds::{NOW, World, codes, stack};
 
-const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
+pub const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
 
 /// A new stack whose pods get a container of this name, in this list.
-fn injected(file: &str, list: &str, name: &str) -> World {
+pub fn injected(file: &str, list: &str, name: &str) -> World {
     let mut world = World::with_namespace();
     world.desired = stack(file);
     let mut object = world.desired.pod.clone();

@@ -17,7 +17,7 @@ const LARGER: &str = "[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n";
 /// The same template, and another class.
 const CLASS: &str = "[storage]\nclass = \"local\"\n";
 
-fn expandable(rest: &str) -> World {
+pub fn expandable(rest: &str) -> World {
     let mut world = World::wanting(rest);
     world.classes()[0].expandable = true;
     world

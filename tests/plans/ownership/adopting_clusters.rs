@@ -19,7 +19,7 @@ use crate::harness::worlds::{World, codes, reasons, stack, titles, uid};
 
 mod addresses;
 mod bitnami;
-mod former_owners;
+pub mod former_owners;
 mod helm;
 mod options;
 

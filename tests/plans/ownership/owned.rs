@@ -12,7 +12,7 @@ use crate::harness::worlds::{World, codes, reasons, stack, stops};
 
 /// Someone edited how many members a drain must leave, which causes a
 /// conflict in the dry-run.
-fn edited(world: &mut World) {
+pub fn edited(world: &mut World) {
     let key = world.desired.names.budget();
     let wanted = world.desired.budget.clone().expect("a budget");
     let body = world.body(&key);

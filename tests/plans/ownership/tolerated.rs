@@ -16,7 +16,7 @@ const IMAGE: &str = "[[ownership.tolerate]]\nobject = \"StatefulSet/orders\"\n\
     field = 'spec.template.spec.containers[name=\"etcd\"].image'\nmanager = \"image-updater\"\n";
 
 /// Another manager keeps the image up to date, and is allowed to.
-fn updated(rest: &str) -> World {
+pub fn updated(rest: &str) -> World {
     let mut world = World::founded();
     world.classes()[0].expandable = true;
     edits_etcd(&mut world, json!({ "f:image": {} }), |etcd| {

@@ -19,7 +19,7 @@ use etcdctl_stack::{
 
 use crate::harness::worlds::{NOW, World, codes, reasons, titles};
 
-const ORDERS: &str = r#"
+pub const ORDERS: &str = r#"
 [[tls.users]]
 name = "app"
 [auth]
@@ -45,7 +45,7 @@ fn password(version: &str) -> Password {
 }
 
 /// A running cluster that has no users yet, with a stack file that wants some.
-fn before(rest: &str) -> World {
+pub fn before(rest: &str) -> World {
     let mut world = World::wanting(rest);
     world.live.passwords.insert("legacy-etcd".into(), Lookup::Found(password("1")));
     // The certificate for `app` has been issued.
@@ -59,7 +59,7 @@ fn before(rest: &str) -> World {
 }
 
 /// The same after an apply of [`ORDERS`], with a stack file that wants something else.
-fn after(rest: &str) -> World {
+pub fn after(rest: &str) -> World {
     let mut world = before(rest);
     let applied = before(ORDERS).desired.stack.auth.expect("it has users");
     let mut there = applied.clone();

@@ -11,7 +11,7 @@ use etcdctl_stack::{
 use crate::harness::worlds::{TEMPLATE, World, codes, reasons, stack, titles};
 
 /// A cluster that was applied with the first stack file, and wants the second one.
-fn changed(from: &str, to: &str) -> World {
+pub fn changed(from: &str, to: &str) -> World {
     let mut world = World::founded();
     let applied = stack(from);
     let set = world.desired.names.stateful_set();
