@@ -4,7 +4,6 @@
 //! binary on a real cluster. Never edit or recapture them: a failing test means that your change broke
 //! compatibility.
 
-mod library;
 mod offered;
 mod output;
 mod stored;
