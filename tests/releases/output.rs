@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fs, path::Path};
 
-use etcdctl_stack::{observed::Journal, report};
+use etcdctl_stack::{report, world::observed::Journal};
 use serde_json::{Value, json};
 
 use crate::{answer, entries, in_later_releases, items, json, lost, none, offline, releases, text};

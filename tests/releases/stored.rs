@@ -6,13 +6,15 @@ use std::{
 };
 
 use etcdctl_stack::{
+    backup::snapshot,
     desired::desired,
-    observed::{Journal, Lookup, journal::Snapshot},
+    output::plan_file::Saved,
     plan::in_its_folder,
-    plan_file::Saved,
-    recording::Recording,
-    snapshot,
     stack::parse_and_check,
+    world::{
+        observed::{Journal, Lookup, journal::Snapshot},
+        recording::Recording,
+    },
 };
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
