@@ -1,5 +1,8 @@
 //! Provisions etcd clusters on Kubernetes from a TOML stack file.
 //!
+//! The API of this library serves the binary and its tests, and changes freely. Only the documented command line and
+//! what the tool stores stay compatible.
+//!
 //! Each module uses only those above it here, and `tests/layers.rs` enforces that. The first six
 //! are pure: they read no file, no clock and no network.
 //!
@@ -33,6 +36,3 @@ pub mod review;
 pub mod stack;
 pub mod value;
 pub mod world;
-
-mod earlier_paths;
-pub use earlier_paths::*;

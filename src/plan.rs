@@ -327,13 +327,3 @@ impl Plan {
         self
     }
 }
-
-/// The old name of [`resumes`].
-#[deprecated(note = "use `resumes`")]
-pub fn goes_on(approved: &[String], left: &[String]) -> bool {
-    resumes(approved, left)
-}
-
-/// The old name of [`Precondition`].
-#[deprecated(note = "use `Precondition`")]
-pub type Guard = Precondition;

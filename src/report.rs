@@ -208,19 +208,3 @@ fn format_counts(plan: &Plan, steps: usize) -> String {
         "{create} to create, {change} to change, {recreate}{delete} to delete, {release}{access}{steps}{voters}"
     )
 }
-
-/// The old name of [`Allowances`].
-#[deprecated(note = "use `Allowances`")]
-pub type Permissions = Allowances;
-
-/// The old name of [`describe`].
-#[deprecated(note = "use `describe`")]
-pub fn in_words(action: &crate::plan::Action) -> String {
-    describe(action)
-}
-
-/// The old name of [`run_summary`].
-#[deprecated(note = "use `run_summary`")]
-pub fn of_a_run(plan: &Plan, made_namespace: bool, had: Option<&str>) -> String {
-    run_summary(plan, made_namespace, had)
-}

@@ -433,7 +433,6 @@ fn module_groups_import_only_groups_listed_before_them() {
     let row = |group: &str| GROUPS.iter().position(|row| row.0 == group);
     assert_no_violations(sources().iter().flat_map(|source| {
         let own = row(&source.module[0]);
-        // The aliases in `earlier_paths` belong to no group, because only other crates may use them.
         let wrong =
             source.uses().into_iter().filter(move |path| row(&path[0]).is_none_or(|used| Some(used) > own));
         wrong.map(|path| format!("{} must not use `{}`", source.name(), path.join("::")))

@@ -47,10 +47,6 @@ pub enum Error {
     /// The private key is malformed or of an unsupported type.
     #[error("not a usable private key: {0}; export it as PKCS#8 (`openssl pkcs8 -topk8 -nocrypt -in KEY`)")]
     NotKey(String),
-    /// The certificate is for servers only. This is no longer an error, and is reported as [`Usage::Server`].
-    #[deprecated(note = "never returned: check for `Usage::Server`")]
-    #[error("the certificate is for servers only")]
-    ServesOnly,
     /// The certificate's extended key usage allows neither server nor client authentication.
     // Do not reword this message. It is stored in a Secret's facts, which are part of a plan's digest.
     #[error("the certificate is not for an authority, a TLS server or a TLS client")]

@@ -208,13 +208,6 @@ fn is_alarm(error: &str) -> bool {
     error.contains("alarm:")
 }
 
-/// Returns `status` with all alarms removed from its errors.
-#[deprecated(note = "alarms are the entries of `Status::errors` that contain `alarm:`")]
-pub fn without_alarms(mut status: Status) -> Status {
-    status.errors.retain(|error| !is_alarm(error));
-    status
-}
-
 /// The hash of a member's data up to a revision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DataHash {

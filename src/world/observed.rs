@@ -466,11 +466,3 @@ impl Observed {
 
 /// The results of TLS handshakes with running members, by pod name and port. Unresponsive ports are omitted.
 pub type Handshakes = BTreeMap<String, BTreeMap<Side, Handshake>>;
-
-/// The old name of [`Permission`].
-#[deprecated(note = "use `Permission`")]
-pub type Right = Permission;
-
-/// The old name of [`DormantCluster`].
-#[deprecated(note = "use `DormantCluster`")]
-pub type SetAside = DormantCluster;

@@ -135,7 +135,3 @@ pub struct Tally {
     /// The number of voters that can fail without losing the quorum.
     pub can_lose: usize,
 }
-
-/// The old name of [`Precondition`].
-#[deprecated(note = "use `Precondition`")]
-pub type Guard = Precondition;

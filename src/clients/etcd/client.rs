@@ -45,14 +45,6 @@ impl Client {
         Ok(Client::from_route(Route::new(server_name, dial, Some(tls))?, None))
     }
 
-    /// Creates a client for a member that asks for no client certificate.
-    #[deprecated(note = "use `Client::new`: it also works with members that do not ask for a client \
-        certificate")]
-    pub fn without_certificate(server_name: &str, dial: Dial, ca_pem: &str) -> Result<Client, Error> {
-        let tls = Tls::with_ca(server_name, Some(ca_pem), None)?;
-        Ok(Client::from_route(Route::new(server_name, dial, Some(tls))?, None))
-    }
-
     /// Creates a client for a member without TLS. If auth is enabled, pass the password of `root`.
     pub fn plain(server_name: &str, dial: Dial, password: Option<String>) -> Result<Client, Error> {
         Ok(Client::from_route(Route::new(server_name, dial, None)?, password.map(Login::new)))

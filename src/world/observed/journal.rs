@@ -599,11 +599,3 @@ pub struct RecordedMember {
     /// The UID of the member's PVC.
     pub claim_uid: String,
 }
-
-/// The old name of [`BootstrapRecord`].
-#[deprecated(note = "use `BootstrapRecord`")]
-pub type Founding = BootstrapRecord;
-
-/// The old name of [`DormantCluster`].
-#[deprecated(note = "use `DormantCluster`")]
-pub type SetAside = DormantCluster;
