@@ -248,10 +248,7 @@ pub enum Command {
     ///
     /// Afterwards the objects no longer belong to the stack, so `plan` and `apply` refuse to change them unless
     /// you adopt them again.
-    #[command(
-        alias = "forget",
-        after_help = examples::RELEASE
-    )]
+    #[command(after_help = examples::RELEASE)]
     Release(Release),
     /// Post plans as comments on a pull request
     ///

@@ -133,16 +133,10 @@ fn deleting_or_releasing_a_stack_cannot_be_combined_with_other_operations() {
 }
 
 #[test]
-fn forget_is_a_hidden_alias_of_release() {
-    let folder = folder();
-    for arguments in [&["forget", "good.toml", "--auto-approve"][..], &["plan", "good.toml", "--forget"]] {
-        let output = run(folder.path(), &[arguments, &["--kubeconfig", "no-such-file"]].concat());
-        assert!(err(&output).contains("no-such-file"), "{arguments:?}: {}", err(&output));
-    }
-    for arguments in [&["--help"][..], &["plan", "--help"], &["release", "--help"]] {
-        let help = out(&run(folder.path(), arguments));
-        assert!(help.contains("release") && !help.contains("forget"), "{arguments:?}:\n{help}");
-    }
+fn forget_is_refused_with_a_pointer_to_release() {
+    let output = run(folder().path(), &["forget", "good.toml"]);
+    assert!(!output.status.success());
+    assert!(err(&output).contains("use `etcdctl-stack release FILE`"), "{}", err(&output));
 }
 
 #[test]

@@ -149,7 +149,9 @@ fn healthy_stack_from_an_earlier_release_stays_healthy_and_keeps_its_certificate
 fn resumed(state: &Path) -> (Value, Value) {
     let mut resumed = json(&state.join("resumed.json"));
     // Only `--destroy` and its like: they stand for the command that is run again.
-    let flags: Vec<&str> = items(&resumed["flags"]).filter_map(Value::as_str).collect();
+    let flags = items(&resumed["flags"]).filter_map(Value::as_str);
+    // Some fixtures spell `--release` as the first builds did.
+    let flags: Vec<&str> = flags.map(|flag| if flag == "--forget" { "--release" } else { flag }).collect();
     let plan = offline(state, "plan", &flags);
     (resumed["steps"].take(), plan)
 }

@@ -240,8 +240,8 @@ fn general_tip(typed: &str) -> Option<&'static str> {
              needs `--allow-delete`"
         }
         "delete" | "down" | "uninstall" | "teardown" => "use `etcdctl-stack destroy FILE`",
-        "orphan" | "disown" | "unmanage" => "use `etcdctl-stack release FILE`",
-        "--destroy" | "--release" | "--forget" => {
+        "forget" | "orphan" | "disown" | "unmanage" => "use `etcdctl-stack release FILE`",
+        "--destroy" | "--release" => {
             "only `plan` accepts this flag; to apply that plan, use `etcdctl-stack destroy FILE` or \
              `etcdctl-stack release FILE`"
         }

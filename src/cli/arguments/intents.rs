@@ -142,7 +142,7 @@ pub struct End {
     #[arg(long, conflicts_with = "release", conflicts_with_all = operations())]
     pub destroy: bool,
     /// Show what `release` would do
-    #[arg(long, alias = "forget", conflicts_with_all = operations(), conflicts_with = "skip_snapshot")]
+    #[arg(long, conflicts_with_all = operations(), conflicts_with = "skip_snapshot")]
     pub release: bool,
     /// With --destroy: also delete these PVCs, Secrets or the namespace
     #[arg(long, requires = "destroy", value_name = "KIND/NAME,...", value_delimiter = ',')]
