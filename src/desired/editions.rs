@@ -28,7 +28,6 @@ use crate::{
 
 /// A change to the pod template between two releases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum NewDefault {
     /// The memory limit is derived from the quota, and `GOMEMLIMIT` is set.
     Memory,

@@ -79,7 +79,6 @@ pub struct Settings {
 
 /// Why a run cannot begin. Nothing was changed.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum NotReady {
     /// A request to the API server failed.
     #[error("{0}")]

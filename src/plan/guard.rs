@@ -59,7 +59,6 @@ pub use waits::Waits;
 
 /// The guard's decision after one observation.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Decision {
     /// What the guard does now, if anything.
     pub task: Option<Task>,
@@ -78,7 +77,6 @@ pub struct Decision {
 
 /// Something that a guard does under the lock.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Task {
     /// Execute the plan, which makes the listed repairs.
     Repair(Proofs, Box<Plan>),

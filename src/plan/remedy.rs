@@ -68,7 +68,6 @@ pub(crate) use template::describe_difference as unhealthy_template_difference;
 /// What to do next.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case", tag = "do")]
-#[non_exhaustive]
 pub enum Remedy {
     /// Run `apply`.
     Apply {

@@ -20,7 +20,6 @@ use crate::{
 
 /// The definition of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Metric {
     /// The full name, including the `etcdctl_stack_` prefix.
     pub name: &'static str,
@@ -68,7 +67,6 @@ metrics! {
 
 /// The value of a metric for one set of labels.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Sample {
     /// The metric that was sampled.
     pub metric: Metric,

@@ -11,7 +11,6 @@ use crate::value::{certificate::Side, link::Link, shell::sanitize_untrusted};
 
 /// An observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Seen {
     /// Where the observation comes from, for example a pod or a log.
     pub source: String,
@@ -23,7 +22,6 @@ pub struct Seen {
 
 /// A recent change, which may be unrelated to the failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Changed {
     /// When the change happened, or `None` if Kubernetes does not record that.
     pub at: Option<Timestamp>,
@@ -37,7 +35,6 @@ pub struct Likely(pub String);
 
 /// A failure at one stage, backed by at least one observation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Failure {
     /// A description of the failure.
     pub problem: String,
@@ -51,7 +48,6 @@ pub struct Failure {
 /// The result of checking a stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case", tag = "state")]
-#[non_exhaustive]
 pub enum Verdict {
     /// The stage works.
     Ok,
@@ -69,7 +65,6 @@ pub enum Verdict {
 
 /// A stage of the network path and its verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Checked {
     /// Whether the stage is on the client path or between peers.
     pub side: Side,

@@ -10,7 +10,6 @@ use crate::value::repair::Repair;
 
 /// The settings of the guard, a controller that runs alongside the members and repairs them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Guard {
     /// The container image of etcdctl-stack, as written in the stack file.
     pub image: String,

@@ -16,7 +16,6 @@ const MANAGED_NAMES_ANNOTATION: &str = "etcdctl-stack/claim-metadata";
 
 /// The PVC labels and annotations that come from a stack file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ClaimMetadata {
     /// `storage.labels`.
     pub labels: BTreeMap<String, String>,

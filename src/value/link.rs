@@ -10,7 +10,6 @@ use serde::Serialize;
 /// One stage of the path from a client or a peer to etcd's data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Link {
     /// The name resolves in DNS.
     Name,

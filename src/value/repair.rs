@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 /// A repair that a guard may make without approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Repair {
     /// Lets a member without a PVC rejoin the cluster after its pod was recreated.
     LostPod,

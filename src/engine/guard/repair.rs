@@ -22,7 +22,6 @@ pub(super) const STEP_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 
 /// The outcome of a guard's task.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Ended {
     /// The task finished successfully.
     Completed,

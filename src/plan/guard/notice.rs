@@ -18,7 +18,6 @@ use crate::{
 
 /// A message for the user, which the guard publishes as a Kubernetes Event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Notice {
     /// The Event's reason.
     pub reason: Reason,
@@ -32,7 +31,6 @@ pub struct Notice {
 
 /// The reason of an Event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Reason {
     /// A fault is proven. The message says whether the guard will repair it.
     RepairNeeded,

@@ -14,7 +14,6 @@ use crate::{
 
 /// Why a guard does not repair.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Inactive {
     /// The guard cannot read the stack.
     Unreadable,

@@ -81,7 +81,6 @@ pub struct Intent {
 
 /// Limits a guard's plan to certain repairs. The plan ignores unrelated differences.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Scope {
     /// The repairs to make, each with the evidence that it is needed.
     pub repairs: Proofs,

@@ -31,7 +31,6 @@ pub(crate) struct Advice {
 
 /// A step that is only safe under a condition which this tool cannot check, and the harmless step that comes first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct LastResort {
     /// The harmless step, which is printed after `Next:`.
     pub try_first: Remedy,

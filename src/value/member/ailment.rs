@@ -6,7 +6,6 @@ use super::{Id, Membership, Status, is_alarm};
 
 /// Why a member in etcd's member list is unhealthy. Displays as a phrase that follows the member's name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Ailment {
     /// The member does not belong to the stack, so we cannot query it.
     Unknown,

@@ -17,7 +17,6 @@ pub(crate) const MANY_ELECTIONS: u64 = 4;
 
 /// One member's performance figures. Unless noted otherwise, they cover the time since the member started.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Performance {
     /// The latency of syncing the WAL to disk.
     pub wal_fsync: Option<Latency>,
@@ -44,7 +43,6 @@ pub struct Performance {
 
 /// The bounds of the histogram bucket that contains the 99th percentile of a latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Latency {
     /// The total number of samples.
     pub samples: u64,
@@ -62,7 +60,6 @@ pub struct Latency {
 
 /// Counts of recent events in a member's log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Recent {
     /// The number of leader changes.
     pub elections: u64,

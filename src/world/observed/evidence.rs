@@ -15,7 +15,6 @@ const MAX_PEER_LOG_LINES: usize = 2;
 
 /// What Kubernetes, a member and its peers report about that member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Evidence {
     /// The current warning Events for the member's pod, PVC or StatefulSet, newest first.
     pub events: Vec<Event>,
@@ -45,7 +44,6 @@ pub struct Evidence {
 
 /// One piece of evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Clue {
     /// Where the clue comes from: `event`, `pod`, `log`, a peer's log such as `log of orders-0`, or `not read`.
     pub source: String,

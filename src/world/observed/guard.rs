@@ -90,7 +90,6 @@ pub struct Pause {
 /// Whether the guard has permission to list the cluster-scoped resources that it checks before replacing a
 /// member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ClusterView {
     /// The permissions were not checked, or no repair needs them.
     #[default]
@@ -109,7 +108,6 @@ pub(crate) const OBSTACLES_PATH: &str = "/obstacles";
 /// A problem that blocks the guard. The guard has to report such problems itself, because it has different permissions
 /// from the user.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Obstacle {
     /// A description of the problem, with the fix if one is known.
     pub text: String,
@@ -123,7 +121,6 @@ pub struct Obstacle {
 
 /// A member that does not respond to the guard, although its pod is running.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Unreached {
     /// The member's name.
     pub member: String,

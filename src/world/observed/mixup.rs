@@ -12,7 +12,6 @@ const WRONG_MEMBER_SUFFIX: &str = "-stopped-has-member-";
 
 /// Whose data a pod has instead of its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mixup {
     /// The pod has the data of the cluster with this ID.
     Foreign(Id),

@@ -10,7 +10,6 @@ use crate::value::{certificate::PROBE_SERVER_NAME, shell::sanitize_untrusted};
 
 /// The observed state of the network path. Each field is `Absent` or empty unless it was requested.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Network {
     /// The EndpointSlices of both Services.
     pub slices: Lookup<Vec<Value>>,
@@ -39,7 +38,6 @@ impl Default for Network {
 
 /// A client's connection whose TLS handshake has failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rejection {
     /// The member that logged the rejection.
     pub member: String,

@@ -14,7 +14,6 @@ const SETTLE_SECONDS: i64 = 30;
 
 /// Details of a member's pod that another tool created. Such a pod runs until the adoption restarts it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ForeignPod {
     /// The `--initial-advertise-peer-urls` that etcd was started with, if they could be read.
     pub peer_urls: Option<String>,

@@ -60,8 +60,7 @@ fn status_reports_latency_and_memory_metrics_only_above_their_thresholds() {
 #[test]
 fn status_reports_frequent_elections_only_if_the_log_shows_that_they_are_recent() {
     let after = |elections| {
-        let mut recent = Recent::default();
-        recent.elections = elections;
+        let recent = Recent { elections, ..Recent::default() };
         status("etcd_server_leader_changes_seen_total 40\n", Some(recent)).attention.concat()
     };
     assert_eq!(after(3), "");
@@ -89,8 +88,8 @@ fn neither_disk_nor_network_is_blamed_for_a_member_that_lacks_memory_or_is_down(
 #[test]
 fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oom_kill() {
     for (minutes, is_named) in [(14, false), (16, true)] {
-        let (mut world, mut recent) = (World::founded(), Recent::default());
-        (recent.elections, recent.stalled_writes) = (4, 3);
+        let mut world = World::founded();
+        let recent = Recent { elections: 4, stalled_writes: 3, ..Recent::default() };
         world.pods()[2].killed_for_memory = Some(NOW - jiff::SignedDuration::from_mins(minutes));
         let said = status_in(world, "", Some(recent)).attention.concat();
         assert_eq!(
@@ -104,8 +103,7 @@ fn warnings_about_elections_and_stalls_are_suppressed_for_15_minutes_after_an_oo
 #[test]
 fn status_falls_back_to_the_leader_change_metric_if_the_log_is_partial() {
     let notes = |is_partial| {
-        let mut recent = Recent::default();
-        recent.is_partial = is_partial;
+        let recent = Recent { is_partial, ..Recent::default() };
         status_in(World::founded(), "etcd_server_leader_changes_seen_total 9\n", Some(recent)).notes.concat()
     };
     assert!(notes(true).ends_with("Leader changes since the member started: 9") && notes(false).is_empty());

@@ -157,9 +157,7 @@ fn going_back(advertised: &str) -> World {
         member.peer_urls = names.both_peer_urls(ordinal).to_vec();
     }
     for pod in world.pods() {
-        let mut foreign = ForeignPod::default();
-        foreign.peer_urls = Some(advertised.replace("POD", &pod.name));
-        pod.foreign = Some(foreign);
+        pod.foreign = Some(ForeignPod { peer_urls: Some(advertised.replace("POD", &pod.name)) });
         pod.stop_hook = Some(hook(Some(Needs::MemberId)));
     }
     world.intent = Intent { end: Some(Ending::Release), ..Intent::default() };
