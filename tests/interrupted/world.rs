@@ -21,6 +21,7 @@ use etcdctl_stack::{
         put_back::PutBack,
         quantity::Quantity,
         source::{Fence, Position, Question, SourceReading},
+        transfer::Transfer,
         vitals::Vitals,
     },
     world::observed::{
@@ -327,6 +328,10 @@ impl World for Simulator {
         self.status_of(ordinal).ok_or_else(|| Failure::NotNow("connection refused".into()))
     }
 
+    async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
+        Err(Failure::Refused("nothing measures volumes".to_owned()))
+    }
+
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
         let state = self.read();
         state.lets_the_tool_in(via)?;
@@ -410,6 +415,14 @@ impl World for Simulator {
         .await
     }
 
+    async fn save_and_send_source(
+        &self,
+        cluster_id: Id,
+        _pod: &ObjectKey,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
+        Ok((self.save_source(cluster_id).await?, false))
+    }
+
     async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure> {
         self.call("fence the source", |state| {
             let alarms = &mut state.running_source()?.alarms;
@@ -428,6 +441,18 @@ impl World for Simulator {
             Ok(vec![seen])
         })
         .await
+    }
+
+    async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
+        pod
+    }
+
+    fn fetching(&self, _pod: &Object, _file: &SnapshotFile) -> Option<Object> {
+        None
+    }
+
+    async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
+        None
     }
 
     async fn mark_stopped(&self, _pod: &ObjectKey) -> Result<(), Failure> {

@@ -11,21 +11,28 @@ use futures::FutureExt;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
-use super::{Failure, Options, Run, Stop, World};
+use super::{Failure, OnVolume, Options, Run, Stop, World};
 use crate::{
     backup::snapshot::Confirmed,
-    clients::etcd::Change,
+    clients::etcd::{Change, KeyWrite},
     desired::Names,
     plan::SnapshotFile,
     value::{
         access::{self, SecretVersion},
+        binding::{Binding, Binds},
         certificate::{Handshake, Request, Side, Writes},
+        key::Key,
         member::{Alarm, DataHash, Id, Member, Membership, Role, Status},
         object::{Kind, Object, ObjectKey},
+        put_back::PutBack,
         quantity::Quantity,
+        source::{Fence, Position, Question, SourceReading},
+        transfer::Transfer,
+        vitals::Vitals,
     },
     world::observed::{
-        self, Claim, Conflict, Journal, Lookup, Neighbours, Node, Pod, Trouble,
+        self, Claim, Conflict, Evidence, Journal, Lookup, Neighbours, Node, Pod, Proposal, SecretFacts,
+        Trouble,
         journal::{self, RecordedMember, Snapshot},
     },
 };
@@ -283,6 +290,18 @@ impl World for Fake {
         Vec::new()
     }
 
+    async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
+        Evidence { events: self.events(ordinal).await, ..Evidence::default() }
+    }
+
+    async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
+        Lookup::Failed(format!("`{key}` cannot be read"))
+    }
+
+    async fn successor(&self, _ordinal: usize) -> Proposal {
+        Proposal::Failed("dry runs are not supported".to_owned())
+    }
+
     async fn create(&self, _object: &Object) -> Result<(), Failure> {
         unsupported()
     }
@@ -315,9 +334,22 @@ impl World for Fake {
         Ok(())
     }
 
+    async fn hurry_members(&self) -> Result<(), Failure> {
+        Ok(())
+    }
+
     async fn set_aside(&self, _namespace: &str, release: &str) -> Result<(), Failure> {
         self.state().log.push(format!("set {release} aside"));
         Ok(())
+    }
+
+    async fn take_out(
+        &self,
+        _namespace: &str,
+        _release: &str,
+        _objects: &BTreeSet<String>,
+    ) -> Result<(), Failure> {
+        unsupported()
     }
 
     async fn run_in(&self, ordinal: usize, _container: &str, _script: &str) -> Result<(), Failure> {
@@ -347,6 +379,28 @@ impl World for Fake {
         Ok(())
     }
 
+    async fn annotate(
+        &self,
+        _key: &ObjectKey,
+        _uid: &str,
+        _annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure> {
+        unsupported()
+    }
+
+    async fn patch_metadata(
+        &self,
+        _key: &ObjectKey,
+        _uid: &str,
+        _patch: &serde_json::Value,
+    ) -> Result<(), Failure> {
+        unsupported()
+    }
+
+    async fn bind(&self, _binding: &Binding, _binds: Binds) -> Result<(), Failure> {
+        unsupported()
+    }
+
     async fn issue(
         &self,
         _object: &Object,
@@ -371,8 +425,24 @@ impl World for Fake {
         status.ok_or_else(|| Failure::NotNow("connection refused".into()))
     }
 
+    async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
+        unsupported()
+    }
+
+    async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
+        Ok(Vitals::default())
+    }
+
+    async fn unreached(&self, _ordinal: usize) -> BTreeMap<Id, String> {
+        BTreeMap::new()
+    }
+
     async fn members(&self, via: usize) -> Result<Membership, Failure> {
         Ok(self.state_if_serving(via)?.membership.clone().expect("it serves"))
+    }
+
+    async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
+        self.members(via).await
     }
 
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure> {
@@ -433,10 +503,34 @@ impl World for Fake {
         Ok(())
     }
 
+    async fn keys_to_write(&self, _via: usize, _keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
+        unsupported()
+    }
+
+    async fn changed_keys(&self, _via: usize, _keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
+        unsupported()
+    }
+
+    async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
+        unsupported()
+    }
+
     async fn snapshot(&self, via: usize, _: Confirmed) -> Result<Snapshot, Failure> {
         let mut state = self.state();
         state.log.push(format!("snapshot of {}", self.names.member(via)));
         Ok(Snapshot { path: format!("{via}.db"), revision: 7, sha256: "5a".into(), saved_at: state.now })
+    }
+
+    async fn read_volume(&self, _pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
+        unsupported()
+    }
+
+    async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    async fn record_choice(&self, _via: usize, _source: Option<String>) -> Result<(), Failure> {
+        Ok(())
     }
 
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure> {
@@ -446,6 +540,58 @@ impl World for Fake {
 
     async fn send_snapshot(&self, _pod: &ObjectKey, _file: &SnapshotFile) -> Result<(), Failure> {
         unsupported()
+    }
+
+    async fn mark_stopped(&self, _pod: &ObjectKey) -> Result<(), Failure> {
+        unsupported()
+    }
+
+    async fn read_source(&self) -> Result<SourceReading, Failure> {
+        unsupported()
+    }
+
+    async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
+        unsupported()
+    }
+
+    async fn source_running(&self) -> Result<Vec<String>, Failure> {
+        unsupported()
+    }
+
+    async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
+        unsupported()
+    }
+
+    async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
+        unsupported()
+    }
+
+    async fn save_and_send_source(
+        &self,
+        cluster_id: Id,
+        _pod: &ObjectKey,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
+        Ok((self.save_source(cluster_id).await?, false))
+    }
+
+    async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
+        unsupported()
+    }
+
+    async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
+        unsupported()
+    }
+
+    async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
+        pod
+    }
+
+    fn fetching(&self, _pod: &Object, _file: &SnapshotFile) -> Option<Object> {
+        None
+    }
+
+    async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
+        None
     }
 
     async fn journal(&self) -> Result<Journal, Failure> {

@@ -55,18 +55,12 @@ pub trait World {
     /// follow. If the pod does not exist, returns the Events that explain why.
     async fn events(&self, ordinal: usize) -> Vec<Event>;
     /// Collects Events and log findings about a member that is down. The ID is used to search its peers' logs.
-    async fn evidence(&self, ordinal: usize, _id: Option<Id>) -> Evidence {
-        Evidence { events: self.events(ordinal).await, ..Evidence::default() }
-    }
+    async fn evidence(&self, ordinal: usize, id: Option<Id>) -> Evidence;
 
     /// Reads a certificate Secret and describes its contents.
-    async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts> {
-        Lookup::Failed(format!("`{key}` cannot be read"))
-    }
+    async fn secret(&self, key: &ObjectKey) -> Lookup<SecretFacts>;
     /// Dry-runs the pod that the StatefulSet would now create for a member.
-    async fn successor(&self, _ordinal: usize) -> Proposal {
-        Proposal::Failed("dry runs are not supported".to_owned())
-    }
+    async fn successor(&self, ordinal: usize) -> Proposal;
 
     /// Creates an object.
     async fn create(&self, object: &Object) -> Result<(), Failure>;
@@ -95,20 +89,16 @@ pub trait World {
     async fn delete(&self, key: &ObjectKey, uid: &str) -> Result<(), Failure>;
     /// Deletes all member pods with a grace period of a few seconds. This only saves time, so an implementation may
     /// do nothing.
-    async fn hurry_members(&self) -> Result<(), Failure> {
-        Ok(())
-    }
+    async fn hurry_members(&self) -> Result<(), Failure>;
     /// Disables the Helm release of an adopted cluster. Does nothing if it is already disabled.
     async fn set_aside(&self, namespace: &str, release: &str) -> Result<(), Failure>;
     /// Removes these objects from every revision of a Helm release that still lists them.
     async fn take_out(
         &self,
-        _namespace: &str,
+        namespace: &str,
         release: &str,
-        _objects: &BTreeSet<String>,
-    ) -> Result<(), Failure> {
-        Err(Failure::Refused(format!("Helm release `{release}` cannot be changed")))
-    }
+        objects: &BTreeSet<String>,
+    ) -> Result<(), Failure>;
     /// Runs a script in a container of a member's pod, and fails if the script does.
     async fn run_in(&self, ordinal: usize, container: &str, script: &str) -> Result<(), Failure>;
     /// Deletes the object, provided that its UID and resource version are unchanged. The deletion may take a while to
@@ -128,24 +118,18 @@ pub trait World {
     async fn annotate(
         &self,
         key: &ObjectKey,
-        _uid: &str,
-        _annotations: &BTreeMap<String, String>,
-    ) -> Result<(), Failure> {
-        Err(Failure::Refused(format!("`{key}` cannot be annotated")))
-    }
+        uid: &str,
+        annotations: &BTreeMap<String, String>,
+    ) -> Result<(), Failure>;
     /// Applies a merge patch to the metadata of the object with this UID.
     async fn patch_metadata(
         &self,
         key: &ObjectKey,
-        _uid: &str,
-        _patch: &serde_json::Value,
-    ) -> Result<(), Failure> {
-        Err(Failure::Refused(format!("`{key}` cannot be labelled")))
-    }
+        uid: &str,
+        patch: &serde_json::Value,
+    ) -> Result<(), Failure>;
     /// Writes the Secret that an application mounts, or its password.
-    async fn bind(&self, binding: &Binding, _binds: Binds) -> Result<(), Failure> {
-        Err(Failure::Refused(format!("`{}` cannot be written", binding.object.key)))
-    }
+    async fn bind(&self, binding: &Binding, binds: Binds) -> Result<(), Failure>;
     /// Issues a certificate into the Secret with this UID. If `uid` is `None`, the Secret must not exist yet. Only
     /// the conflicts listed in `take` are forced.
     async fn issue(
@@ -163,23 +147,15 @@ pub trait World {
     /// Asks a member for its status.
     async fn status(&self, ordinal: usize) -> Result<Status, Failure>;
     /// How many bytes are free on a member's volume.
-    async fn free_bytes(&self, _ordinal: usize) -> Result<u64, Failure> {
-        Err(Failure::Refused("nothing measures volumes".to_owned()))
-    }
+    async fn free_bytes(&self, ordinal: usize) -> Result<u64, Failure>;
     /// Fetches a member's metrics.
-    async fn vitals(&self, _ordinal: usize) -> Result<Vitals, Failure> {
-        Ok(Vitals::default())
-    }
+    async fn vitals(&self, ordinal: usize) -> Result<Vitals, Failure>;
     /// The peers that this member has just logged as unreachable, each with the error.
-    async fn unreached(&self, _ordinal: usize) -> BTreeMap<Id, String> {
-        BTreeMap::new()
-    }
+    async fn unreached(&self, ordinal: usize) -> BTreeMap<Id, String>;
     /// Fetches the member list with a linearizable read, which requires a quorum.
     async fn members(&self, via: usize) -> Result<Membership, Failure>;
     /// Fetches one voter's local member list, which may be outdated.
-    async fn members_applied(&self, via: usize) -> Result<Membership, Failure> {
-        self.members(via).await
-    }
+    async fn members_applied(&self, via: usize) -> Result<Membership, Failure>;
     /// Fetches the active alarms.
     async fn alarms(&self, via: usize) -> Result<Vec<Alarm>, Failure>;
     /// The hash of a member's data up to a revision.
@@ -196,98 +172,62 @@ pub trait World {
         password: Option<&SecretVersion>,
     ) -> Result<(), Failure>;
     /// Computes the writes needed to restore these keys, based on the cluster's state at the plan's revision.
-    async fn keys_to_write(&self, _via: usize, _keys: &PutBack) -> Result<Vec<KeyWrite>, Failure> {
-        Err(Failure::Refused("keys cannot be read".to_owned()))
-    }
+    async fn keys_to_write(&self, via: usize, keys: &PutBack) -> Result<Vec<KeyWrite>, Failure>;
     /// The keys under the prefix that have been written or deleted since the revision of the plan.
-    async fn changed_keys(&self, _via: usize, _keys: &PutBack) -> Result<BTreeSet<Key>, Failure> {
-        Err(Failure::Refused("keys cannot be watched".to_owned()))
-    }
+    async fn changed_keys(&self, via: usize, keys: &PutBack) -> Result<BTreeSet<Key>, Failure>;
     /// Sends writes in one request through one voter. Returns `true` for each write that happened, and `false` for
     /// each write that was skipped because its key had changed.
-    async fn write_keys(&self, _via: usize, _writes: &[KeyWrite]) -> Result<Vec<bool>, Failure> {
-        Err(Failure::Refused("keys cannot be written".to_owned()))
-    }
+    async fn write_keys(&self, via: usize, writes: &[KeyWrite]) -> Result<Vec<bool>, Failure>;
     /// Sends a snapshot file to a waiting helper pod, provided that the file is unchanged. An interrupted transfer
     /// returns [`Failure::Refused`], so that it is not retried.
     async fn send_snapshot(&self, pod: &ObjectKey, file: &SnapshotFile) -> Result<(), Failure>;
     /// Tells the pod that holds a staged snapshot that the members have stopped. Safe to call more than once.
-    async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure> {
-        Err(Failure::Refused(format!("`{pod}` cannot be reached")))
-    }
+    async fn mark_stopped(&self, pod: &ObjectKey) -> Result<(), Failure>;
     /// Reads the state of the source, the etcd cluster that `--move-in` copies.
-    async fn read_source(&self) -> Result<SourceReading, Failure> {
-        no_source_cluster_error()
-    }
+    async fn read_source(&self) -> Result<SourceReading, Failure>;
     /// Reads the `--move-in` source's position in its history, confirmed by a quorum of its members.
-    async fn source_position(&self, _cluster_id: Id) -> Result<Position, Failure> {
-        no_source_cluster_error()
-    }
+    async fn source_position(&self, cluster_id: Id) -> Result<Position, Failure>;
     /// Returns the endpoints of the `--move-in` source that still respond.
-    async fn source_running(&self) -> Result<Vec<String>, Failure> {
-        no_source_cluster_error()
-    }
+    async fn source_running(&self) -> Result<Vec<String>, Failure>;
     /// Tests a snapshot of the `--move-in` source in a drill. Returns `pod` with enough disk space for the next
     /// snapshot.
-    async fn try_source(&self, _cluster_id: Id, _pod: &Object) -> Result<Object, Failure> {
-        no_source_cluster_error()
-    }
+    async fn try_source(&self, cluster_id: Id, pod: &Object) -> Result<Object, Failure>;
     /// Saves a snapshot of the `--move-in` source, and returns it with the data hash that the source's members agree
     /// on.
-    async fn save_source(&self, _cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure> {
-        no_source_cluster_error()
-    }
+    async fn save_source(&self, cluster_id: Id) -> Result<(SnapshotFile, DataHash), Failure>;
     /// Like `save_source`, but also sends the snapshot to a waiting helper pod. The returned flag is `true` if the
     /// pod has received the snapshot, and `false` if it still has to be sent.
     async fn save_and_send_source(
         &self,
         cluster_id: Id,
-        _pod: &ObjectKey,
-    ) -> Result<((SnapshotFile, DataHash), bool), Failure> {
-        Ok((self.save_source(cluster_id).await?, false))
-    }
+        pod: &ObjectKey,
+    ) -> Result<((SnapshotFile, DataHash), bool), Failure>;
     /// Raises or disarms the fence, the CORRUPT alarm that blocks writes to the `--move-in` source.
-    async fn fence_source(&self, _fence: Fence, _is_raised: bool) -> Result<(), Failure> {
-        no_source_cluster_error()
-    }
+    async fn fence_source(&self, fence: Fence, is_raised: bool) -> Result<(), Failure>;
     /// Asks the user to approve blocking writes to the `--move-in` source, or to stop the source. Fails if they
     /// decline.
     ///
     /// Returns the source positions observed while waiting for the answer. If the source has changed, the positions
     /// are returned even if the user declined.
-    async fn ask_person(&self, _question: Question, _fence: Fence) -> Result<Vec<Position>, Failure> {
-        no_source_cluster_error()
-    }
+    async fn ask_person(&self, question: Question, fence: Fence) -> Result<Vec<Position>, Failure>;
     /// Returns `pod` with enough disk space for the snapshot.
-    async fn with_room(&self, pod: Object, _file: &SnapshotFile) -> Object {
-        pod
-    }
+    async fn with_room(&self, pod: Object, file: &SnapshotFile) -> Object;
     /// Returns a version of the pod that downloads the snapshot directly from its bucket, or `None` if that is not
     /// possible.
-    fn fetching(&self, _pod: &Object, _file: &SnapshotFile) -> Option<Object> {
-        None
-    }
+    fn fetching(&self, pod: &Object, file: &SnapshotFile) -> Option<Object>;
     /// Returns the download progress of a pod built by `fetching`, or `None` if the pod reports none.
-    async fn transfer_in(&self, _pod: &ObjectKey) -> Option<Transfer> {
-        None
-    }
+    async fn transfer_in(&self, pod: &ObjectKey) -> Option<Transfer>;
     /// Saves a snapshot of one voter's database, and verifies it.
     async fn snapshot(&self, via: usize, confirmed: Confirmed) -> Result<Snapshot, Failure>;
     /// Runs a pod that reads a copy of the database on a volume. If the revision of the database is higher than
     /// `above`, the database is saved as a snapshot of this cluster.
-    async fn read_volume(&self, pod: &Object, _cluster: Id, _above: i64) -> Result<OnVolume, Failure> {
-        Err(Failure::Refused(format!("`{}` cannot be run", pod.key)))
-    }
+    async fn read_volume(&self, pod: &Object, cluster: Id, above: i64) -> Result<OnVolume, Failure>;
     /// Reads a whole snapshot on the machine or in the pod where a restore would read it. An implementation can skip
     /// this if its snapshots cannot change after they are verified.
-    async fn read_back(&self, _file: &SnapshotFile) -> Result<(), Failure> {
-        Ok(())
-    }
+    async fn read_back(&self, file: &SnapshotFile) -> Result<(), Failure>;
     /// Records, next to the backups if there are any, that the user has chosen this voter's data. `source` is the
     /// origin of that data, if known.
-    async fn record_choice(&self, _via: usize, _source: Option<String>) -> Result<(), Failure> {
-        Ok(())
-    }
+    async fn record_choice(&self, via: usize, source: Option<String>) -> Result<(), Failure>;
     /// Returns the IDs in `among` that the voter's database marks as removed.
     async fn marked_removed(&self, via: usize, among: &[Id]) -> Result<Vec<Id>, Failure>;
 
@@ -297,8 +237,4 @@ pub trait World {
     async fn write_journal(&self, journal: &Journal) -> Result<(), Failure>;
     /// Renews the lock if it is due, and fails if it was lost.
     async fn hold_lock(&self) -> Result<(), Failure>;
-}
-
-fn no_source_cluster_error<T>() -> Result<T, Failure> {
-    Err(Failure::Refused("there is no source cluster to move data from".to_owned()))
 }
