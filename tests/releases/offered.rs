@@ -1,11 +1,11 @@
-//! Checks that the commands, flags, environment variables and GitHub Action inputs and outputs of
-//! earlier releases still exist.
+//! Checks that the documented commands, flags, environment variables and GitHub Action inputs and outputs
+//! still exist. The baseline is every release that has a list of them.
 
 use std::{collections::BTreeSet, path::Path};
 
 use serde_json::Value;
 
-use crate::{none, releases, run, text};
+use crate::{in_later_releases, none, run, text};
 
 /// Whether today's binary knows a line of `commands.txt`: `plan`, `plan --json`,
 /// `plan --out VALUE`, `plan --format=json` or `plan $ESTACK_CONTEXT`. With `--help`, nothing runs.
@@ -29,7 +29,7 @@ fn command_line_interface_of_earlier_releases_is_still_accepted() {
         assert!(!is_known(unknown), "{unknown}");
     }
     let mut seen = BTreeSet::new();
-    for file in releases().iter().map(|release| release.join("commands.txt")) {
+    for file in in_later_releases("commands.txt") {
         let lines = text(&file);
         assert!(lines.contains("plan --json\n"), "{file:?}");
         none(
@@ -47,9 +47,7 @@ fn github_action_keeps_the_inputs_and_outputs_of_earlier_releases() {
     let action: Value = serde_saphyr::from_str(include_str!("../../action.yml")).expect("YAML");
     let is_there =
         |line: &&str| line.split_once(' ').is_some_and(|(part, name)| action[part][name].is_object());
-    // The first release had no action.
-    for release in releases().iter().filter(|release| !release.ends_with("4fbea02")) {
-        let file = release.join("action.txt");
+    for file in in_later_releases("action.txt") {
         none(&file, text(&file).lines().filter(|line| !is_there(line)).map(str::to_owned));
     }
 }
