@@ -223,15 +223,6 @@ impl Bucket {
         self.read_range(from, 0..self.head(from).await?.size.min(bytes)).await
     }
 
-    /// Reads the last bytes of an object.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the object is missing or unreadable.
-    pub async fn tail(&self, from: &Address, bytes: usize) -> Result<Vec<u8>, Error> {
-        self.read_suffix(from, self.head(from).await?.size, bytes).await
-    }
-
     /// Reads the last bytes of an object of known size. Azure does not support suffix ranges.
     async fn read_suffix(&self, from: &Address, size: u64, bytes: usize) -> Result<Vec<u8>, Error> {
         self.read_range(from, size.saturating_sub(bytes as u64)..size).await

@@ -6,14 +6,12 @@ use super::{Copy, Error, Reported, Source, follow::PodRun, snapshot};
 use crate::{
     clients::{
         etcd,
-        progress::{report, watched},
         tunnel::{self, Operator},
     },
     desired::{COPY_PORT, with_disk},
     value::{
         member::DataHash,
         object::{Object, ObjectKey},
-        transfer::Update,
     },
     world::rules::restorer::{Task, termination_message_of_fetch},
 };
@@ -48,21 +46,7 @@ impl Source<'_> {
     /// # Errors
     ///
     /// Returns [`Error::Bad`] if the snapshot is unusable.
-    pub async fn drill(
-        &self,
-        drill: Drill<'_>,
-        pod: &Object,
-        say: &mut impl FnMut(&str),
-    ) -> Result<Copy, Error> {
-        watched(self.prove_file(drill, pod), |update| match update {
-            Update::Waits(what) => say(&format!("waiting for {what}")),
-            other => report(other),
-        })
-        .await
-    }
-
-    /// Like [`Self::drill`], for callers that handle progress updates themselves.
-    pub(super) async fn prove_file(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
+    pub(super) async fn drill(&self, drill: Drill<'_>, pod: &Object) -> Result<Copy, Error> {
         let in_file = |reason| snapshot::Error::File { path: drill.path.to_owned(), reason };
         let bytes = drill.path.metadata().map_err(in_file)?.len();
         self.run_drill_in_pod(&with_disk(pod.clone(), bytes), Some(drill.path), drill.revision, drill.time)

@@ -18,15 +18,6 @@ const CA_BUNDLE_PATH: &str = "etc/ssl/certs/ca-certificates.crt";
 /// The user and group that members run as by default.
 const USER: &str = "65532:65532";
 
-/// Builds the image archive for a statically linked program.
-///
-/// # Errors
-///
-/// Fails only if the program is too large for a tar archive.
-pub fn archive(program: &[u8], name: &str) -> io::Result<Vec<u8>> {
-    pack_layer(&build_layer(program, &Files::new())?, &[name])
-}
-
 /// An image archive, and a name that no other build has.
 pub(crate) struct Built {
     pub archive: Vec<u8>,
@@ -117,8 +108,9 @@ mod tests {
 
     #[test]
     fn container_image_archive_contains_the_binary_and_is_reproducible() {
-        let image = archive(b"a program", "etcdctl-stack:1").unwrap();
-        assert!(image == archive(b"a program", "etcdctl-stack:1").unwrap());
+        let build = || build_image_archive(b"a program", &Files::new(), "etcdctl-stack:1").unwrap().archive;
+        let image = build();
+        assert!(image == build());
         let mut names = Vec::new();
         for file in Archive::new(&*image).entries().unwrap() {
             let mut file = file.unwrap();

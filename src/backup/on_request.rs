@@ -161,7 +161,7 @@ impl<'a> Work<'a> {
             FileLifetime::Temporary => None,
         };
         let pod = self.drill_pod();
-        let copy = self.source.prove_file(Drill { path, revision, time: self.time }, &pod).await;
+        let copy = self.source.drill(Drill { path, revision, time: self.time }, &pod).await;
         let kept = self.unproven.take();
         copy.map_err(|error| Failure::NotProven(error, kept))
     }

@@ -50,8 +50,7 @@ pub(crate) mod size_limit;
 pub use contents::contents;
 pub(super) use contents::contents_of;
 pub(crate) use contents::{has_fence, read_auth};
-pub use directory::kept;
-pub use kept::{Kept, named, outdated, proof_of, proven_at, record_proof, tail};
+pub use kept::{Kept, named, outdated, proof_of, record_proof, tail};
 pub(crate) use kept::{PROOF, Proof, TIME, stack_of_snapshot};
 use partial::{open, parent_folder, rename_and_sync, require_free_space};
 pub(crate) use passing::{SavedAndSent, save_and_send};
@@ -238,15 +237,7 @@ pub async fn marked_removed(member: &Client, folder: &Path, among: &[Id]) -> Res
 /// # Errors
 ///
 /// Fails if the snapshot is corrupt or cannot be saved. No partial file is left behind.
-pub async fn receive<E: ToString>(
-    path: &Path,
-    pieces: impl Stream<Item = Result<Bytes, E>> + Unpin,
-) -> Result<(), Error> {
-    save_stream(path, pieces.map_err(|error| Error::NotSent(error.to_string()))).await
-}
-
-/// Like [`receive`], but returns the errors of the stream unchanged.
-pub(crate) async fn save_stream(
+pub(crate) async fn receive(
     path: &Path,
     pieces: impl Stream<Item = Result<Bytes, Error>> + Unpin,
 ) -> Result<(), Error> {

@@ -43,14 +43,14 @@ fn proven(folder: &Path) -> std::path::PathBuf {
 /// Lists, describes, reads and deletes the snapshot that is there.
 async fn is_kept(bucket: &Bucket, below: &Address, sha256: &str) {
     let (home, stored) = (tempfile::tempdir().expect("a folder"), below.below(NAME));
-    let kept = bucket.kept(below, "shop", "orders").await.expect("a list");
+    let kept = bucket.list_snapshots(below, "shop", "orders").await.expect("a list").snapshots;
     let told: Vec<_> =
         kept.iter().map(|one| (one.path.display().to_string(), one.bytes, one.proven_at)).collect();
     assert_eq!(told, [(stored.to_string(), SIZE as u64, Some(Timestamp::UNIX_EPOCH))], "{kept:?}");
     assert_eq!(bucket.describe(&stored).await.expect("its end").sha256, sha256);
     let copy = bucket.fetch(&stored, home.path()).await.expect("it is read");
     assert_eq!(snapshot::sha256(&copy).expect("a snapshot"), sha256);
-    bucket.delete_snapshot(&stored).await.expect("it is deleted");
+    bucket.delete_snapshot(&stored, &[]).await.expect("it is deleted");
     assert_eq!(bucket.list(below).await.expect("a list"), []);
     assert_eq!(bucket.size(&stored).await.expect("an answer"), None);
 }

@@ -157,7 +157,6 @@ async fn snapshot_round_trips_through_s3_without_overwriting_a_local_file() {
     assert_eq!(bucket.fetch(&to, &folder).await.expect("it is there"), copy);
     let bytes = fs::read(&file).expect("the file");
     assert!(fs::read(&copy).expect("the copy") == bytes, "other bytes came back");
-    assert_eq!(bucket.tail(&to, 32).await.expect("its end"), bytes[bytes.len() - 32..]);
     assert!(bucket.read(&below().below("none")).await.expect("an answer").is_none());
     // Somebody else's file with that name stays as it is.
     fs::write(&copy, "mine").expect("room for it");
@@ -189,12 +188,12 @@ async fn unreadable_snapshot_proof_is_not_treated_as_missing() {
     let file = server.folder.path().join("data/backups/etcd/ns_orders-7f3a-2-20261225T094733Z.db");
     fs::create_dir(file.parent().expect("a folder")).expect("room for it");
     fs::write(&file, [0; 64]).expect("room for it");
-    let kept = async || bucket(server.port, SECRET).kept(&below(), "ns", "orders").await;
-    assert_eq!(kept().await.expect("a list")[0].unreadable, None);
+    let kept = async || bucket(server.port, SECRET).list_snapshots(&below(), "ns", "orders").await;
+    assert_eq!(kept().await.expect("a list").snapshots[0].unreadable, None);
     let proof = file.with_extension("proof.json");
     // The server can list a socket, but not read it.
     let _socket = std::os::unix::net::UnixListener::bind(proof).expect("a socket");
-    let error = kept().await.expect("a list").remove(0).unreadable.expect("a reason");
+    let error = kept().await.expect("a list").snapshots.remove(0).unreadable.expect("a reason");
     assert!(error.contains("reading") && error.contains("proof.json"), "{error}");
 }
 

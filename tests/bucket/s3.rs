@@ -167,7 +167,7 @@ async fn snapshot_is_deleted_on_an_s3_server_without_bulk_delete() {
     let (bucket, file) = (bucket(simple.await, SECRET), home.path().join("small.db"));
     fs::write(&file, "small").expect("room for it");
     let stored = bucket.store(&file, &below()).await.expect("it is stored");
-    bucket.delete_snapshot(&stored).await.expect("it is deleted");
+    bucket.delete_snapshot(&stored, &[]).await.expect("it is deleted");
     assert_eq!(bucket.list(&below()).await.expect("a list"), []);
 }
 

@@ -183,17 +183,13 @@ impl Bucket {
         self.put(&snapshot::proof_of(copy), &metadata_address(snapshot, PROOF)).await
     }
 
-    /// Lists a stack's snapshots, newest first, and reads their proofs.
+    /// Lists a stack's snapshots, newest first, and reads their proofs. Also mentions the objects that only look like
+    /// snapshots.
     ///
     /// # Errors
     ///
     /// If the server refuses to list them.
-    pub async fn kept(&self, below: &Address, namespace: &str, stack: &str) -> Result<Vec<Kept>, Error> {
-        Ok(self.list_snapshots(below, namespace, stack).await?.snapshots)
-    }
-
-    /// Like [`Self::kept`], but also mentions the objects that only look like snapshots.
-    pub(crate) async fn list_snapshots(
+    pub async fn list_snapshots(
         &self,
         below: &Address,
         namespace: &str,
@@ -247,21 +243,13 @@ impl Bucket {
         Ok((identifier, proof))
     }
 
-    /// Deletes a snapshot. The proof is deleted first, so an interruption leaves the snapshot unproven.
+    /// Deletes a snapshot and these marks of it. The proof is deleted first, so an interruption leaves the snapshot
+    /// unproven.
     ///
     /// # Errors
     ///
     /// Fails if the server rejects a deletion.
-    pub async fn delete_snapshot(&self, address: &Address) -> Result<(), Error> {
-        self.delete_marked_snapshot(address, &[]).await
-    }
-
-    /// Like [`Self::delete_snapshot`], but also deletes these marks of the snapshot.
-    pub(crate) async fn delete_marked_snapshot(
-        &self,
-        address: &Address,
-        marks: &[InstallMark],
-    ) -> Result<(), Error> {
+    pub async fn delete_snapshot(&self, address: &Address, marks: &[InstallMark]) -> Result<(), Error> {
         for path in files_to_delete(&address.path, marks) {
             self.delete(&Address { path, ..address.clone() }).await?;
         }
@@ -291,7 +279,7 @@ impl Bucket {
             Error::Snapshot(error) => error,
             other => snapshot::Error::NotSent(other.to_string()),
         });
-        Ok(snapshot::save_stream(file, pieces).await?)
+        Ok(snapshot::receive(file, pieces).await?)
     }
 }
 

@@ -106,7 +106,8 @@ impl Log<'_> {
     /// number of segments deleted.
     pub async fn prune(&self, since: Timestamp, install: &Install) -> Result<usize, bucket::Error> {
         // A snapshot may be unreadable only temporarily, so keep its log too.
-        let snapshots = self.bucket.kept(&self.below, &self.namespace, &self.stack).await?;
+        let snapshots =
+            self.bucket.list_snapshots(&self.below, &self.namespace, &self.stack).await?.snapshots;
         let snapshots = snapshots.into_iter().map(|snapshot| Kept { unreadable: None, ..snapshot }).collect();
         let catalog = self.catalog_from_snapshots(snapshots).await?;
         let mut deleted = 0;

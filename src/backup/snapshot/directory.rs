@@ -19,16 +19,11 @@ use crate::{
     value::{install::InstallMark, limit},
 };
 
-/// Lists a stack's snapshots in a directory, newest first.
+/// Lists a stack's snapshots in a directory, newest first. Also mentions the files that only look like snapshots.
 ///
 /// # Errors
 ///
 /// If the folder exists and cannot be read.
-pub fn kept(place: Place<'_>) -> io::Result<Vec<Kept>> {
-    Ok(list(place)?.snapshots)
-}
-
-/// Like [`kept`], but also mentions the files that only look like snapshots.
 pub(crate) fn list(Place { folder, namespace, stack }: Place<'_>) -> io::Result<Listing<Kept>> {
     let Listing { snapshots, skipped } = find_snapshots(namespace, stack, &files_in(folder)?);
     Ok(Listing { snapshots: snapshots.into_iter().map(|entry| read_entry(folder, entry)).collect(), skipped })

@@ -14,7 +14,7 @@ use jiff::{Timestamp, civil::DateTime, tz::TimeZone};
 use serde::{Deserialize, Serialize};
 
 use super::TRAILER;
-use crate::value::{canonical::hex, install::InstallMark};
+use crate::value::install::InstallMark;
 
 /// A snapshot of a stack.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -113,11 +113,6 @@ pub fn record_proof(path: &Path, sha256: &str, now: Timestamp) -> io::Result<()>
 /// Returns the path of a snapshot's proof.
 pub fn proof_of(path: &Path) -> PathBuf {
     path.with_extension(PROOF)
-}
-
-/// Returns the drill time recorded in `proof`, or `None` if the proof does not match `tail`, the snapshot's trailer.
-pub fn proven_at(proof: &[u8], tail: &[u8]) -> Option<Timestamp> {
-    Some(Proof::of(proof, &hex(tail))?.proven_at)
 }
 
 /// Returns the file name prefix of a stack's snapshots. The separator is an underscore, because namespaces and

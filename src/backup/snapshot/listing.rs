@@ -32,7 +32,7 @@ pub(crate) const DESCRIPTION: &str = "about.json";
 
 /// The snapshots of a stack in one location.
 #[derive(Default)]
-pub(crate) struct Listing<T> {
+pub struct Listing<T> {
     /// Newest first.
     pub snapshots: Vec<T>,
     /// A message for each file that looks like a backup of the stack, but is not listed.

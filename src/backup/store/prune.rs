@@ -27,7 +27,7 @@ impl Store<'_> {
         match Location::named(&snapshot.path.to_string_lossy())? {
             Location::Bucket(address) | Location::Point(address, _) => {
                 self.with_bucket(&address, async |bucket| {
-                    bucket.delete_marked_snapshot(&address, &snapshot.marks).await
+                    bucket.delete_snapshot(&address, &snapshot.marks).await
                 })
                 .await
             }
@@ -100,7 +100,7 @@ impl Store<'_> {
         let mut first_failure = None;
         for snapshot in snapshots {
             let Ok(address) = snapshot.path.to_string_lossy().parse::<Address>() else { continue };
-            match bucket.delete_marked_snapshot(&address, &snapshot.marks).await {
+            match bucket.delete_snapshot(&address, &snapshot.marks).await {
                 Ok(()) => say(&format!("Deleted {address}")),
                 Err(error) => {
                     say(&error.to_string());
