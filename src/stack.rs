@@ -38,12 +38,10 @@ pub use backup::{Address, Backup, BucketPods, Cloud, ScheduledBackup};
 pub(crate) use draft::OMISSIONS_HEADING;
 pub use finding::{Finding, Findings, Severity};
 pub use guard::{Guard, GuardMode};
-pub(crate) use import::from_cluster::{HostNames, from_cluster_with_host_names};
-pub use import::from_cluster::{Theirs, from_cluster, selector};
+pub use import::from_cluster::{HostNames, Theirs, from_cluster, selector};
 pub(crate) use import::from_values::not_values;
 pub use import::from_values::{
     CHARTS, Chart, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,
-    from_values_files,
 };
 pub use import::starter::starter;
 pub(crate) use log::USUAL_SNAPSHOT_COUNT;

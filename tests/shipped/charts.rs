@@ -6,7 +6,9 @@
 
 use etcdctl_stack::{
     desired::desired,
-    stack::{CHARTS, StackNames, from_values, parse_and_check},
+    stack::{
+        CHARTS, Chart, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values, parse_and_check,
+    },
 };
 use serde_json::{Value, json};
 
@@ -20,7 +22,13 @@ use tables::{TABLES, Table};
 fn stack_file(chart: &str, values: &Value) -> String {
     let chart = CHARTS.into_iter().find(|known| known.name == chart).expect("a known chart");
     let names = StackNames { name: None, namespace: None, default_name: "orders".to_owned() };
-    from_values(chart, &values.to_string(), names).unwrap_or_else(|error| panic!("{error:?}"))
+    convert(chart, values.to_string(), names).unwrap_or_else(|error| panic!("{error:?}"))
+}
+
+/// Converts one file of values into the text of a stack file.
+fn convert(chart: &Chart, text: String, names: StackNames) -> Result<String, UnusableValues> {
+    let file = ValuesFile { name: "values.yaml".to_owned(), text };
+    Ok(from_values(chart, &[file], &ValuesChoice::default(), names)?.text)
 }
 
 /// A stack file and everything that it turns into. Certificates are lines such as `mesh-server for
@@ -160,7 +168,7 @@ fn omitted_chart_value_gives_the_same_stack_as_its_default() {
     let mut compared = 0;
     for Table { chart, file, .. } in TABLES {
         let known = CHARTS.into_iter().find(|known| known.name == chart).expect("a known chart");
-        let defaults: Value = serde_saphyr::from_str(known.defaults()).expect("YAML");
+        let defaults: Value = serde_saphyr::from_str(known.defaults).expect("YAML");
         let (nothing, everything) =
             (json!({}), documents(&format!("tests/shipped/charts/{file}.yaml")).remove(0));
         assert_eq!(
@@ -216,7 +224,7 @@ fn malformed_chart_values_still_produce_a_stack_file() {
             let name = Some("orders".to_owned());
             let names = StackNames { namespace: name.clone(), name, default_name: String::new() };
             let yaml = with(option, value.clone(), &values).to_string().replace('\u{7f}', "\\x7f");
-            let made = from_values(known, &yaml, names);
+            let made = convert(known, yaml, names);
             assert!(made.is_ok(), "{chart}: {option}: {value}: {made:?}");
         }
     }

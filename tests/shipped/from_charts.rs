@@ -2,7 +2,7 @@
 //! `tests/real` tests adopting these clusters.
 
 use etcdctl_stack::{
-    stack::{Theirs, from_cluster, selector},
+    stack::{HostNames, Theirs, from_cluster, selector},
     value::object::{Kind, Object, ObjectKey},
 };
 use serde_json::{Value, json};
@@ -66,7 +66,8 @@ fn init_from_a_cluster_keeps_its_names_and_options() {
         ("bitnami", "3.6.1", &["version = \"3.6."]),
     ];
     for (chart, version, lines) in rows {
-        let text = from_cluster(&cluster(chart, version)).unwrap_or_else(|error| panic!("{chart}: {error}"));
+        let text = from_cluster(&cluster(chart, version), HostNames::Short)
+            .unwrap_or_else(|error| panic!("{chart}: {error}"));
         for line in lines {
             assert!(text.contains(line), "{chart}: `{line}` is not in\n{text}");
         }
@@ -75,7 +76,7 @@ fn init_from_a_cluster_keeps_its_names_and_options() {
 
 #[test]
 fn init_from_a_cluster_rejects_an_etcd_version_that_cannot_be_adopted() {
-    let error = from_cluster(&cluster("incubator-0.4", "2.3.8")).expect_err("etcd 2");
+    let error = from_cluster(&cluster("incubator-0.4", "2.3.8"), HostNames::Short).expect_err("etcd 2");
     assert_eq!(error, "its members run etcd 2.3.8, and only 3.2 to 3.7 can be adopted");
 }
 
@@ -83,7 +84,7 @@ fn init_from_a_cluster_rejects_an_etcd_version_that_cannot_be_adopted() {
 fn init_sets_low_resource_requests_if_the_pods_had_none() {
     let mut theirs = cluster("bitnami", "3.5.35");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["resources"] = Value::Null;
-    let text = from_cluster(&theirs).expect("a stack file");
+    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file");
     assert!(text.contains("cpu = \"10m\"") && text.contains("low defaults"), "{text}");
 }
 
@@ -92,7 +93,7 @@ fn init_keeps_implicit_etcd_defaults_and_reports_that_env_from_was_not_read() {
     let mut theirs = cluster("incubator-0.7", "3.3.27");
     theirs.stateful_set.body["spec"]["template"]["spec"]["containers"][0]["envFrom"] =
         json!([{ "configMapRef": { "name": "tuning" } }]);
-    let text = from_cluster(&theirs).expect("a stack file");
+    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file");
     assert!(text.contains("enable-v2 = \"true\"") && text.contains("envFrom: not read"), "{text}");
 }
 
@@ -111,7 +112,7 @@ fn init_detects_password_and_config_files_of_newer_bitnami_charts() {
         { "name": "secrets", "mountPath": "/secrets" },
         { "name": "configuration", "mountPath": "/opt/bitnami/etcd/conf/" },
     ]);
-    let text = from_cluster(&theirs).expect("a stack file");
+    let text = from_cluster(&theirs, HostNames::Short).expect("a stack file");
     assert!(text.contains("root_password = \"cache/root\"") && text.contains("conf/: not read"), "{text}");
 }
 
@@ -121,7 +122,7 @@ fn bitnami_with(arguments: &[&str], change: impl FnOnce(&mut Value)) -> String {
     let spec = &mut theirs.stateful_set.body["spec"]["template"]["spec"];
     spec["containers"][0]["args"] = json!(arguments);
     change(spec);
-    from_cluster(&theirs).expect("a stack file")
+    from_cluster(&theirs, HostNames::Short).expect("a stack file")
 }
 
 #[test]
@@ -182,7 +183,7 @@ fn init_from_a_cluster_keeps_the_node_port_that_clients_use() {
         let spec = &mut theirs.client_service.as_mut().unwrap().body["spec"];
         spec["type"] = json!("NodePort");
         spec["ports"] = ports;
-        let text = from_cluster(&theirs).unwrap();
+        let text = from_cluster(&theirs, HostNames::Short).unwrap();
         assert!(text.contains("node_port = 30079"), "{text}");
     }
 }

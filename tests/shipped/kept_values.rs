@@ -3,7 +3,7 @@
 //! work.
 
 use etcdctl_stack::stack::{
-    CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values, from_values_files,
+    CHARTS, FromValues, StackNames, UnusableValues, ValuesChoice, ValuesFile, from_values,
 };
 use serde_json::{Value, json};
 
@@ -31,7 +31,7 @@ fn init(texts: &[&str], flags: &str) -> Result<FromValues, UnusableValues> {
         |(name, text): (char, &&str)| ValuesFile { name: name.into(), text: text.replace("ETCD", ETCD) };
     let files: Vec<ValuesFile> = ('a'..).zip(texts).map(file).collect();
     let choice = ValuesChoice { resource: flag("--values-of"), path: flag("--values-path") };
-    from_values_files(chart, &files, &choice, names())
+    from_values(chart, &files, &choice, names())
 }
 
 #[track_caller]
@@ -349,9 +349,12 @@ fn chart_conversion_explains_why_a_manifest_or_a_values_flag_cannot_be_used() {
 
 #[test]
 fn init_finds_nested_etcd_values_and_rejects_a_disabled_subchart() {
-    let made = |values: Value| from_values(CHARTS[3], &values.to_string(), names());
-    assert!(made(json!({ "etcd": { "replicaCount": 5 } })).expect("a stack file").contains("members = 5"));
-    let (reason, _) = made(json!({ "etcd": { "enabled": false } })).expect_err("switched off");
+    let made = |values: Value| init(&[&values.to_string()], "");
+    assert!(
+        made(json!({ "etcd": { "replicaCount": 5 } })).expect("a stack file").text.contains("members = 5")
+    );
+    let UnusableValues { reason, .. } =
+        made(json!({ "etcd": { "enabled": false } })).expect_err("switched off");
     assert!(reason.contains("`etcd.enabled` is false"), "{reason}");
 }
 
@@ -436,12 +439,9 @@ fn values_path_flag_is_not_suggested_if_the_input_is_not_values_for_this_chart()
             assert!(reason.contains(cause) && !help.contains("`--values-path"), "{text}: {reason}; {help}");
         }
     }
-    assert!(
-        from_values(CHARTS[3], "ETCD_NAME=a\n", names())
-            .unwrap_err()
-            .0
-            .contains("the environment of an etcd member")
-    );
+    let file = ValuesFile { name: "a".to_owned(), text: "ETCD_NAME=a\n".to_owned() };
+    let error = from_values(CHARTS[3], &[file], &ValuesChoice::default(), names()).unwrap_err();
+    assert!(error.reason.contains("the environment of an etcd member"));
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::{
     clients::kubernetes::{Reader, TheirCluster},
     desired::{Names, STACK_LABEL},
     plan::{Intent, MISSING_RIGHTS, Plan},
-    stack::{HostNames, Theirs, from_cluster_with_host_names, parse_and_check, selector},
+    stack::{HostNames, Theirs, from_cluster, parse_and_check, selector},
     value::{
         object::{Kind, Named, Object, selects},
         options::{Refusal, Starts, unseen},
@@ -55,7 +55,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         stateful_set,
     };
     let observe_draft = async |host_names: HostNames| {
-        let file = from_cluster_with_host_names(&theirs, host_names)?;
+        let file = from_cluster(&theirs, host_names)?;
         let stack = parse_and_check("the new file", &file).map_err(|findings| findings.count())?.stack;
         let observed = look(reader, &stack).await.map_err(|error| error.to_string())?;
         Ok::<_, String>((Names::of(&stack), observed))
@@ -71,7 +71,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
     let why = match observed.members {
         Members::Read(reading) => match reading.versions().first() {
             Some(oldest) => {
-                return from_cluster_with_host_names(&Theirs { version: *oldest, ..theirs }, host_names);
+                return from_cluster(&Theirs { version: *oldest, ..theirs }, host_names);
             }
             None => "no member answers".to_owned(),
         },
@@ -79,7 +79,7 @@ pub async fn stack_file_of(reader: &Reader, found: TheirCluster) -> Result<Strin
         Members::Failed(reason) => reason,
     };
     if tag.is_some() {
-        from_cluster_with_host_names(&theirs, host_names)
+        from_cluster(&theirs, host_names)
     } else {
         Err(format!("cannot determine which etcd version its members run: {why}"))
     }

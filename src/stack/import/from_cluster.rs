@@ -57,21 +57,18 @@ pub struct Theirs {
 const UNSTABLE_LABELS: [&str; 6] =
     ["chart", "heritage", "helm.sh/chart", "app.kubernetes.io/version", MANAGED_BY, "pod-template-hash"];
 
-/// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted.
-pub fn from_cluster(theirs: &Theirs) -> Result<String, String> {
-    from_cluster_with_host_names(theirs, HostNames::Short)
-}
-
 /// The form of the pods' host names.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum HostNames {
+pub enum HostNames {
+    /// The names leave out the cluster domain.
     Short,
     /// The names end in the cluster domain. This is needed when the server certificate covers no shorter form.
     Qualified,
 }
 
-/// Like [`from_cluster`], but sets `tls.existing.names_with_domain` for [`HostNames::Qualified`].
-pub(crate) fn from_cluster_with_host_names(theirs: &Theirs, host_names: HostNames) -> Result<String, String> {
+/// Returns a stack file that adopts the cluster, or the reason why it cannot be adopted. Sets
+/// `tls.existing.names_with_domain` for [`HostNames::Qualified`].
+pub fn from_cluster(theirs: &Theirs, host_names: HostNames) -> Result<String, String> {
     let body = &theirs.stateful_set.body;
     let etcd = theirs
         .stateful_set

@@ -60,7 +60,7 @@ pub struct Chart {
     /// is only reported if it differs from its default.
     ///
     /// List every value that a converter reads, even if its default is empty. Otherwise the value counts as unknown.
-    defaults: &'static str,
+    pub defaults: &'static str,
     /// The phrase for `defaults` in generated comments. It names the chart version if the defaults vary by version.
     default_label: &'static str,
     /// The chart version that `defaults` come from, as `MAJOR.MINOR`. `None` if the chart has no versions.
@@ -68,11 +68,6 @@ pub struct Chart {
 }
 
 impl Chart {
-    /// Returns the known defaults of the chart's newest version, as YAML.
-    pub fn defaults(&self) -> &'static str {
-        self.defaults
-    }
-
     fn default_values(&self) -> Values {
         Values::new(yaml::parse_merged_table(self.defaults).expect("tested for each chart"))
     }
@@ -143,19 +138,9 @@ pub struct FromValues {
     pub notes: Vec<String>,
 }
 
-/// Converts a chart's values into a stack file. The error holds a reason and a help text.
-pub fn from_values(chart: &Chart, yaml: &str, names: StackNames) -> Result<String, (String, &'static str)> {
-    let file = ValuesFile { name: "the given YAML".to_owned(), text: yaml.to_owned() };
-    match from_values_files(chart, &[file], &ValuesChoice::default(), names) {
-        Ok(imported) => Ok(imported.text),
-        Err(UnusableValues { reason, help: Cow::Borrowed(help), .. }) => Err((reason, help)),
-        Err(UnusableValues { reason, help, .. }) => Err((format!("{reason}; {help}"), NOT_VALUES_HELP)),
-    }
-}
-
 /// Converts the values in several files into a stack file. Later files override earlier ones, as with
 /// `helm -f a -f b`.
-pub fn from_values_files(
+pub fn from_values(
     chart: &Chart,
     files: &[ValuesFile],
     choice: &ValuesChoice,

@@ -21,7 +21,7 @@ pub fn init(arguments: &Init, chart: &str, output: &Output) -> Result<Exit, Exit
     let choice = ValuesChoice { resource: values_of.clone(), path: values_path.clone() };
     let names =
         StackNames { name: name.clone(), namespace: namespace.clone(), default_name: default_name(file) };
-    let FromValues { text, notes } = stack::from_values_files(chart, &files, &choice, names).map_err(
+    let FromValues { text, notes } = stack::from_values(chart, &files, &choice, names).map_err(
         |UnusableValues { file, reason, help }| {
             let all_names = || files.iter().map(|file| file.name.as_str()).collect::<Vec<_>>().join(", ");
             output.error(&format!("cannot use {}: {reason}", file.unwrap_or_else(all_names)), Some(&help))
