@@ -108,7 +108,7 @@ fn summary_counts_a_release_as_a_change_instead_of_a_deletion() {
 #[test]
 fn a_run_that_stops_says_which_command_resumes_it() {
     let report = Report { outcome: Outcome::Interrupted, done: 1, left: vec!["delete it".into()] };
-    let text = |end| render::report(&report, end, "orders.toml", WIDE);
+    let text = |end| render::report(&report, end, "orders.toml", "", WIDE);
     let all = Report { outcome: Outcome::Completed, done: 2, left: Vec::new() };
     let lines = render::report_json(&all, &ends(Ending::Destroy, Verb::Delete), jiff::Timestamp::UNIX_EPOCH);
     assert_eq!(lines[0]["changes"]["operation"], "destroy");

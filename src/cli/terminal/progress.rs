@@ -225,12 +225,12 @@ impl Progress {
                     self.say(&self.output.complete_commands(&hint));
                 }
             }
-            self.say(&render::report_with_resume_flags(report, plan.intended.end, target, flags, style));
+            self.say(&render::report(report, plan.intended.end, target, flags, style));
             if let Some(warning) = self.rolled_back.take().and_then(|event| render::event(&event, style)) {
                 self.say(&warning);
             }
             if let Some(Outage { way_back }) = self.outage.get() {
-                self.say(&render::cluster_down_with_resume_flags(way_back, self.end, target, flags, style));
+                self.say(&render::cluster_down(way_back, self.end, target, flags, style));
             }
         }
     }

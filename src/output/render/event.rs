@@ -71,19 +71,9 @@ pub(super) fn format_duration(milliseconds: u64) -> String {
     }
 }
 
-/// Renders the outcome of a run and, if the run is unfinished, the command to run next.
-pub fn report(report: &Report, end: Option<Ending>, target: &str, style: Style) -> String {
-    report_with_resume_flags(report, end, target, "", style)
-}
-
-/// Like `report`, but appends `flags` to the command that resumes the run.
-pub(crate) fn report_with_resume_flags(
-    report: &Report,
-    end: Option<Ending>,
-    target: &str,
-    flags: &str,
-    style: Style,
-) -> String {
+/// Renders the outcome of a run and, if the run is unfinished, the command to run next. `flags` are appended to the
+/// command that resumes the run.
+pub fn report(report: &Report, end: Option<Ending>, target: &str, flags: &str, style: Style) -> String {
     let wording = run_wording(end);
     let Report { outcome, done, left } = report;
     let steps = format!("{} done, {} left", count(*done, "step"), left.len());
@@ -125,14 +115,9 @@ pub(crate) fn report_with_resume_flags(
     text
 }
 
-/// Renders the warning that a run has left the cluster down. The suggested commands are never wrapped.
-pub fn cluster_down(way_back: Option<WayBack>, target: &str, style: Style) -> String {
-    cluster_down_with_resume_flags(way_back, None, target, "", style)
-}
-
-/// Like `cluster_down`, but customizes the command that resumes the run. `end` selects the subcommand, and `resume`
-/// holds the flags.
-pub(crate) fn cluster_down_with_resume_flags(
+/// Renders the warning that a run has left the cluster down. The suggested commands are never wrapped. `end` selects
+/// the subcommand that resumes the run, and `resume` holds its flags.
+pub fn cluster_down(
     way_back: Option<WayBack>,
     end: Option<Ending>,
     target: &str,
@@ -207,13 +192,8 @@ mod tests {
 
     #[test]
     fn a_destroy_that_leaves_the_cluster_down_is_resumed_with_destroy() {
-        let text = cluster_down_with_resume_flags(
-            None,
-            Some(Ending::Destroy),
-            "orders.toml",
-            "",
-            Style { color: false, width: 100 },
-        );
+        let text =
+            cluster_down(None, Some(Ending::Destroy), "orders.toml", "", Style { color: false, width: 100 });
         assert!(text.ends_with("To resume:\n    etcdctl-stack destroy orders.toml\n"), "{text}");
     }
 }
