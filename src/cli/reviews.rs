@@ -14,7 +14,7 @@ use crate::{
     review::{
         comment::{
             self, Approval, Marker, Mentioned, Missing, Note, Part, Request, Review, Run, State, Unapproved,
-            body_with_snapshots, is_same_file,
+            body, is_same_file,
         },
         forge::Forge,
     },
@@ -104,13 +104,15 @@ impl Reviews {
             };
             let states: Vec<State> = plans.iter().map(state).collect();
             let snapshots_of = |saved: &Saved| snapshots.get(&saved.file).map_or(&[][..], Vec::as_slice);
-            let parts = Vec::from_iter(
-                plans.iter().zip(&states).map(|(saved, state)| (Part { saved, state }, snapshots_of(saved))),
-            );
+            let parts = Vec::from_iter(plans.iter().zip(&states).map(|(saved, state)| Part {
+                saved,
+                state,
+                snapshots: snapshots_of(saved),
+            }));
             let url = self.job.run_url.clone();
             let attempt = self.job.attempt;
             let run = Run { head: marker.head, base: marker.base, url, artifact: None, started_at, attempt };
-            let text = body_with_snapshots(&parts, &run, &name, comment_limit(&self.forge)).text;
+            let text = body(&parts, &run, &name, comment_limit(&self.forge)).text;
             let wanted = Marker::read(&text).map(|marker| Wanted { marker, text, missing: Missing::Leave });
             self.forge.at(number);
             if let Err(error) = write_comments(&self.forge, &self.me, wanted.as_slice(), output).await {

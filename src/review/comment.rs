@@ -23,7 +23,6 @@ mod request;
 
 pub use approved::{Approval, Unapproved, approved};
 pub(crate) use approved::{find_marker_for_file, is_same_file};
-pub(crate) use body::body_with_snapshots;
 pub use body::{Body, body};
 pub use decide::{Decision, Missing, What, decide, same};
 pub use follow::Followed;
@@ -37,6 +36,8 @@ pub struct Part<'a> {
     pub saved: &'a Saved,
     /// The plan's progress.
     pub state: &'a State,
+    /// Where the stack's run saved its snapshots.
+    pub snapshots: &'a [String],
 }
 
 /// A plan's progress, as shown in the comment.

@@ -107,7 +107,8 @@ pub fn text(saved: &Saved, head: &str) -> String {
         started_at: saved.made_at,
         attempt: 1,
     };
-    let Body { text, .. } = body(&[Part { saved, state: &State::Planned }], &run, &saved.file, Limit::GITHUB);
+    let Body { text, .. } =
+        body(&[Part { saved, state: &State::Planned, snapshots: &[] }], &run, &saved.file, Limit::GITHUB);
     text
 }
 

@@ -251,7 +251,8 @@ fn stack(shape: &Shape, texts: &Texts) -> (Saved, State) {
 fn holds(shapes: &[Shape], texts: Vec<String>, limit: Limit) -> Result<(), TestCaseError> {
     let texts = Texts { all: texts, at: Cell::new(0) };
     let stacks: Vec<(Saved, State)> = shapes.iter().map(|shape| stack(shape, &texts)).collect();
-    let parts: Vec<Part<'_>> = stacks.iter().map(|(saved, state)| Part { saved, state }).collect();
+    let parts: Vec<Part<'_>> =
+        stacks.iter().map(|(saved, state)| Part { saved, state, snapshots: &[] }).collect();
     let body = comment::body(&parts, &run(), "orders", limit);
     prop_assert!(limit.holds(&body.text), "{} of {limit:?}", limit.length(&body.text));
     prop_assert!(body.text.ends_with('\n'));
@@ -350,7 +351,7 @@ proptest! {
         prop_assert!(!render::markdown(&told, &Links::default(), limit).text.contains(SECRET));
         let page = render::plans_html(std::slice::from_ref(&saved), Timestamp::UNIX_EPOCH);
         prop_assert!(!page.contains(SECRET), "{page}");
-        let body = comment::body(&[Part { saved: &saved, state: &state }], &run(), "orders", limit);
+        let body = comment::body(&[Part { saved: &saved, state: &state, snapshots: &[] }], &run(), "orders", limit);
         prop_assert!(!body.text.contains(SECRET), "{}", body.text);
     }
 }

@@ -59,7 +59,8 @@ pub fn with(file: &str, content: Content) -> Saved {
 
 /// The text of a comment, of which every one is harmless.
 pub fn body(plans: &[(Saved, State)], limit: Limit) -> Body {
-    let parts: Vec<Part<'_>> = plans.iter().map(|(saved, state)| Part { saved, state }).collect();
+    let parts: Vec<Part<'_>> =
+        plans.iter().map(|(saved, state)| Part { saved, state, snapshots: &[] }).collect();
     let name = if plans.len() == 1 { "orders" } else { "all" };
     let body = comment::body(&parts, &run(), name, limit);
     assert_eq!(judge(&body.text, &[RUN_URL, PLANS_URL]), Vec::<String>::new(), "{}", body.text);
@@ -396,7 +397,8 @@ fn comment_table_shows_a_changed_backup_endpoint() {
 #[test]
 fn comment_is_not_updated_for_a_new_leader_database_size_or_base_commit() {
     let render = |plan: &Plan, run: &Run| {
-        let part = Part { saved: &saved("orders.toml", plan.clone()), state: &State::Planned };
+        let part =
+            Part { saved: &saved("orders.toml", plan.clone()), state: &State::Planned, snapshots: &[] };
         comment::body(&[part], run, "orders", Limit::GITHUB).text
     };
     let mut plan = worlds::grow();

@@ -15,7 +15,7 @@ use crate::{
     clients::input,
     output::{plan_file::Saved, render::Limit},
     review::{
-        comment::{Body, Followed, Marker, Missing, Part, Run, State, body_with_snapshots},
+        comment::{Body, Followed, Marker, Missing, Part, Run, State, body},
         forge::{Error, Forge},
     },
     value::limit::EVENTS,
@@ -156,32 +156,29 @@ impl Task<'_> {
 
     /// Builds one comment per plan, or a single comment with `--combine`.
     fn wanted_comments(&self, progress: &Progress, limit: Limit) -> Vec<Wanted> {
-        let parts = self.parts_with_snapshots(progress);
+        let parts = self.parts(progress);
         if let Some(name) = &self.arguments.combine {
             return self.wanted_comment(&parts, name, limit).into_iter().collect();
         }
         parts
             .chunks(1)
-            .filter_map(|single_part| self.wanted_comment(single_part, &single_part[0].0.saved.file, limit))
+            .filter_map(|single_part| self.wanted_comment(single_part, &single_part[0].saved.file, limit))
             .collect()
     }
 
-    fn parts_with_snapshots<'a>(
-        &'a self,
-        Progress { state, snapshots }: &'a Progress,
-    ) -> Vec<(Part<'a>, &'a [String])> {
-        self.plans.iter().map(|saved| (Part { saved, state }, snapshots.as_slice())).collect()
+    fn parts<'a>(&'a self, Progress { state, snapshots }: &'a Progress) -> Vec<Part<'a>> {
+        self.plans.iter().map(|saved| Part { saved, state, snapshots }).collect()
     }
 
-    fn render_comment_body(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Body {
-        let started_at = parts.iter().map(|(part, _)| part.saved.made_at).min().unwrap_or_default();
-        body_with_snapshots(parts, &Run { started_at, ..self.run.clone() }, name, limit)
+    fn render_comment_body(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Body {
+        let started_at = parts.iter().map(|part| part.saved.made_at).min().unwrap_or_default();
+        body(parts, &Run { started_at, ..self.run.clone() }, name, limit)
     }
 
-    fn wanted_comment(&self, parts: &[(Part<'_>, &[String])], name: &str, limit: Limit) -> Option<Wanted> {
+    fn wanted_comment(&self, parts: &[Part<'_>], name: &str, limit: Limit) -> Option<Wanted> {
         let Body { text, .. } = self.render_comment_body(parts, name, limit);
         let marker = Marker::read(&text)?;
-        let is_worth_posting = parts.iter().any(|(part, _)| match part.state {
+        let is_worth_posting = parts.iter().any(|part| match part.state {
             State::Planned => part.saved.made().is_none_or(|made| !made.plan.is_empty()),
             State::Outdated(_) => false,
             State::Applying { .. } | State::Applied { .. } | State::Failed { .. } => true,
@@ -236,7 +233,7 @@ impl Task<'_> {
 
     /// Renders all plans as one document, without the marker line that identifies a comment.
     fn text_without_marker(&self, progress: &Progress, limit: Limit) -> String {
-        let Body { text, .. } = self.render_comment_body(&self.parts_with_snapshots(progress), "", limit);
+        let Body { text, .. } = self.render_comment_body(&self.parts(progress), "", limit);
         text.split_once('\n').map(|(_, rest)| rest.to_owned()).unwrap_or_default()
     }
 

@@ -20,19 +20,9 @@ pub struct Body {
 /// The text fits within `limit`, provided that the limit is at least 4,000 and `name` is not unusually long.
 /// The same arguments always produce the same bytes.
 pub fn body(parts: &[Part<'_>], run: &Run, name: &str, limit: Limit) -> Body {
-    body_with_snapshots(&Vec::from_iter(parts.iter().map(|part| (*part, &[][..]))), run, name, limit)
-}
-
-/// Like `body`, but also shows where each stack's run saved its snapshots.
-pub(crate) fn body_with_snapshots(
-    parts: &[(Part<'_>, &[String])],
-    run: &Run,
-    name: &str,
-    limit: Limit,
-) -> Body {
     let mut sections: Vec<Told<'_>> = Vec::new();
-    for (part, snapshots) in parts {
-        let news = describe_state(part.state).map(|news| with_snapshot_locations(news, snapshots));
+    for part in parts {
+        let news = describe_state(part.state).map(|news| with_snapshot_locations(news, part.snapshots));
         sections.push(Told { saved: part.saved, news });
     }
     let Run { head, base, url, artifact, started_at, attempt } = run;
