@@ -27,7 +27,8 @@ macro_rules! limits {
         $($(#[$why])* pub const $name: Limit = Limit { what: $what, most: $most, unit: $unit };)*
 
         /// Every limit.
-        pub const ALL: &[Limit] = &[$($name),*];
+        #[cfg(test)]
+        const ALL: &[Limit] = &[$($name),*];
     };
 }
 
@@ -125,5 +126,21 @@ pub struct Exceeded(pub Limit);
 impl From<Exceeded> for io::Error {
     fn from(exceeded: Exceeded) -> Self {
         io::Error::new(io::ErrorKind::FileTooLarge, exceeded)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn documentation_lists_every_input_size_limit() {
+        let manual =
+            [include_str!("../../docs/commands.md"), include_str!("../../.github/internals/limits.md")]
+                .concat();
+        for limit in ALL {
+            let row = format!("| {} | {limit} |", limit.what);
+            assert!(manual.contains(&row), "no table of limits has {row}");
+        }
     }
 }

@@ -59,9 +59,8 @@ pub struct Known<'a> {
     pub claim: Option<&'a Claim>,
     /// The member's record in the journal.
     pub record: Option<&'a RecordedMember>,
-    /// For internal use. The field is only public so that other crates can write `..Known::named(name)`.
-    #[doc(hidden)]
-    pub diagnosis: Diagnosis<'a>,
+    /// What the member's pod, PVC, logs and etcd status imply.
+    diagnosis: Diagnosis<'a>,
 }
 
 impl<'a> Roster<'a> {

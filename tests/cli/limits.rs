@@ -9,7 +9,6 @@ use std::{
     process::Command,
 };
 
-use etcdctl_stack::value::limit;
 use serde_json::{Value, json};
 
 use crate::{err, folder, one_line, out};
@@ -222,16 +221,6 @@ fn init_leaves_out_unusable_chart_values_and_lists_them() {
     let (kept, left) = file.split_once("Not carried over:").expect("a list");
     assert!(code == Some(0) && kept.contains("version = \"3.5.35\"") && !kept.contains("1000"), "{file}");
     assert!(left.contains("autoCompactionMode") && left.contains("autoCompactionRetention"), "{file}");
-}
-
-#[test]
-fn documentation_lists_every_input_size_limit() {
-    let manual =
-        [include_str!("../../docs/commands.md"), include_str!("../../.github/internals/limits.md")].concat();
-    for limit in limit::ALL {
-        let row = format!("| {} | {limit} |", limit.what);
-        assert!(manual.contains(&row), "no table of limits has {row}");
-    }
 }
 
 /// Calls that read without a limit.

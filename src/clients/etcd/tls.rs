@@ -160,7 +160,7 @@ impl Tls {
     }
 
     /// Creates a connector that trusts `ca_pem`. If that is `None`, any server certificate is accepted.
-    pub(super) fn with_ca(
+    fn with_ca(
         server_name: &str,
         ca_pem: Option<&str>,
         identity: Option<CertifiedKey>,

@@ -215,19 +215,13 @@ impl Reader {
         to_lookup(self.get(key).await, |body| secret::password(&body))
     }
 
-    /// Reads the permissions, StorageClasses, nodes, quotas, ControllerRevisions and Kubernetes version into
-    /// `live`. Only a plan with changes needs them.
+    /// Reads the permissions, StorageClasses, nodes, quotas, ControllerRevisions and Kubernetes version. Only a plan
+    /// with changes needs them. Returns a closure that stores the results in a [`Live`].
     ///
     /// # Errors
     ///
     /// As [`Reader::live`].
-    pub async fn surroundings(&self, desired: &Desired, live: &mut Live) -> Result<(), Error> {
-        self.read_surroundings(desired).await?(live);
-        Ok(())
-    }
-
-    /// Like [`Reader::surroundings`], but returns a closure that stores the results in a [`Live`] later.
-    pub(crate) async fn read_surroundings(
+    pub async fn read_surroundings(
         &self,
         desired: &Desired,
     ) -> Result<impl FnOnce(&mut Live) + use<>, Error> {

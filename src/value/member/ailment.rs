@@ -41,9 +41,6 @@ pub enum Ailment {
 }
 
 impl Ailment {
-    /// The message for [`Ailment::Corrupt`].
-    pub(crate) const CORRUPT: &str = "has raised a CORRUPT alarm";
-
     /// Checks a member's status for problems other than alarms, which are read separately.
     ///
     /// `id` is the member's ID in the member list, and `due` is the Raft index that it must have applied. `leader` is
@@ -94,7 +91,7 @@ impl fmt::Display for Ailment {
                 write!(f, "is not keeping up with the leader: it is {behind} {entries} behind")
             }
             Ailment::Mixup(words) => f.write_str(words),
-            Ailment::Corrupt => f.write_str(Ailment::CORRUPT),
+            Ailment::Corrupt => f.write_str("has raised a CORRUPT alarm"),
         }
     }
 }

@@ -37,9 +37,6 @@ pub fn complaint(reading: &EtcdReading, member: &Member, name: &str) -> Option<S
     ailment(reading, member, name).as_ref().map(Ailment::to_string)
 }
 
-/// The text that `complaint` returns for a member whose data differs from the other members' data.
-pub const CORRUPT: &str = Ailment::CORRUPT;
-
 /// A voting member and its health.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Voter {
