@@ -108,6 +108,7 @@ pub use model::needs::{Consent, Counts, Needs, needed};
 pub use model::object_owner::{set_by_others, stays_because};
 pub(crate) use model::operation::OPERATIONS;
 pub use model::source::{FieldChange, Source};
+pub use model::warning::{Warning, WarningCode};
 pub use objects::as_applied::{as_applied, peers_are_as_mounted};
 pub use objects::dry_runs::questions;
 pub use objects::immutable::never_changes;
@@ -164,8 +165,8 @@ pub struct Plan {
     pub steps: Vec<Step>,
     /// Why the plan cannot be applied.
     pub blocked: Vec<Blocked>,
-    /// Problems that a reviewer should know about but that do not block the plan.
-    pub warnings: Vec<String>,
+    /// Problems that a reviewer should know about but that do not block the plan, most serious first.
+    pub warnings: Vec<Warning>,
     /// What was checked, and the results.
     pub checks: Vec<Check>,
     /// The current state of etcd, if it is running.

@@ -331,10 +331,10 @@ where
         let Planned { plan, desired, observed } = planned;
         let is_served = steps_until_restored_data_is_served(plan, &desired.names)
             .is_some_and(|steps| self.steps_before() + steps <= report.done);
-        if let Some(text) = client_restart_warning(desired, observed, &plan.intended)
+        if let Some(warning) = client_restart_warning(desired, observed, &plan.intended)
             && is_served
         {
-            events(Event::Warning { code: "apply::restart_clients".to_owned(), text });
+            events(Event::Warning { code: "apply::restart_clients".to_owned(), text: warning.message });
         }
     }
 

@@ -30,7 +30,7 @@ use crate::{
     backup::snapshot,
     clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
     plan::move_in::{Stage, Unfinished},
-    plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile},
+    plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode},
     report::{Allowances, Event, Report},
     stack::{Cloud, Stack},
     world::observed::{Journal, Supplement},
@@ -202,7 +202,8 @@ impl Handle {
         rollback::block_repeated_attempt(&mut planned, &file.file, &file.text, self.now());
         rollback::announce(&mut planned);
         file.add_locations_and_warnings(&mut planned, intent);
-        planned.plan.warnings.extend(self.clock.is_wrong());
+        let skew = self.clock.is_wrong().map(|message| Warning::new(WarningCode::ClockSkew, message));
+        planned.plan.warnings.extend(skew);
         Ok(Surveyed { planned, supplement })
     }
 

@@ -17,7 +17,7 @@ use super::{
 use crate::{
     desired::{Desired, desired},
     plan::{
-        Blocked, Code,
+        Blocked, Code, WarningCode,
         failed_start::{FailedStart, read_record},
         rollback, settle,
     },
@@ -78,7 +78,7 @@ pub(crate) fn block_repeated_attempt(planned: &mut Planned, file: &str, text: &s
             SAME_UPGRADE_TIME.as_mins()
         );
         let reason = rollback::describe_failure(desired, &failure);
-        plan.warnings.retain(|warning| !warning.starts_with(&reason));
+        plan.warnings.retain(|warning| warning.code != WarningCode::TemplateFailedBefore);
         plan.blocked.push(Blocked::because(Code::TemplateFailed, reason, help));
     }
 }

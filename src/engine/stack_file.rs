@@ -88,7 +88,7 @@ impl StackFile {
             if plan.intended.restore.is_none()
                 && let Some(warning) = adopted_neighbour_warning(desired, &observed.live)
             {
-                plan.warnings.insert(0, warning);
+                plan.warnings.push(warning);
             }
             plan.warnings.extend(helm::warnings(&self.file, &self.text, &self.checked.stack, &observed.live));
             let sibling_stacks = LazyCell::new(|| self.sibling_stacks());
@@ -115,7 +115,9 @@ impl StackFile {
     /// Adds the source location of each key that blocks the plan, and inserts the file's path into suggested
     /// commands.
     fn add_source_locations(&self, plan: &mut Plan) {
-        plan.warnings.iter_mut().for_each(|warning| *warning = self.fill_file_placeholder(warning));
+        plan.warnings
+            .iter_mut()
+            .for_each(|warning| warning.message = self.fill_file_placeholder(&warning.message));
         for blocked in &mut plan.blocked {
             blocked.help = blocked.help.as_ref().map(|help| self.fill_file_placeholder(help));
             let place = blocked.key.as_ref().and_then(|key| self.checked.places.of(key));

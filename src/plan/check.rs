@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::{
-    Blocked, Check, Fact, Foreign, Outcome,
+    Blocked, Check, Fact, Foreign, Outcome, Warning, WarningCode,
     compare::template::Template,
     members::{
         membership::Moves,
@@ -65,7 +65,7 @@ pub fn run_preflight_checks(
     recreated: &BTreeMap<ObjectKey, Recreated>,
     template: &Template,
     foreign: &[Foreign],
-    warnings: &mut Vec<String>,
+    warnings: &mut Vec<Warning>,
 ) -> (Vec<Check>, Vec<Blocked>) {
     let Given { desired, observed, .. } = given;
     let moves = &members.moves;
@@ -115,7 +115,7 @@ fn check_placement_with_foreign_fields(
     growing: bool,
     template: &Template,
     foreign: &[Foreign],
-    warnings: &mut Vec<String>,
+    warnings: &mut Vec<Warning>,
 ) -> Vec<Checked> {
     let merged = scheduling::with_foreign_constraints(given.desired, &given.observed.live, template);
     let results = check_placement(Given { desired: &merged, ..given }, members, growing, warnings);
@@ -141,7 +141,7 @@ fn check_placement(
     given: Given<'_>,
     Moves { moves, to_return, .. }: &Moves,
     growing: bool,
-    warnings: &mut Vec<String>,
+    warnings: &mut Vec<Warning>,
 ) -> Vec<Checked> {
     let replaced: Vec<usize> = moves.iter().filter_map(replaced_ordinal).collect();
     let restarted: Vec<usize> = moves.iter().filter_map(restarted_ordinal).chain(to_return.clone()).collect();
@@ -149,7 +149,10 @@ fn check_placement(
     if growing {
         let check = check_node_count(given);
         if check.outcome == Outcome::Fail {
-            warnings.push(format!("{}: {SHARE_NODES_HELP}", check.detail));
+            warnings.push(Warning::new(
+                WarningCode::TooFewNodes,
+                format!("{}: {SHARE_NODES_HELP}", check.detail),
+            ));
         }
         results.push((check, None));
     }
@@ -157,7 +160,7 @@ fn check_placement(
         && let Some(check) = check_volume_count(given)
     {
         if check.outcome == Outcome::Fail {
-            warnings.push(check.detail.clone());
+            warnings.push(Warning::new(WarningCode::TooFewVolumes, check.detail.clone()));
         }
         results.push((check, None));
     }

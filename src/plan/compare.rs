@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::{
-    Blocked, Change, Code, Confidence, IssueReason, Source, Verb,
+    Blocked, Change, Code, Confidence, IssueReason, Source, Verb, Warning, WarningCode,
     compare::template::Template,
     model::{
         defaults::Defaults,
@@ -52,7 +52,6 @@ pub mod template;
 mod user;
 mod version;
 
-pub use existing::open_peer_port_warning;
 pub use memory::memory_limit_advice;
 
 /// The result of comparing every object.
@@ -73,7 +72,7 @@ pub struct Comparison {
     /// The reads and dry runs that failed.
     pub unread: Vec<Unread>,
     /// Warnings to show with the plan.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Warning>,
     /// How the pod template changes.
     pub template: Template,
     /// Whether bad certificates prevent this tool or the peers from connecting to the members. If so, the plan
@@ -373,7 +372,10 @@ impl Comparison {
         let Some(facts) = facts::certificate_in(&observed.live, key) else { return };
         let left = certificates::days_left(facts, now);
         if facts.usage == Usage::Authority && left < i64::from(before) {
-            self.warnings.push(format!("the CA in `{key}` {}", certificates::end(left)));
+            self.warnings.push(Warning::new(
+                WarningCode::CaExpiring,
+                format!("the CA in `{key}` {}", certificates::end(left)),
+            ));
         }
     }
 
@@ -385,9 +387,12 @@ impl Comparison {
                     self.pruned.push((object.key.clone(), uid));
                     self.changes.push(delete(object, "it is no longer in the stack file"));
                 }
-                Err(why) => self.warnings.push(format!(
-                    "`{}` is no longer in the stack file, but is left alone because {why}",
-                    object.key
+                Err(why) => self.warnings.push(Warning::new(
+                    WarningCode::ObjectLeftAlone,
+                    format!(
+                        "`{}` is no longer in the stack file, but is left alone because {why}",
+                        object.key
+                    ),
                 )),
             }
         }
@@ -400,8 +405,10 @@ impl Comparison {
         let is_known = |entry: &&Owned| objects.iter().any(|object| entry.is_of(&object.key));
         for entry in ownership.take.iter().chain(&ownership.tolerate).filter(|entry| !is_known(entry)) {
             let Owned { kind, name, .. } = entry;
-            self.warnings
-                .push(format!("`[ownership]` names `{kind}/{name}`, which is not part of this stack"));
+            self.warnings.push(Warning::new(
+                WarningCode::UnknownOwnershipEntry,
+                format!("`[ownership]` names `{kind}/{name}`, which is not part of this stack"),
+            ));
         }
     }
 
@@ -476,11 +483,11 @@ impl Comparison {
             && bootstrapped
             && wanted != live
         {
-            self.warnings.push(
+            self.warnings.push(Warning::new(
+                WarningCode::ClusterTokenIgnored,
                 "`cluster.token` differs from the token that the cluster was bootstrapped with; changing it \
-                 now has no effect"
-                    .to_owned(),
-            );
+                 now has no effect",
+            ));
         }
     }
 

@@ -18,7 +18,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use super::{
-    Intent, Plan, action_hashes,
+    Intent, Plan, Warning, WarningCode, action_hashes,
     check::{applications, backup_volume},
     data::{
         data_place,
@@ -28,6 +28,7 @@ use super::{
     },
     ending::end_of_stack,
     members::mixups,
+    model::warning,
     ownership::{adopt, adopt_cluster::addresses, name_taken, restored},
     resumes,
 };
@@ -89,24 +90,27 @@ pub(crate) fn plan_with_supplement(
     served::check(&mut plan, desired, observed, intent);
     giving_up::add_warnings(&mut plan, desired, observed, intent);
     if let Some(deletion) = plan.backup_deletion() {
-        plan.warnings.insert(0, deletion.warning);
+        plan.warnings.push(deletion.warning);
     }
     // Without this warning, a reviewer would have to notice that the snapshot step is missing.
     if intent.skip_snapshot && !plan.needs().data_loss.is_empty() {
-        plan.warnings
-            .insert(0, "data will be deleted without a snapshot, because of `--skip-snapshot`".to_owned());
+        plan.warnings.push(Warning::new(
+            WarningCode::SnapshotSkipped,
+            "data will be deleted without a snapshot, because of `--skip-snapshot`",
+        ));
     }
     let roster = Roster::of(&desired.names, observed);
     super::stops::check(&mut plan, desired, observed, &roster, now);
     mixups::check(&mut plan, &roster);
     super::failed_start::add_advice(&mut plan, desired, &observed.live, &roster, now);
     if let Some(warning) = super::rollback::repeated_failure_warning(&plan, desired, &observed.live) {
-        plan.warnings.insert(0, warning);
+        plan.warnings.push(warning);
     }
     if applications::should_check(&plan, intent) {
         plan.warnings.extend(applications::notes(desired, &observed.live));
         plan.warnings.extend(applications::disabling_gateway_warning(desired, &observed.live));
     }
+    warning::sort(&mut plan.warnings);
     plan
 }
 

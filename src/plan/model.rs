@@ -15,3 +15,4 @@ pub mod object_owner;
 pub mod operation;
 pub mod removal;
 pub mod source;
+pub mod warning;

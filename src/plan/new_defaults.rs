@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Action, Blocked, Code, Cost, Intent, Plan, compare::open_peer_port_warning, data::restore,
-    model::facts::replicas, objects::settle::settle_with_new_defaults,
+    Action, Blocked, Code, Cost, Intent, Plan, Warning, WarningCode, data::restore, model::facts::replicas,
+    objects::settle::settle_with_new_defaults,
 };
 use crate::{
     desired::{DISK, Desired, NewDefault},
@@ -43,21 +43,24 @@ pub fn choose(kept: &mut Plan, renewed: &Plan) -> bool {
     let costs = |plan: &Plan| plan.steps.iter().map(|step| step.costs.len()).sum::<usize>();
     let Some(reason) = renewed.blocked.first() else { return costs(renewed) <= costs(kept) };
     let help = reason.help.as_ref().map(|help| format!(". To get them, {help}")).unwrap_or_default();
-    kept.warnings.push(format!(
-        "the new defaults would block this plan, so they are left out: {}{help}",
-        reason.reason
+    kept.warnings.push(Warning::new(
+        WarningCode::NewDefaultsLeftOut,
+        format!("the new defaults would block this plan, so they are left out: {}{help}", reason.reason),
     ));
     false
 }
 
 /// Returns a one-line warning that lists the postponed defaults, if there are any.
-pub fn waiting(desired: &Desired) -> Option<String> {
+pub fn waiting(desired: &Desired) -> Option<Warning> {
     let subjects: Vec<&str> = desired.waiting.iter().map(|new_default| new_default.subject()).collect();
     (!subjects.is_empty()).then(|| {
-        format!(
-            "new defaults ({}) are postponed until all members restart. To apply them now, run {}",
-            subjects.join(", "),
-            Command::restart()
+        Warning::new(
+            WarningCode::NewDefaultsPostponed,
+            format!(
+                "new defaults ({}) are postponed until all members restart. To apply them now, run {}",
+                subjects.join(", "),
+                Command::restart()
+            ),
         )
     })
 }
@@ -66,7 +69,7 @@ pub fn waiting(desired: &Desired) -> Option<String> {
 ///
 /// Members with PVCs keep their data when they run out of disk or memory. Members that store their data in their pods
 /// lose it. Raising a limit requires new pods, and new pods can only copy the data while there is a quorum.
-pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<String> {
+pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<Warning> {
     let stack = &desired.stack;
     let size = stack.storage.size;
     let restart = format!("{}, which replaces one member at a time", Command::restart());
@@ -86,28 +89,36 @@ pub(crate) fn data_loss_warnings(desired: &Desired) -> Vec<String> {
     };
     let causes: Vec<String> = desired.waiting.iter().filter_map(cause).collect();
     let defaults_warning = (!causes.is_empty()).then(|| {
-        format!(
-            "all data can be lost, because the members still use the defaults of an earlier release: {}. \
-             Run {restart}",
-            causes.join(", and ")
+        Warning::new(
+            WarningCode::OldDefaultsRiskData,
+            format!(
+                "all data can be lost, because the members still use the defaults of an earlier release: {}. \
+                 Run {restart}",
+                causes.join(", and ")
+            ),
         )
     });
     let disk_limit_warning = stack.disk_limit_if_too_low().map(|limit| {
-        format!(
-            "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: remove \
-             `resources.limits.{DISK}`, and run {restart}"
+        Warning::new(
+            WarningCode::DiskLimitTooLow,
+            format!(
+                "all data can be lost, because the kubelet evicts all members once they use {limit} of disk: \
+                 remove `resources.limits.{DISK}`, and run {restart}"
+            ),
         )
     });
     defaults_warning.into_iter().chain(disk_limit_warning).collect()
 }
 
 /// Returns true if the warning depends only on the pod template, so that further reads cannot change it.
-pub(crate) fn is_template_warning(desired: &Desired, warning: &str) -> bool {
-    let mut template_warnings = waiting(desired)
-        .into_iter()
-        .chain(data_loss_warnings(desired))
-        .chain(open_peer_port_warning(desired));
-    template_warnings.any(|candidate| candidate == warning)
+pub(crate) fn is_template_warning(warning: &Warning) -> bool {
+    matches!(
+        warning.code,
+        WarningCode::NewDefaultsPostponed
+            | WarningCode::OldDefaultsRiskData
+            | WarningCode::DiskLimitTooLow
+            | WarningCode::OpenPeerPort
+    )
 }
 
 /// Blocks a restore if the pod template has a fixed data directory. Such members would ignore the restored data.

@@ -213,7 +213,7 @@ pub(crate) fn missing_reads(
 ) -> Reads {
     let has_nothing_to_check = plan.is_empty()
         && plan.unread.is_empty()
-        && plan.warnings.iter().all(|warning| new_defaults::is_template_warning(desired, warning));
+        && plan.warnings.iter().all(new_defaults::is_template_warning);
     // The dry runs may change the steps, so postpone the reads that depend on the steps.
     if !has_nothing_to_check && !done.contains(&DryRuns) {
         return &for_changes(&observed.live) - done;

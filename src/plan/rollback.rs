@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::{
-    Action, Check, Outcome, Plan, Precondition, RestartReason, Step, Wait,
+    Action, Check, Outcome, Plan, Precondition, RestartReason, Step, Wait, Warning, WarningCode,
     check::placement::has_autoscaler,
     failed_start::{FailedStart, describe_helm_rollback, down_for_other_reasons, read_record, stack_hash},
 };
@@ -326,12 +326,15 @@ pub(crate) fn describe_failure(desired: &Desired, failure: &FailedTemplate) -> S
 }
 
 /// Warns if the plan restarts members with a template that has failed before.
-pub(super) fn repeated_failure_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+pub(super) fn repeated_failure_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<Warning> {
     steps_of_rollout(plan, desired)?;
     let failure = repeated_failure(desired, live)?;
-    Some(format!(
-        "{}. It will fail again unless you have fixed the cause",
-        describe_failure(desired, &failure)
+    Some(Warning::new(
+        WarningCode::TemplateFailedBefore,
+        format!(
+            "{}. It will fail again unless you have fixed the cause",
+            describe_failure(desired, &failure)
+        ),
     ))
 }
 

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 
 use super::{
-    Action, Blocked, Check, Code, Fact, Outcome, Plan, RestartReason, Step, Wait,
+    Action, Blocked, Check, Code, Fact, Outcome, Plan, RestartReason, Step, Wait, Warning, WarningCode,
     model::blocked::NOBODY_ASKED, objects::dry_runs::next_pod, trust::fit,
 };
 use crate::{
@@ -433,13 +433,19 @@ fn obstacle_to_blocker(obstacle: &Obstacle, stop: &Stop, namespace: &str) -> Blo
     Blocked::because(code, reason, obstacle.help()).with_facts(command)
 }
 
-fn warning_about(obstacle: &Obstacle, namespace: &str) -> String {
+fn warning_about(obstacle: &Obstacle, namespace: &str) -> Warning {
     match obstacle.command(namespace) {
-        Some(command) => format!(
-            "{obstacle}, so `apply` will wait until the finalizer is removed. If its controller does not \
-             remove it, run `{command}`"
+        Some(command) => Warning::new(
+            WarningCode::StopWaitsForFinalizer,
+            format!(
+                "{obstacle}, so `apply` will wait until the finalizer is removed. If its controller does not \
+                 remove it, run `{command}`"
+            ),
         ),
-        None => format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help()),
+        None => Warning::new(
+            WarningCode::StopMayFail,
+            format!("{obstacle}, so `apply` may stop part way: {}", obstacle.help()),
+        ),
     }
 }
 

@@ -4,7 +4,9 @@ use serde_json::json;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Approval, Command, Digest, Intent, Plan, missing_keys, needed, served},
+    plan::{
+        Action, Approval, Command, Digest, Intent, Plan, Warning, WarningCode, missing_keys, needed, served,
+    },
     stack::{
         Stack,
         helm::{Allow, IN_JOBS, RENDERED, Release},
@@ -142,7 +144,7 @@ pub(crate) fn describe_digest_mismatch(
 pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) -> String {
     let keys = || missing_keys::warning(desired, &observed.live, &Intended::default());
     let restore_advice = served::restore_status_warning(desired, observed)
-        .or_else(keys)
+        .or_else(|| Some(keys()?.message))
         .map(|text| format!(": {text}"))
         .unwrap_or_default();
     format!(
@@ -154,18 +156,33 @@ pub(crate) fn describe_refused_rollback(desired: &Desired, observed: &Observed) 
 
 /// Returns Helm-related warnings for a plan. If the stack file comes from a Helm release, returns that release's
 /// warnings. Otherwise, warns if the next `helm upgrade` would undo the plan's changes.
-pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<String> {
+pub fn warnings(file: &str, text: &str, stack: &Stack, live: &Live) -> Vec<Warning> {
     if is_helm_release_file(file) {
-        return Release::of(text).iter().flat_map(Release::warnings).collect();
+        return Release::of(text).iter().flat_map(release_warnings).collect();
     }
     let changed = last_release(live).filter(|release| !matches_stack_file(stack, &release.text()));
     Vec::from_iter(changed.map(|release| {
-        format!(
-            "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
-             file. To keep them, add them to the release's values",
-            sanitize_untrusted(&release.name)
+        Warning::new(
+            WarningCode::HelmWillUndoChanges,
+            format!(
+                "Helm release {} manages this stack, and its next upgrade will undo the changes from this \
+                 file. To keep them, add them to the release's values",
+                sanitize_untrusted(&release.name)
+            ),
         )
     }))
+}
+
+/// Returns warnings about allowances that also approve later upgrades, and about ignored `global` values.
+pub(crate) fn release_warnings(release: &Release) -> Vec<Warning> {
+    let mut warnings = Vec::new();
+    for message in release.describe_lasting_allowances() {
+        warnings.push(Warning::new(WarningCode::HelmAllowanceStillSet, message));
+    }
+    for message in release.describe_ignored_globals() {
+        warnings.push(Warning::new(WarningCode::HelmGlobalIgnored, message));
+    }
+    warnings
 }
 
 fn matches_stack_file(stack: &Stack, file: &str) -> bool {

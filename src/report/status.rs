@@ -342,7 +342,7 @@ pub(crate) fn with_supplement(
         attention: interrupted
             .into_iter()
             .chain(gone.map(describe_deletion))
-            .chain(new_defaults::data_loss_warnings(desired))
+            .chain(new_defaults::data_loss_warnings(desired).into_iter().map(|warning| warning.message))
             .collect(),
         stack: plan.stack.clone(),
         namespace: plan.namespace.clone(),
@@ -362,7 +362,7 @@ pub(crate) fn with_supplement(
             .into_iter()
             .chain(unconfirmed_failures.iter().map(ToString::to_string))
             .chain(trust::restart_note(&roster, &outlived))
-            .chain(new_defaults::waiting(desired))
+            .chain(new_defaults::waiting(desired).map(|warning| warning.message))
             .collect(),
         alarms,
         certificates: certificate_statuses(live, now),

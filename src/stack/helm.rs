@@ -151,9 +151,9 @@ impl Release {
         self.settings.as_ref().map(|settings| settings.defaults.clone()).unwrap_or_default()
     }
 
-    /// Returns warnings about allowances that also approve later upgrades, and about ignored `global` values.
-    pub fn warnings(&self) -> Vec<String> {
-        let Some(Settings { values, allow, defaults, .. }) = &self.settings else { return Vec::new() };
+    /// Describes each allowance that also approves later upgrades.
+    pub fn describe_lasting_allowances(&self) -> Vec<String> {
+        let Some(Settings { values, allow, .. }) = &self.settings else { return Vec::new() };
         let lasting_allowances = [
             ("data_loss", "[]", !allow.data_loss.is_empty()),
             ("delete", "[]", !allow.delete.is_empty()),
@@ -170,6 +170,12 @@ impl Release {
                     always_quoted(&format!("{key}={off}"))
                 )
             });
+        lasting_allowances.collect()
+    }
+
+    /// Describes each `global` value that the stack ignores.
+    pub fn describe_ignored_globals(&self) -> Vec<String> {
+        let Some(Settings { values, defaults, .. }) = &self.settings else { return Vec::new() };
         let ignored = defaults
             .iter()
             .filter(|(key, global)| !global.is_null() && lookup_toml_key(&self.body, key) != **global);
@@ -181,7 +187,7 @@ impl Release {
                 always_quoted(&format!("{values}{key}={global}"))
             )
         });
-        lasting_allowances.chain(ignored).collect()
+        ignored.collect()
     }
 
     /// Extracts the distinct stack files from the output of `helm template`.
@@ -247,8 +253,9 @@ mod tests {
 
     #[test]
     fn global_values_apply_only_when_the_stack_is_created() {
-        let class =
-            |release: &Release| (lookup_toml_key(&release.text(), "storage.class"), release.warnings().len());
+        let class = |release: &Release| {
+            (lookup_toml_key(&release.text(), "storage.class"), release.describe_ignored_globals().len())
+        };
         for body in ["[stack]\n", "[storage]\n  size = '1Gi'\n[stack]\n", "[storage]"] {
             let new = release_with_global_class(json!("fast"), body).after(None, Presence::Absent);
             assert_eq!(class(&new), (json!("fast"), 0));

@@ -176,5 +176,5 @@ fn pending_pvc_is_not_replaced_if_its_predecessor_may_have_been_bound() {
 fn destroy_does_not_mention_a_snapshot_of_a_pvc_that_was_never_bound() {
     let plan = stuck(NO_PROVISIONER).plan_with(&Intent { end: Some(Ending::Destroy), ..Intent::default() });
     assert!(plan.is_applicable());
-    assert!(!plan.warnings.iter().any(|warning| warning.contains("snapshot")), "{:?}", plan.warnings);
+    assert!(!plan.warnings.iter().any(|warning| warning.message.contains("snapshot")), "{:?}", plan.warnings);
 }

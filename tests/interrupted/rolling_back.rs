@@ -280,7 +280,9 @@ fn rollback_restarts_only_the_member_that_is_down() {
     let deleted = Vec::from_iter(deletions.map(|call| call.rsplit('/').next().expect("a name").to_owned()));
     assert_eq!(deleted, ["orders-2", "orders-1", "orders-1"]);
     assert_eq!(user.status().next, Some(Next::Plan));
-    assert!(user.plan().plan.warnings[0].starts_with("orders-1 could not start with this pod template"));
+    assert!(
+        user.plan().plan.warnings[0].message.starts_with("orders-1 could not start with this pod template")
+    );
 }
 
 #[test]

@@ -121,7 +121,9 @@ fn dead_member_is_replaced_despite_a_partition_between_two_others() {
     let plan = world.plan_with(&replacing(4));
     assert_eq!(plan.blocked, []);
     assert!(
-        plan.warnings.concat().contains("orders-0 and orders-2 cannot reach each other"),
+        plan.warnings
+            .iter()
+            .any(|warning| warning.message.contains("orders-0 and orders-2 cannot reach each other")),
         "{:?}",
         plan.warnings
     );

@@ -142,7 +142,7 @@ async fn plan_includes_admission_warnings_for_the_stateful_set() {
     let key = desired.names.stateful_set().to_string();
     let warned = async || {
         let plan = planned(&desired, &Intent::default()).await;
-        plan.warnings.into_iter().find(|warning| warning.contains(&key))
+        plan.warnings.into_iter().map(|warning| warning.message).find(|warning| warning.contains(&key))
     };
     says(&eventually("a warning", warned).await, &["would violate PodSecurity", "hostPath"]);
 }

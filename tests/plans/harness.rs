@@ -5,4 +5,5 @@ pub mod edits;
 pub mod faults;
 pub mod records;
 pub mod told;
+pub mod warnings;
 pub mod worlds;

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::{plan_file::Saved, render::Limit},
-    plan::Plan,
+    plan::{Plan, Warning, WarningCode},
     review::comment::{Marker, State},
 };
 
@@ -59,7 +59,7 @@ fn comment_does_not_group_plans_with_reviewable_differences() {
     let edits: [fn(&mut Plan); 5] = [
         |plan| plan.changes[0].fields[0].after = Some("elsewhere/etcd:v3.6.16".into()),
         |plan| plan.changes[0].fields[0].before = Some("registry.k8s.io/etcd:v3.6.14".into()),
-        |plan| plan.warnings.push("look".into()),
+        |plan| plan.warnings.push(Warning::new(WarningCode::Saved, "look")),
         |plan| drop(plan.steps.pop()),
         |plan| plan.complete = false,
     ];

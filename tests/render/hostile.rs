@@ -10,7 +10,7 @@ use etcdctl_stack::{
     },
     plan::{
         AccessChange, Blocked, Change, Check, Cost, Digest, Fact, FieldChange, Foreign, Outcome, Plan,
-        Source, Step, Subject,
+        Source, Step, Subject, Warning, WarningCode,
     },
     report::Unfinished,
     review::comment::{self, Marker, Part, State},
@@ -203,7 +203,7 @@ fn plan(shape: &Shape, texts: &Texts) -> Plan {
     let stops = shape.stops.saturating_sub(2);
     plan.blocked.extend((0..stops).map(|_| texts.blocked()));
     plan.unread.extend((0..stops / 2).map(|_| Unread::read(texts.next(), &texts.next())));
-    plan.warnings.extend((0..shape.fields).map(|_| texts.next()));
+    plan.warnings.extend((0..shape.fields).map(|_| Warning::new(WarningCode::Saved, texts.next())));
     plan.foreign.extend((0..shape.objects).map(|_| texts.foreign()));
     let user = || AccessChange { of: Subject::User(texts.next()), verb: None, detail: vec![texts.next()] };
     plan.access.extend((0..shape.objects).map(|_| user()));

@@ -3,7 +3,7 @@
 use etcdctl_stack::{
     plan::{
         Action, Basis, BeforeAfter, Blocked, Change, Check, Confidence, Cost, Digest, Etcd, FieldChange,
-        Outcome, Plan, Source, Step, Tally, Verb,
+        Outcome, Plan, Source, Step, Tally, Verb, Warning, WarningCode,
     },
     value::{
         member::{Id, Member, Role},
@@ -145,7 +145,7 @@ pub fn grow() -> Plan {
             step("promote orders-3 once it is connected and has caught up", Some(4)),
             step("promote orders-4 once it is connected and has caught up", Some(5)),
         ],
-        warnings: vec!["4 members survive 1 failure, as 3 do".into()],
+        warnings: vec![Warning::new(WarningCode::Saved, "4 members survive 1 failure, as 3 do")],
         voters: BeforeAfter { before: 3, after: 5 },
         can_lose: 1,
         ..unchanged()

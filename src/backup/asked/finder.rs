@@ -14,14 +14,14 @@ use crate::{
         bucket::Described,
         log::{
             build,
-            recipe::{self, On},
+            recipe::{self, On, PointNote},
         },
         route::{FolderFrom, Route, Saver},
         snapshot::{self, foreign},
         store::{self, Location, Store},
     },
     desired::Names,
-    plan::{Restore, is_key_restore},
+    plan::{Restore, Warning, WarningCode, is_key_restore},
     stack::Stack,
     value::{key::Key, point::Point, snapshot_name::is_compressed},
     world::{observed::KnownSnapshot, rules::way_back::Judge},
@@ -46,7 +46,7 @@ pub struct Finder<'a> {
     /// the change log.
     pub rescued: Option<Timestamp>,
     /// Collects notes for the user who reviews the plan.
-    pub notes: Vec<String>,
+    pub notes: Vec<Warning>,
     /// The compressed local snapshot that was located, if the location is an unpacked copy of it.
     pub unpacked_from: Option<PathBuf>,
 }
@@ -115,7 +115,7 @@ impl<'a> Finder<'a> {
         match &location {
             Location::Local(file) => {
                 if !is_key_restore(&Names::of(stack), prefix) && snapshot::has_fence(file) {
-                    self.notes.push(FENCE_NOTE.to_owned());
+                    self.notes.push(Warning::new(WarningCode::SnapshotHasMoveAlarm, FENCE_NOTE));
                 }
                 verify_file(file)
             }
@@ -149,7 +149,7 @@ impl<'a> Finder<'a> {
             self.now,
         )
         .await?;
-        self.notes.extend(found.notes);
+        self.notes.extend(found.notes.into_iter().map(point_warning));
         Ok(Location::Point(found.base, found.revision))
     }
 
@@ -208,9 +208,9 @@ impl<'a> Finder<'a> {
             .map_err(|why| Error::Unfit(named.to_string(), why))?;
         if plain != file {
             self.unpacked_from = is_compressed(&file.to_string_lossy()).then(|| file.to_owned());
-            self.notes.push(format!(
-                "`{named}` was converted to the snapshot `{}`, which will be kept",
-                plain.display()
+            self.notes.push(Warning::new(
+                WarningCode::SnapshotConverted,
+                format!("`{named}` was converted to the snapshot `{}`, which will be kept", plain.display()),
             ));
         }
         Ok(Location::Local(plain))
@@ -223,18 +223,27 @@ impl<'a> Finder<'a> {
         let catalog = store.catalog().await?;
         let not_found = || {
             let none = format!("there is no proven snapshot of this stack in `{}`", store.place());
-            Error::NoLatest([vec![none], catalog.notes_on_latest(None)].concat().join("; "))
+            Error::NoLatest([vec![none], catalog.describe_skipped_backups(None)].concat().join("; "))
         };
         let latest = catalog.resolve_latest().map_err(store::Error::Log)?.ok_or_else(not_found)?;
-        self.notes.extend(catalog.notes_on_latest(Some(&latest)));
+        for skipped in catalog.describe_skipped_backups(Some(&latest)) {
+            self.notes.push(Warning::new(WarningCode::BackupSkipped, skipped));
+        }
+        if let Some(other) = catalog.describe_other_install(&latest) {
+            self.notes.push(Warning::new(WarningCode::SnapshotsOfOtherInstall, other));
+        }
         let judge = Judge::of(&catalog.known);
         let newer_logs = judge
             .candidates_not_contained_in(&latest.path)
             .into_iter()
             .filter(|backup| point.is_none() && backup.is_change_log_end());
         for KnownSnapshot { revision, path, .. } in newer_logs {
-            self.notes.push(format!(
-                "the change log has newer writes, up to revision {revision}; use `--restore {path}` to include them"
+            self.notes.push(Warning::new(
+                WarningCode::ChangeLogHasNewerWrites,
+                format!(
+                    "the change log has newer writes, up to revision {revision}; use `--restore {path}` to \
+                     include them"
+                ),
             ));
         }
         self.locate_listed(&latest.path)
@@ -277,4 +286,15 @@ fn verify_file(file: &Path) -> Result<Restore, Error> {
         bytes,
         contents: snapshot::contents(&path),
     })
+}
+
+fn point_warning(note: PointNote) -> Warning {
+    match note {
+        PointNote::Resolved(message) => Warning::new(WarningCode::RestorePoint, message),
+        PointNote::UnrestorableTimeline(message) => Warning::new(WarningCode::TimelineUnrestorable, message),
+        PointNote::FailedVerification(message) => {
+            Warning::new(WarningCode::ChangeLogFailedVerification, message)
+        }
+        PointNote::StreamerLagged(message) => Warning::new(WarningCode::StreamerLagged, message),
+    }
 }

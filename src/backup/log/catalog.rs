@@ -181,27 +181,35 @@ impl Catalog {
         })
     }
 
-    /// Returns what the user should know about the backups that `latest` has passed over: files that cannot be used, and
-    /// the snapshots of another install that was taken for an earlier form of the same cluster.
-    pub fn notes_on_latest(&self, latest: Option<&KnownSnapshot>) -> Vec<String> {
-        let chosen =
-            latest.and_then(|latest| self.snapshots.iter().find(|kept| kept.path == Path::new(&latest.path)));
+    /// Describes the files that `latest` has passed over because they cannot be used.
+    pub fn describe_skipped_backups(&self, latest: Option<&KnownSnapshot>) -> Vec<String> {
+        let chosen = latest.and_then(|latest| self.snapshot_at(&latest.path));
         let newer =
             self.snapshots.iter().filter(|kept| chosen.is_none_or(|chosen| chosen.saved_at < kept.saved_at));
         let unusable = newer.filter_map(|kept| kept.unusable.clone());
-        let rival = chosen.filter(|chosen| !chosen.marks.is_empty()).and_then(|chosen| {
-            let is_other_install = |kept: &&Kept| {
-                kept.marks.iter().any(|mark| chosen.marks.iter().all(|own| own.install != mark.install))
-            };
-            self.snapshots.iter().filter(|kept| kept.cluster_id == chosen.cluster_id).find(is_other_install)
-        });
-        let rival = rival.map(|kept| {
-            format!(
-                "another install has saved snapshots of the same cluster, most recently {}. If one of the two \
-                 installs is a clone, check that you are restoring the right one", backquoted(&kept.path.to_string_lossy())
-            )
-        });
-        self.skipped.iter().cloned().chain(unusable).chain(rival).collect()
+        self.skipped.iter().cloned().chain(unusable).collect()
+    }
+
+    /// Describes the snapshots of another install, which `latest` has taken for an earlier form of the same cluster.
+    pub fn describe_other_install(&self, latest: &KnownSnapshot) -> Option<String> {
+        let chosen = self.snapshot_at(&latest.path).filter(|chosen| !chosen.marks.is_empty())?;
+        let is_other_install = |kept: &&Kept| {
+            kept.marks.iter().any(|mark| chosen.marks.iter().all(|own| own.install != mark.install))
+        };
+        let other = self
+            .snapshots
+            .iter()
+            .filter(|kept| kept.cluster_id == chosen.cluster_id)
+            .find(is_other_install)?;
+        Some(format!(
+            "another install has saved snapshots of the same cluster, most recently {}. If one of the two \
+             installs is a clone, check that you are restoring the right one",
+            backquoted(&other.path.to_string_lossy())
+        ))
+    }
+
+    fn snapshot_at(&self, path: &str) -> Option<&Kept> {
+        self.snapshots.iter().find(|kept| kept.path == Path::new(path))
     }
 
     /// Returns the catalog as it would be after deleting the snapshots with these names.

@@ -38,7 +38,20 @@ pub struct Found {
     pub base: Address,
     pub revision: i64,
     /// Explanations and warnings for the user who reviews the restore.
-    pub notes: Vec<String>,
+    pub notes: Vec<PointNote>,
+}
+
+/// A message about a restore point.
+#[derive(Clone, Debug)]
+pub enum PointNote {
+    /// Says which revision the point resolves to.
+    Resolved(String),
+    /// Describes a timeline that cannot be restored.
+    UnrestorableTimeline(String),
+    /// The point is in a range of revisions that failed verification.
+    FailedVerification(String),
+    /// The streamer was behind at the requested time.
+    StreamerLagged(String),
 }
 
 /// Which timelines to search for a point.
@@ -73,7 +86,10 @@ impl Log<'_> {
                         judge.describe(&end)
                     )
                 };
-                let notes = [what].into_iter().chain(judge.describe_unrestorable_timelines()).collect();
+                let mut notes = vec![PointNote::Resolved(what)];
+                notes.extend(
+                    judge.describe_unrestorable_timelines().into_iter().map(PointNote::UnrestorableTimeline),
+                );
                 return Ok(Found { base: address(base)?, revision: end.revision, notes });
             }
             On::Cluster(id)
@@ -87,12 +103,14 @@ impl Log<'_> {
         let (revision, mut notes) = match point {
             Point::Revision(revision) => (revision, Vec::new()),
             Point::Time(time) => self.revision_at(timeline, time).await?,
-            Point::End => (timeline.end().0, vec![describe_end(timeline.end())]),
+            Point::End => (timeline.end().0, vec![PointNote::Resolved(describe_end(timeline.end()))]),
         };
         let broken =
             timeline.failed_ranges().into_iter().filter(|(from, to)| (from + 1..*to).contains(&revision));
         notes.extend(broken.map(|(from, to)| {
-            format!("the change log failed verification between revisions {from} and {to}")
+            PointNote::FailedVerification(format!(
+                "the change log failed verification between revisions {from} and {to}"
+            ))
         }));
         let base = match on {
             On::Snapshot(base) => base.clone(),
@@ -108,7 +126,7 @@ impl Log<'_> {
         &self,
         timeline: &Timeline,
         time: Timestamp,
-    ) -> Result<(i64, Vec<String>), Error> {
+    ) -> Result<(i64, Vec<PointNote>), Error> {
         let around = self.list_segments(timeline, time, i64::MAX, |name| name.closed >= time).await?;
         let first = around
             .iter()
@@ -119,20 +137,20 @@ impl Log<'_> {
         let next = revisions.iter().map(|(stamp, _)| *stamp).find(|stamp| at(stamp.arrived) > time);
         let (revision, known) =
             next.map_or((end.last, end.complete), |next| (next.revision - 1, next.absent));
-        let mut notes = vec![format!(
+        let mut notes = vec![PointNote::Resolved(format!(
             "revision {revision} is the last revision that the streamer had received by {time}"
-        )];
+        ))];
         if time.duration_since(at(known)) > LAG_WARNING_THRESHOLD {
             let until =
                 next.map(|next| format!(" and {}", format_utc_seconds(at(next.arrived)))).unwrap_or_default();
             let when = if next.is_some() { "between" } else { "after" };
-            notes.push(format!(
+            notes.push(PointNote::StreamerLagged(format!(
                 "the streamer was behind at that time, so this restore point may lack writes made before \
                  the requested time. The first excluded revision is {}, written {when} {}{until}. \
                  `etcdctl-stack changes FILE --since {revision}` lists the excluded changes",
                 revision + 1,
                 format_utc_seconds(at(known))
-            ));
+            )));
         }
         Ok((revision, notes))
     }

@@ -91,7 +91,7 @@ async fn run_drill(
         None => finder.locate_listed(&newest_snapshot_path(loaded, &arguments.folder, output).await?),
     };
     let location = location.map_err(|error| snapshots::report_backup_not_found(&error, output))?;
-    finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, note)));
+    finder.notes.iter().for_each(|note| output.say(&output.progress.wrap("! ", 2, &note.message)));
     let display_path = location.to_string();
     // Verify a local file first, so that damage is reported even if the cluster is unreachable.
     let local_sha256 = if let Location::Local(path) = &location {

@@ -22,7 +22,7 @@ use crate::{
         terminal::{output::Output, transfers::with_progress},
     },
     engine::{observe::Planned, stack_file::StackFile},
-    plan::{Blocked, Code, Intent, Plan, Step},
+    plan::{Blocked, Code, Intent, Plan, Step, Warning, WarningCode},
     stack::{Cloud, Stack, helm::Release},
     value::point::Point,
     world::observed::Journal,
@@ -70,7 +70,8 @@ pub fn warn_about_destination(plan: &mut Plan, stack: &Stack, flags: Flags<'_>) 
             format!("`{folder}`, {fate}: choose a persistent folder with `--snapshot-dir` or {VARIABLE}")
         }
     };
-    plan.warnings.push(format!("the snapshot will be saved to {to}"));
+    plan.warnings
+        .push(Warning::new(WarningCode::SnapshotDestination, format!("the snapshot will be saved to {to}")));
 }
 
 /// Blocks the plan if this machine cannot save its snapshot, or if the user has not confirmed the bucket's server.
@@ -112,7 +113,7 @@ pub fn check_resumed(
         let help = "copy the snapshot to persistent storage, then resume without `--strict-snapshot`";
         plan.blocked.push(Blocked::because(Code::NoSnapshot, what, help));
     } else {
-        plan.warnings.push(what);
+        plan.warnings.push(Warning::new(WarningCode::SnapshotNotInBucket, what));
     }
 }
 
@@ -196,7 +197,7 @@ pub async fn resolve_restore(
     snapshot_dir: Option<&Path>,
     global: Option<&Global>,
     output: &Output,
-) -> Result<(Intent, Vec<String>), asked::Error> {
+) -> Result<(Intent, Vec<Warning>), asked::Error> {
     let Some(asked) = &intents.restore else { return Ok((intents.intent(None), Vec::new())) };
     let rescued = match (asked, global) {
         (Asked::Data(Data::Point(None, Point::End)), Some(global)) => {

@@ -86,7 +86,7 @@ impl Commands {
         let mut warnings = take(&mut planned.plan.warnings);
         let found = Some(Found(planned, supplement, now));
         let helps = blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
-        for text in helps.chain(&mut warnings) {
+        for text in helps.chain(warnings.iter_mut().map(|warning| &mut warning.message)) {
             *text = self.suggest_file_for_changed_values(self.complete_in_text(text, found), planned);
         }
         for fact in

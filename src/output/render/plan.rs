@@ -14,7 +14,7 @@ use super::{
     volatile::{DATABASE, LEADER},
 };
 use crate::{
-    plan::{self, Against, Check, Code, Digest, Ending, Etcd, Outcome, Plan},
+    plan::{self, Against, Check, Code, Digest, Ending, Etcd, Outcome, Plan, Warning},
     report::{self, Allowances, Unfinished, in_numbers, needed, short_name, unread},
     value::{
         member::{Member, Role, quorum},
@@ -288,8 +288,8 @@ pub fn open(checks: &[Check]) -> Vec<(&str, Vec<&str>)> {
 
 fn warnings_section(plan: &Plan, style: Style) -> String {
     let mark = format!("{} ", style.mind("!"));
-    let warning = |text: &String| {
-        let mut lines = text.lines();
+    let warning = |warning: &Warning| {
+        let mut lines = warning.message.lines();
         let first = style.line(&mark, 2, lines.next().unwrap_or_default());
         lines.fold(first, |text, line| text + &style.line("    ", 6, line))
     };

@@ -261,7 +261,8 @@ pub fn planned_json(plan: &Plan, about: About<'_>, now: Timestamp) -> Vec<Value>
         json_line("error", &message, now, Line::Conflict { conflict })
     });
     let errors = json::diagnostics(plan, &missing).into_iter();
-    let warnings = plan.warnings.iter().map(|text| Diagnostic::warning("plan::warning", text.clone()));
+    let warnings =
+        plan.warnings.iter().map(|warning| Diagnostic::warning("plan::warning", warning.to_string()));
     let diagnostics = errors.chain(warnings).map(|finding| diagnostic_line(finding, now));
     let summary = Line::ChangeSummary { changes: count_changes(plan, "plan"), digest: digest(plan) };
     let summary = json_line("info", &format!("plan: {}", in_numbers(plan)), now, summary);

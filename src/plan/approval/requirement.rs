@@ -5,7 +5,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Action, Plan, Step},
+    plan::{Action, Plan, Step, Warning, WarningCode},
     world::observed::Observed,
 };
 
@@ -37,11 +37,11 @@ impl Plan {
             (false, Some(since)) => {
                 let title = "stop requiring a reviewed plan for Helm upgrades and rollbacks";
                 self.steps.push(Step::new(title, vec![Action::StopRequiringExpect { since }]));
-                self.warnings.push(
+                self.warnings.push(Warning::new(
+                    WarningCode::ReviewNoLongerRequired,
                     "these values turn `tool.require_expect` off, so later Helm upgrades and rollbacks can \
-                     change etcd without a review. To keep the requirement, set that value to true"
-                        .to_owned(),
-                );
+                     change etcd without a review. To keep the requirement, set that value to true",
+                ));
             }
         }
         self.basis = super::basis::basis(self, desired, observed);

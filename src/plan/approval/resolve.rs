@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Intent,
+        Blocked, Code, Intent, Warning,
         data::{keys, lost_in_pods, restore},
         model::facts::foreign_replica_owners,
         ownership::{
@@ -40,7 +40,7 @@ pub struct Resolved {
     /// The problems that prevent requests from being resolved.
     pub unresolved: Vec<Blocked>,
     /// A warning that a restored database would be full. Only set if every request was resolved.
-    pub warning: Option<String>,
+    pub warning: Option<Warning>,
 }
 
 pub fn resolve(

@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 
 use crate::{
     desired::Desired,
+    plan::{Warning, WarningCode},
     world::{
         observed::Live,
         rules::policies::{Client, admits_address_to_metrics, is_client_blocked, isolates},
@@ -24,7 +25,7 @@ pub fn has_policy_in_ambient_mode(desired: &Desired, live: &Live) -> bool {
 }
 
 /// Returns a warning if the tunnel is closed, or else if the kubelet's probes are blocked.
-pub fn warning(desired: &Desired, live: &Live) -> Option<String> {
+pub fn warning(desired: &Desired, live: &Live) -> Option<Warning> {
     if !has_policy_in_ambient_mode(desired, live) {
         return None;
     }
@@ -32,7 +33,7 @@ pub fn warning(desired: &Desired, live: &Live) -> Option<String> {
 }
 
 /// Warns unless our policy or another one is known to let the probes reach the metrics port.
-fn probe_warning(desired: &Desired, live: &Live) -> Option<String> {
+fn probe_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let ours = desired.network_policy.as_ref()?;
     let port = desired.names.ports.metrics;
     let labels = &desired.pod.body["metadata"]["labels"];
@@ -42,16 +43,19 @@ fn probe_warning(desired: &Desired, live: &Live) -> Option<String> {
         isolates(policy, "Ingress", labels) && admits_address_to_metrics(policy, port, PROBE_SOURCE)
     });
     (!is_open).then(|| {
-        format!(
-            "the members are in Istio's ambient mode, so the kubelet's probes come from {PROBE_SOURCE}, but \
-             `network.allow_metrics` does not allow that address. Add `{{ ipBlock.cidr = \
-             \"{PROBE_SOURCE}/32\" }}` to that list, or the members may never become Ready"
+        Warning::new(
+            WarningCode::AmbientProbesBlocked,
+            format!(
+                "the members are in Istio's ambient mode, so the kubelet's probes come from {PROBE_SOURCE}, \
+                 but `network.allow_metrics` does not allow that address. Add `{{ ipBlock.cidr = \
+                 \"{PROBE_SOURCE}/32\" }}` to that list, or the members may never become Ready"
+            ),
         )
     })
 }
 
 /// Warns unless another policy is known to open the tunnel's port between the members.
-fn tunnel_warning(desired: &Desired, live: &Live) -> Option<String> {
+fn tunnel_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let labels = &desired.pod.body["metadata"]["labels"];
     let member = Client { namespace: &desired.names.namespace, namespace_labels: None, labels: Some(labels) };
     let mut policies = live.network.policies.found().into_iter().flatten();
@@ -59,11 +63,14 @@ fn tunnel_warning(desired: &Desired, live: &Live) -> Option<String> {
         isolates(policy, "Ingress", labels) && !is_client_blocked(&[policy], TUNNEL_PORT, member)
     });
     (!is_open).then(|| {
-        format!(
-            "the members are in Istio's ambient mode, so mesh traffic from peers and clients arrives on \
-             port {TUNNEL_PORT}, but `network.policy` does not allow that port. Set `\"{MODE}\" = \
-             \"none\"` under `[pod.labels]`, or add a NetworkPolicy that allows port {TUNNEL_PORT}. That \
-             port is a tunnel, so allowing it exposes all of the members' ports"
+        Warning::new(
+            WarningCode::AmbientTunnelBlocked,
+            format!(
+                "the members are in Istio's ambient mode, so mesh traffic from peers and clients arrives on \
+                 port {TUNNEL_PORT}, but `network.policy` does not allow that port. Set `\"{MODE}\" = \
+                 \"none\"` under `[pod.labels]`, or add a NetworkPolicy that allows port {TUNNEL_PORT}. That \
+                 port is a tunnel, so allowing it exposes all of the members' ports"
+            ),
         )
     })
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{
     desired::Desired,
-    plan::{Intent, Plan, Verb},
+    plan::{Intent, Plan, Verb, Warning, WarningCode},
     value::{
         certificate::Usage,
         object::{Object, ObjectKey},
@@ -44,11 +44,12 @@ pub fn suggested_probe_command(plan: &Plan, desired: &Desired) -> Option<String>
 }
 
 /// Runs the checks, and returns a note for each problem.
-pub fn notes(desired: &Desired, live: &Live) -> Vec<String> {
-    blocked_namespaces_note(desired, live)
-        .into_iter()
-        .chain(missing_client_auth_note(desired, live))
-        .collect()
+pub fn notes(desired: &Desired, live: &Live) -> Vec<Warning> {
+    let blocked_namespaces = blocked_namespaces_note(desired, live)
+        .map(|note| Warning::new(WarningCode::ClientNamespacesBlocked, note));
+    let missing_usage = missing_client_auth_note(desired, live)
+        .map(|note| Warning::new(WarningCode::CertificateLacksClientAuth, note));
+    blocked_namespaces.into_iter().chain(missing_usage).collect()
 }
 
 /// The etcd option that serves the HTTP API.
@@ -64,10 +65,14 @@ pub(crate) fn disabled_gateway_note(desired: &Desired, live: &Live) -> Option<St
 }
 
 /// Returns a warning if applying the stack file turns etcd's HTTP gateway off.
-pub(crate) fn disabling_gateway_warning(desired: &Desired, live: &Live) -> Option<String> {
+pub(crate) fn disabling_gateway_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let is_off = live.object(&desired.names.stateful_set()).is_some_and(disables_gateway);
-    (disables_gateway(&desired.stateful_set) && !is_off)
-        .then(|| format!("setting `{GATEWAY_OPTION}` to false turns etcd's HTTP API off. {GATEWAY_ADVICE}"))
+    (disables_gateway(&desired.stateful_set) && !is_off).then(|| {
+        Warning::new(
+            WarningCode::HttpApiDisabled,
+            format!("setting `{GATEWAY_OPTION}` to false turns etcd's HTTP API off. {GATEWAY_ADVICE}"),
+        )
+    })
 }
 
 fn disables_gateway(stateful_set: &Object) -> bool {

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use super::placement::rejection_reason;
 use crate::{
     desired::Desired,
-    plan::{Check, Intent, Outcome, Plan, Step, model::blocked::NOBODY_ASKED},
+    plan::{Check, Intent, Outcome, Plan, Step, Warning, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
         observed::{Live, Lookup, Node, Supplement, Volume},
         rules::placement::selects_node,
@@ -46,9 +46,13 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live, supplement: &Suppl
                 Outcome::Fail,
                 format!("no node can mount PVC {pvc}"),
             ));
-            plan.warnings.push(format!(
-                "no backup can be saved to PVC `{pvc}` or restored from it, because {why}. Let `[placement]` \
-                 allow a node that can mount the PVC, or set `backup.claim` to a PVC that the stack's nodes can mount"
+            plan.warnings.push(Warning::new(
+                WarningCode::BackupPvcUnmountable,
+                format!(
+                    "no backup can be saved to PVC `{pvc}` or restored from it, because {why}. Let \
+                     `[placement]` allow a node that can mount the PVC, or set `backup.claim` to a PVC that \
+                     the stack's nodes can mount"
+                ),
             ));
         }
     }

@@ -3,7 +3,7 @@
 use crate::{
     desired::{DISK, disk_request_and_limit, limit_range, pod_from_cron_job},
     plan::{
-        Blocked, Code,
+        Blocked, Code, Warning, WarningCode,
         model::{admission_help, given::Given},
         objects::dry_runs::changed_cron_jobs,
     },
@@ -13,7 +13,7 @@ use crate::{
 
 /// Blocks the plan if it changes the backup pods' ephemeral storage and the API server rejects the new amount. Any
 /// other rejection is only a warning, because a CronJob must not delay a repair of the members.
-pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<String>) -> Vec<Blocked> {
+pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Warning>) -> Vec<Blocked> {
     let mut blocked = Vec::new();
     for job in changed_cron_jobs(desired, &observed.live) {
         let message = match observed.proposals.get(&pod_from_cron_job(job).key) {
@@ -38,12 +38,18 @@ pub fn check(Given { desired, observed, .. }: Given<'_>, warnings: &mut Vec<Stri
         } else if let Lookup::Failed(why) = &observed.live.limit_ranges
             && limit_range::is_fixable_rejection(message)
         {
-            warnings.push(format!(
-                "{reason}. The pods' resources were not adjusted, because the namespace's LimitRanges \
-                 could not be read: {why}"
+            warnings.push(Warning::new(
+                WarningCode::CronJobLimitRangesUnread,
+                format!(
+                    "{reason}. The pods' resources were not adjusted, because the namespace's LimitRanges \
+                     could not be read: {why}"
+                ),
             ));
         } else {
-            warnings.push(format!("{reason}. The CronJob will not run until its pods pass admission"));
+            warnings.push(Warning::new(
+                WarningCode::CronJobPodsRejected,
+                format!("{reason}. The CronJob will not run until its pods pass admission"),
+            ));
         }
     }
     blocked

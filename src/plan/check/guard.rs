@@ -10,6 +10,7 @@ use crate::{
         Desired,
         guard::{describe_grant_commands, repairs_needing_cluster_view},
     },
+    plan::{Warning, WarningCode},
     value::{
         object::{Kind, items},
         repair::{EMPTY_VOLUME_RULE, Repair, repairs_in_mandate},
@@ -23,24 +24,33 @@ const STARTS_WITHIN: SignedDuration = SignedDuration::from_mins(2);
 
 /// Returns warnings if the guard is paused, has open circuit breakers, is not Ready or lacks permission to list
 /// nodes.
-pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<String> {
+pub fn notices(desired: &Desired, live: &Live, now: Timestamp) -> Vec<Warning> {
     if desired.stack.guard.is_none() || desired.stack.hibernate {
         return Vec::new();
     }
     let time = |time: Timestamp| time.strftime("%Y-%m-%d %H:%M UTC").to_string();
     let resume = "`etcdctl-stack guard resume FILE`";
     let pause = live.paused(now).map(|pause| {
-        format!(
-            "the guard is paused until {} (requested by {}). To end the pause now, run {resume}",
-            time(pause.until),
-            sanitize_untrusted(&pause.by)
+        Warning::new(
+            WarningCode::GuardPaused,
+            format!(
+                "the guard is paused until {} (requested by {}). To end the pause now, run {resume}",
+                time(pause.until),
+                sanitize_untrusted(&pause.by)
+            ),
         )
     });
     let breakers = live.journal.found().into_iter().flat_map(|journal| &journal.guard.breakers);
     let breakers = breakers.map(|(repair, breaker)| {
         let at = time(breaker.at);
         let reason = sanitize_untrusted(&breaker.reason);
-        format!("the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run {resume}")
+        Warning::new(
+            WarningCode::GuardRepairsSuspended,
+            format!(
+                "the guard suspended `{repair}` repairs at {at}, because {reason}. To enable them again, run \
+                 {resume}"
+            ),
+        )
     });
     pause
         .into_iter()
@@ -62,7 +72,7 @@ pub fn enables_limited_volume_repair(desired: &Desired, live: &Live) -> bool {
 }
 
 /// Explains which empty volumes the guard will not repair, if `enables_limited_volume_repair` is true.
-pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
+pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     if !enables_limited_volume_repair(desired, live) {
         return None;
     }
@@ -71,28 +81,37 @@ pub fn empty_volume_warning(desired: &Desired, live: &Live) -> Option<String> {
     } else {
         "The guard reports other empty volumes but does not repair them"
     };
-    Some(format!(
-        "{EMPTY_VOLUME_RULE}. {consequence}. If a volume is not repaired, run `status` to see how to \
-         replace the member"
+    Some(Warning::new(
+        WarningCode::GuardEmptyVolumeLimit,
+        format!(
+            "{EMPTY_VOLUME_RULE}. {consequence}. If a volume is not repaired, run `status` to see how to \
+             replace the member"
+        ),
     ))
 }
 
 /// Warns if the guard lacks the cluster-wide list permissions that its repairs will need.
-fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<String> {
+fn missing_permissions_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let repairs: Vec<String> =
         repairs_needing_cluster_view(&desired.stack).map(|repair| format!("`{repair}`")).collect();
     let repairs = repairs.join(" or ");
     let grant = describe_grant_commands(&desired.names);
     match &live.guard_view {
-        ClusterView::Lacks(lacks) => Some(format!(
-            "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
-            lacks.join(", ")
+        ClusterView::Lacks(lacks) => Some(Warning::new(
+            WarningCode::GuardPermissionsMissing,
+            format!(
+                "the guard cannot repair {repairs}, because it has no permission to list {}. {grant}",
+                lacks.join(", ")
+            ),
         )),
         // Only warn when the repair is first enabled. Otherwise, a user who is not allowed to check the guard's
         // permissions would see the warning in every plan.
-        ClusterView::Unknown(why) if is_replacement_newly_allowed(desired, live) => Some(format!(
-            "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
-             could not be checked ({why}). {grant}"
+        ClusterView::Unknown(why) if is_replacement_newly_allowed(desired, live) => Some(Warning::new(
+            WarningCode::GuardPermissionsUnchecked,
+            format!(
+                "to repair {repairs}, the guard needs permission to list nodes and volumes. Its permissions \
+                 could not be checked ({why}). {grant}"
+            ),
         )),
         _ => None,
     }
@@ -113,7 +132,7 @@ fn is_replacement_newly_allowed(desired: &Desired, live: &Live) -> bool {
 
 /// Warns if the guard's Deployment is unavailable. An unusable mandate also causes this warning, because it makes the
 /// readiness probe fail.
-fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
+fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<Warning> {
     let key = desired.names.guard(Kind::Deployment);
     let conditions = &live.object(&key)?.body["status"]["conditions"];
     let unavailable = items(conditions)
@@ -122,10 +141,13 @@ fn not_ready_warning(desired: &Desired, live: &Live, now: Timestamp) -> Option<S
     (now.duration_since(since) > STARTS_WITHIN).then(|| {
         let namespace = &desired.names.namespace;
         let name = &key.name;
-        format!(
-            "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
-             {namespace} logs deployment/{name}` to see why. If the guard is from another build of this tool, \
-             push this build's image with a new tag, set `guard.image` to it, and apply"
+        Warning::new(
+            WarningCode::GuardNotReady,
+            format!(
+                "the guard is not making repairs: its pod is not running or not Ready. Run `kubectl -n \
+                 {namespace} logs deployment/{name}` to see why. If the guard is from another build of this \
+                 tool, push this build's image with a new tag, set `guard.image` to it, and apply"
+            ),
         )
     })
 }

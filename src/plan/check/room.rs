@@ -9,7 +9,7 @@ use super::{
     skipped_node_check, unchecked,
 };
 use crate::{
-    plan::{Blocked, Check, Code, Command, Outcome, model::given::Given},
+    plan::{Blocked, Check, Code, Command, Outcome, Warning, WarningCode, model::given::Given},
     world::{
         observed::{Lookup, Observed},
         roster::Known,
@@ -31,7 +31,7 @@ pub fn check_node_for_replacement<'a>(
     ordinal: usize,
     replicas: usize,
     promised: &mut placement::Promised<'a>,
-    warnings: &mut Vec<String>,
+    warnings: &mut Vec<Warning>,
 ) -> Checked {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let member = desired.names.member(ordinal);
@@ -74,7 +74,7 @@ pub fn check_node_for_replacement<'a>(
 }
 
 /// Reports if no node accepts the stack's pods, in which case a restarted member would stay down.
-pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<String>) -> Option<Checked> {
+pub fn check_any_node_accepts_pods(given: Given<'_>, warnings: &mut Vec<Warning>) -> Option<Checked> {
     let Some(nodes) = given.observed.live.nodes.found() else {
         return Some((skipped_node_check(given), None));
     };
@@ -119,7 +119,7 @@ pub fn check_room_beside_members<'a>(
     given: Given<'a>,
     ordinal: usize,
     promised: &mut placement::Promised<'a>,
-    warnings: &mut Vec<String>,
+    warnings: &mut Vec<Warning>,
 ) -> Option<Checked> {
     let Given { desired, observed: Observed { live, .. }, roster, .. } = given;
     let Known { name: member, node: Some(current), .. } = roster.at(ordinal)? else { return None };
@@ -169,14 +169,17 @@ fn block_or_warn_unschedulable(
     reasons: &placement::Reasons,
     help: &str,
     new_node: NewNode,
-    warnings: &mut Vec<String>,
+    warnings: &mut Vec<Warning>,
 ) -> Checked {
     let why: Vec<String> = reasons.iter().map(|(why, nodes)| format!("{nodes} {why}")).collect();
     let why = why.join("; ");
     if new_node == NewNode::Helps && given.desired.stack.placement.autoscaler {
-        warnings.push(format!(
-            "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
-             autoscaler to add a node"
+        warnings.push(Warning::new(
+            WarningCode::WaitsForAutoscaler,
+            format!(
+                "no node can run {subject} now ({why}): the member will be down while `apply` waits for the \
+                 autoscaler to add a node"
+            ),
         ));
         return unchecked(Check::NODES, autoscaler_detail(subject));
     }

@@ -2,7 +2,7 @@
 
 use super::{Checked, passed, unchecked};
 use crate::{
-    plan::{Blocked, Check, Code, Outcome, model::given::Given},
+    plan::{Blocked, Check, Code, Outcome, Warning, WarningCode, model::given::Given},
     world::observed::{Lookup, StorageClass},
 };
 
@@ -11,7 +11,7 @@ const NAME: &str = "storage_class";
 const NO_DEFAULT_CLASS: &str =
     "the cluster has no default StorageClass, and the stack file does not specify a class";
 
-pub fn check(given: Given<'_>, warnings: &mut Vec<String>) -> Checked {
+pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>) -> Checked {
     let classes = match &given.observed.live.storage_classes {
         Lookup::Found(classes) => classes,
         Lookup::Absent => return unchecked(NAME, "the cluster does not support StorageClasses"),
@@ -42,21 +42,24 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>) -> Checked {
 
 /// Warns if a member's PVC is waiting for the provisioner of this class. That does not block the plan, because the
 /// provisioner may be installed while the run waits.
-fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<String> {
+fn waiting_pvc_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning> {
     given.roster.members().find_map(|known| {
         let claim = known.claim.filter(|claim| claim.class.as_ref() == Some(&class.name))?;
         let cause = known.cause_from_evidence().filter(|cause| cause.is_unprovisioned_volume())?;
-        Some(format!(
-            "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
-            claim.name,
-            class.name,
-            cause.suggest_fix(&known.name)
+        Some(Warning::new(
+            WarningCode::PvcPending,
+            format!(
+                "PVC `{}` is still waiting for a volume of StorageClass `{}`: {}",
+                claim.name,
+                class.name,
+                cause.suggest_fix(&known.name)
+            ),
         ))
     })
 }
 
 /// Warns about a provisioner that often fails a first `apply`.
-fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<String> {
+fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<Warning> {
     let live = &given.observed.live;
     let name = &class.name;
     let has_several_nodes = live.nodes.found().is_some_and(|nodes| nodes.len() > 1);
@@ -65,16 +68,22 @@ fn provisioner_warning(given: Given<'_>, class: &StorageClass) -> Option<String>
         claims.any(|claim| claim.class.as_ref() == Some(name) && claim.phase == "Bound");
     match class.provisioner.as_deref()? {
         // https://github.com/kubernetes/minikube/issues/12360
-        "k8s.io/minikube-hostpath" if has_several_nodes => Some(format!(
-            "StorageClass `{name}` uses minikube's default provisioner, which only prepares volumes on the \
-             first node, so members on other nodes cannot write their data. Run `minikube addons enable \
-             storage-provisioner-rancher`, and set `storage.class` to \"local-path\""
+        "k8s.io/minikube-hostpath" if has_several_nodes => Some(Warning::new(
+            WarningCode::MinikubeProvisioner,
+            format!(
+                "StorageClass `{name}` uses minikube's default provisioner, which only prepares volumes on \
+                 the first node, so members on other nodes cannot write their data. Run `minikube addons \
+                 enable storage-provisioner-rancher`, and set `storage.class` to \"local-path\""
+            ),
         )),
         // Kubernetes passes the PVCs of this built-in provisioner on to the CSI driver.
-        "kubernetes.io/aws-ebs" if !has_provided_volume => Some(format!(
-            "StorageClass `{name}` uses `kubernetes.io/aws-ebs`, which creates no volumes unless the EBS CSI \
-             driver is installed. A new EKS cluster lacks that add-on: check with `kubectl get csidriver \
-             ebs.csi.aws.com`"
+        "kubernetes.io/aws-ebs" if !has_provided_volume => Some(Warning::new(
+            WarningCode::EbsDriverNeeded,
+            format!(
+                "StorageClass `{name}` uses `kubernetes.io/aws-ebs`, which creates no volumes unless the EBS \
+                 CSI driver is installed. A new EKS cluster lacks that add-on: check with `kubectl get \
+                 csidriver ebs.csi.aws.com`"
+            ),
         )),
         _ => None,
     }

@@ -6,7 +6,7 @@ use super::Comparison;
 use crate::{
     desired::keys,
     plan::{
-        Blocked, Code, Confidence,
+        Blocked, Code, Confidence, Warning, WarningCode,
         model::{admission_help, given::Given},
         ownership::field_owner,
     },
@@ -33,7 +33,9 @@ impl Comparison {
         }
         match response {
             Some(Proposal::Accepted { object, warnings }) => {
-                self.warnings.extend(warnings.iter().map(|warning| format!("`{key}`: {warning}")));
+                self.warnings.extend(warnings.iter().map(|warning| {
+                    Warning::new(WarningCode::ApiServerWarning, format!("`{key}`: {warning}"))
+                }));
                 return Some((Confidence::Verified, object.body.clone()));
             }
             None | Some(Proposal::NamespaceMissing) => {

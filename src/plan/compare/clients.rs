@@ -14,7 +14,7 @@ use super::Comparison;
 use crate::{
     desired::{Shows, accepted_clients},
     plan::{
-        Blocked, Code,
+        Blocked, Code, Warning, WarningCode,
         model::{
             facts::{can_log_in, live_port},
             given::Given,
@@ -42,16 +42,19 @@ impl Comparison {
         }
         self.blocked.extend(tool_lockout_reason(given));
         if before == BTreeSet::from([Shows::Certificate]) && after.len() > 1 {
-            self.warnings.push(
+            self.warnings.push(Warning::new(
+                WarningCode::ClientCertificatesOptional,
                 "client certificates will no longer be required: anyone who can reach the members can \
-                 connect"
-                    .to_owned(),
-            );
+                 connect",
+            ));
         }
         if let Some(port) = live_port(given.desired, &given.observed.live, "client")
             .filter(|port| *port != u64::from(given.desired.stack.ports.client))
         {
-            self.warnings.push(format!("clients that still use port {port} will be cut off"));
+            self.warnings.push(Warning::new(
+                WarningCode::ClientPortChanged,
+                format!("clients that still use port {port} will be cut off"),
+            ));
         }
         let refused: BTreeSet<&Shows> = before.difference(&after).collect();
         if refused.is_empty() {
@@ -76,9 +79,12 @@ impl Comparison {
             );
         }
         let how: Vec<String> = refused.into_iter().map(ToString::to_string).collect();
-        self.warnings.push(format!(
-            "members will refuse clients that connect {}: check that no client still connects that way",
-            how.join(" or ")
+        self.warnings.push(Warning::new(
+            WarningCode::ClientTlsModeRefused,
+            format!(
+                "members will refuse clients that connect {}: check that no client still connects that way",
+                how.join(" or ")
+            ),
         ));
     }
 
@@ -90,11 +96,11 @@ impl Comparison {
         let serves = live.object(&desired.names.client_service()).is_some();
         let is_same = |found: &Object| found.body["spec"]["ingress"] == policy.body["spec"]["ingress"];
         if serves && !live.object(&policy.key).is_some_and(is_same) {
-            self.warnings.push(
+            self.warnings.push(Warning::new(
+                WarningCode::UnlistedClientsBlocked,
                 "only clients in `network.allow_clients` will be able to connect: check that all of your \
-                 clients are listed"
-                    .to_owned(),
-            );
+                 clients are listed",
+            ));
         }
     }
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::{Comparison, template::Template};
 use crate::{
     desired::{DISK, Desired, data_volume_size_limit},
-    plan::{Blocked, Code, model::given::Given},
+    plan::{Blocked, Code, WarningCode, model::given::Given},
     value::{
         object::{Kind, items},
         quantity::Quantity,
@@ -33,7 +33,8 @@ impl Comparison {
             self.blocked.extend(configured.or(added));
         } else if configured.is_none() {
             // Every plan already warns about a limit that is set in the stack file.
-            self.warnings.extend(added.map(Blocked::into_warning));
+            self.warnings
+                .extend(added.map(|low_limit| low_limit.into_warning(WarningCode::AdmissionDiskLimitTooLow)));
         }
     }
 }

@@ -7,7 +7,7 @@ use super::Comparison;
 use crate::{
     desired::{Desired, NewDefault, ORDINALS},
     plan::{
-        Blocked, Code, Command,
+        Blocked, Code, Command, Warning, WarningCode,
         model::given::Given,
         trust::certificates::{days_left, days_until, end},
     },
@@ -66,7 +66,11 @@ fn unusable<T>(reason: impl Into<String>, help: impl Into<String>) -> Result<T, 
 
 /// Validates a Secret, and returns any warnings if it is usable. `sides` says whether members mount it for
 /// client connections, peer connections, both or neither.
-fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> Result<Vec<String>, Unusable> {
+fn require_usable_secret(
+    given: Given<'_>,
+    key: &ObjectKey,
+    sides: &[Side],
+) -> Result<Vec<Warning>, Unusable> {
     let Some(secret) = given.observed.live.secrets.get(key) else {
         return unusable(
             Flaw::Missing.to_string(),
@@ -91,18 +95,27 @@ fn require_usable_secret(given: Given<'_>, key: &ObjectKey, sides: &[Side]) -> R
     if sides.contains(&Side::Client)
         && let Some(host) = uncovered_advertised_host(given, facts)
     {
-        warnings.push(format!(
-            "the certificate in `{key}` is not valid for {host}, so clients that use \
-             `service.advertised_address` will reject it: add that host to the certificate's SANs"
+        warnings.push(Warning::new(
+            WarningCode::AdvertisedHostNotInCertificate,
+            format!(
+                "the certificate in `{key}` is not valid for {host}, so clients that use \
+                 `service.advertised_address` will reject it: add that host to the certificate's SANs"
+            ),
         ));
     }
     if signer_left < left.min(RENEWAL_OVERDUE_DAYS) {
-        warnings.push(format!("the CA of `{key}` {}, before the certificate does", end(signer_left)));
+        warnings.push(Warning::new(
+            WarningCode::CaExpiresBeforeCertificate,
+            format!("the CA of `{key}` {}, before the certificate does", end(signer_left)),
+        ));
     }
     if left < RENEWAL_OVERDUE_DAYS
         && facts.not_after.duration_since(given.now) * 3 < given.now.duration_since(facts.not_before)
     {
-        warnings.push(format!("the certificate in `{key}` {}, and has not been renewed", end(left)));
+        warnings.push(Warning::new(
+            WarningCode::CertificateNotRenewed,
+            format!("the certificate in `{key}` {}, and has not been renewed", end(left)),
+        ));
     }
     Ok(warnings)
 }
@@ -164,7 +177,7 @@ fn require_member_hostnames(given: Given<'_>, facts: &Facts, sides: &[Side]) -> 
 }
 
 /// Warns if anyone with a certificate from the peer CA can pose as a member.
-pub fn open_peer_port_warning(desired: &Desired) -> Option<String> {
+fn open_peer_port_warning(desired: &Desired) -> Option<Warning> {
     let provided = desired.stack.tls.existing.peer.as_ref()?;
     let advice = match desired.waiting.contains(&NewDefault::PeerNames) {
         true => format!("run {}", Command::restart()),
@@ -175,17 +188,20 @@ pub fn open_peer_port_warning(desired: &Desired) -> Option<String> {
         ),
     };
     (desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none()).then(|| {
-        format!(
-            "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
-             certificates to other workloads, those workloads can pose as members. To prevent that, \
-             {advice}",
-            provided.secret
+        Warning::new(
+            WarningCode::OpenPeerPort,
+            format!(
+                "the peer port accepts every certificate from the CA of `Secret/{}`. If that CA also issues \
+                 certificates to other workloads, those workloads can pose as members. To prevent that, \
+                 {advice}",
+                provided.secret
+            ),
         )
     })
 }
 
 /// Warns if the peer port accepts client certificates. That port does not enforce auth.
-fn shared_ca_warning(given: Given<'_>) -> Option<String> {
+fn shared_ca_warning(given: Given<'_>) -> Option<Warning> {
     let Given { desired, observed, .. } = given;
     let [client, peer] = Side::BOTH.map(|side| observed.live.secrets.get(&desired.names.mounted(side)));
     let client = &client?.trusts;
@@ -193,7 +209,10 @@ fn shared_ca_warning(given: Given<'_>) -> Option<String> {
     let is_shared = client.iter().any(|ca| peer.iter().any(|other| other.key_sha256 == ca.key_sha256));
     let is_open = desired.accepts_any_peer_from_external_ca() && desired.stack.network.is_none();
     (is_shared && is_open && uses_auth(given)).then(|| {
-        "clients and members share a CA, so a client can pose as a member and bypass auth".to_owned()
+        Warning::new(
+            WarningCode::SharedCa,
+            "clients and members share a CA, so a client can pose as a member and bypass auth",
+        )
     })
 }
 

@@ -4,7 +4,13 @@
 //! default even if it used to run with a lower limit.
 
 use super::Comparison;
-use crate::{desired::Desired, plan::model::given::Given, value::object::Kind, world::observed::Proposal};
+use crate::{
+    desired::Desired,
+    plan::model::given::Given,
+    plan::{Warning, WarningCode},
+    value::object::Kind,
+    world::observed::Proposal,
+};
 
 impl Comparison {
     /// Suggests a lower memory limit if the pod was rejected for its limit. The plan's checks report the rejection.
@@ -14,7 +20,8 @@ impl Comparison {
                 if message.contains("maximum memory usage") || message.contains("memory max limit to request ratio"))
         };
         if observed.proposals.iter().any(|(key, response)| key.kind == Kind::Pod && is_too_high(response)) {
-            self.warnings.extend(memory_limit_advice(desired));
+            let advice = memory_limit_advice(desired);
+            self.warnings.extend(advice.map(|advice| Warning::new(WarningCode::MemoryLimitAdvice, advice)));
         }
     }
 }

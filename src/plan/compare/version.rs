@@ -13,7 +13,7 @@ use super::Comparison;
 use crate::{
     desired::Desired,
     plan::{
-        Code,
+        Code, Warning, WarningCode,
         data::restore::{changes_version, old_version},
         model::{
             facts::{configured_version, reported_version},
@@ -48,7 +48,8 @@ impl Comparison {
             ),
             Some(_) => {}
             None if changes_version(given) => {
-                self.warnings.push(format!("the restored cluster will run etcd {wanted}, not {runs}"));
+                let message = format!("the restored cluster will run etcd {wanted}, not {runs}");
+                self.warnings.push(Warning::new(WarningCode::RestoreChangesVersion, message));
             }
             None if let Some((when, help)) = minor_change_obstacle(given, runs) => {
                 self.block(Code::Upgrade, format!("etcd cannot change from {runs} to {wanted} {when}"), &help);
@@ -77,15 +78,21 @@ impl Comparison {
                 }),
             );
         } else if runs.minor < wanted.minor {
-            self.warnings.push(format!(
-                "etcd will be upgraded from {runs} to {wanted}. Once every member runs 3.{}, the data can no \
-                 longer be used with 3.{}{}",
-                wanted.minor,
-                runs.minor,
-                if runs.supported() { " without a downgrade" } else { "" }
+            self.warnings.push(Warning::new(
+                WarningCode::MinorUpgrade,
+                format!(
+                    "etcd will be upgraded from {runs} to {wanted}. Once every member runs 3.{}, the data \
+                     can no longer be used with 3.{}{}",
+                    wanted.minor,
+                    runs.minor,
+                    if runs.supported() { " without a downgrade" } else { "" }
+                ),
             ));
         } else if wanted < runs {
-            self.warnings.push(format!("etcd will be downgraded from {runs} to {wanted}"));
+            self.warnings.push(Warning::new(
+                WarningCode::Downgrade,
+                format!("etcd will be downgraded from {runs} to {wanted}"),
+            ));
         }
     }
 }
@@ -124,7 +131,7 @@ fn is_newly_restored(given: Given<'_>) -> bool {
 }
 
 /// Warns that removing `cluster.version` from the stack file does not roll back an unfinished version change.
-fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_>) -> Option<String> {
+fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_>) -> Option<Warning> {
     let before = observed.live.version_before()?;
     let kept = desired.stack.version;
     let is_half_done = match &observed.members {
@@ -133,9 +140,13 @@ fn unfinished_upgrade_warning(Given { desired, observed, restore, .. }: Given<'_
     };
     let can_go_back = before != kept && !before.lacks_probes();
     (can_go_back && is_half_done && restore.is_none() && !desired.stack.version_pinned).then(|| {
-        format!(
-            "`cluster.version` is not set, so members start with etcd {kept}, the version in their current \
-             pod template. To go back to the previous version, set `cluster.version` to \"{before}\""
+        Warning::new(
+            WarningCode::UnfinishedUpgrade,
+            format!(
+                "`cluster.version` is not set, so members start with etcd {kept}, the version in their \
+                 current pod template. To go back to the previous version, set `cluster.version` to \
+                 \"{before}\""
+            ),
         )
     })
 }

@@ -4,7 +4,7 @@
 use super::backup_test::is_due;
 use crate::{
     desired::{Desired, ORDINALS},
-    plan::{Blocked, Code, Plan},
+    plan::{Blocked, Code, Plan, Warning, WarningCode},
     world::observed::Live,
 };
 
@@ -31,9 +31,13 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
         .flat_map(|backup| &backup.schedule)
         .any(|schedule| schedule.keep.is_some());
     if prunes && plan.intended.restore.is_some() && !is_resumed {
-        plan.warnings.push(format!(
-            "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC `{name}` \
-             forever. If the PVC has no room for them, delete them with `etcdctl-stack backups FILE --delete NAME`"
+        plan.warnings.push(Warning::new(
+            WarningCode::OldSnapshotsNeverPruned,
+            format!(
+                "once the restored cluster has a backup, retention keeps the earlier snapshots on PVC \
+                 `{name}` forever. If the PVC has no room for them, delete them with `etcdctl-stack backups \
+                 FILE --delete NAME`"
+            ),
         ));
     }
     if (0..ORDINALS).any(|ordinal| desired.names.claim(ordinal).name == name) {
@@ -49,7 +53,7 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
         if configures_backup {
             plan.blocked.push(missing)
         } else {
-            plan.warnings.push(missing.into_warning())
+            plan.warnings.push(missing.into_warning(WarningCode::BackupPvcMissing))
         }
     } else if configures_backup {
         let guard = if desired.stack.guard_saves_snapshots() {
@@ -57,8 +61,12 @@ pub fn check(plan: &mut Plan, desired: &Desired, live: &Live) {
         } else {
             ""
         };
-        plan.warnings.push(format!(
-            "the backups on PVC `{name}` will be lost if namespace {namespace} is deleted, unless the volume has the reclaim policy Retain{guard}"
+        plan.warnings.push(Warning::new(
+            WarningCode::BackupsInNamespace,
+            format!(
+                "the backups on PVC `{name}` will be lost if namespace {namespace} is deleted, unless the \
+                 volume has the reclaim policy Retain{guard}"
+            ),
         ));
     }
 }

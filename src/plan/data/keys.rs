@@ -12,7 +12,7 @@
 use crate::{
     desired::{Desired, Names},
     plan::{
-        Action, Blocked, Code, Command, Cost, Intent, Restore, Step,
+        Action, Blocked, Code, Command, Cost, Intent, Restore, Step, Warning, WarningCode,
         model::{
             facts::{recorded_cluster, running_quota},
             given::Given,
@@ -150,7 +150,7 @@ pub fn resolve(
 pub struct Planned {
     pub steps: Vec<Step>,
     pub blocked: Vec<Blocked>,
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Warning>,
 }
 
 /// Plans the step that restores the keys, or explains why they cannot be restored. There is no step if no key needs
@@ -179,11 +179,17 @@ pub fn plan(given: Given<'_>, needs_snapshot: bool) -> Planned {
     let step =
         Step::new(step_title(request, changes), vec![action]).costing(resets.then_some(Cost::Rollback));
     warnings.push(match request.cluster_id {
-        Some(_) => "keys are restored in batches of up to 100, not atomically. Watchers see ordinary puts with new \
-         revisions",
-        None => "revision numbers start over in the new cluster, so restart every client that watched keys \
-            in the old cluster",
-    }.to_owned());
+        Some(_) => Warning::new(
+            WarningCode::KeyRestoreNotAtomic,
+            "keys are restored in batches of up to 100, not atomically. Watchers see ordinary puts with new \
+             revisions",
+        ),
+        None => Warning::new(
+            WarningCode::RevisionsStartOver,
+            "revision numbers start over in the new cluster, so restart every client that watched keys in \
+             the old cluster",
+        ),
+    });
     let first = (needs_snapshot && request.cluster_id.is_some()).then(Step::snapshot);
     Planned { steps: first.into_iter().chain([step]).collect(), blocked: Vec::new(), warnings }
 }
@@ -209,35 +215,47 @@ fn step_title(request: &PutBack, changes: Option<&KeyChanges>) -> String {
 }
 
 /// Warns about keys that the plan skips, and warns if there are no keys to write.
-fn skipped_key_warnings(changes: &KeyChanges) -> Vec<String> {
-    let stay = format!(
-        "skipping {} written after the restore point. `--overwrite` resets or deletes such keys",
-        count(changes.stay, "key")
+fn skipped_key_warnings(changes: &KeyChanges) -> Vec<Warning> {
+    let stay = Warning::new(
+        WarningCode::NewerKeysSkipped,
+        format!(
+            "skipping {} written after the restore point. `--overwrite` resets or deletes such keys",
+            count(changes.stay, "key")
+        ),
     );
-    let leased = format!("skipping {} with a current or former lease", count(changes.leased, "key"));
-    let nothing = format!("no key{} has to be put back", changes.prefix.under_prefix_phrase());
+    let leased = Warning::new(
+        WarningCode::LeasedKeysSkipped,
+        format!("skipping {} with a current or former lease", count(changes.leased, "key")),
+    );
+    let nothing = Warning::new(
+        WarningCode::NoKeysToRestore,
+        format!("no key{} has to be put back", changes.prefix.under_prefix_phrase()),
+    );
     let warnings = [(changes.writes() == 0, nothing), (changes.stay > 0, stay), (changes.leased > 0, leased)];
-    warnings.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect()
+    warnings.into_iter().filter_map(|(applies, warning)| applies.then_some(warning)).collect()
 }
 
 /// With `--keys`, describes how many keys a full restore recreates, resets and deletes, or why they could not be
 /// compared. A failed comparison does not block the plan.
-pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<String> {
+pub fn describe_full_restore_changes(Given { observed, .. }: Given<'_>, intent: &Intent) -> Option<Warning> {
     if !intent.show_keys {
         return None;
     }
     let why = match observed.live.keys.as_ref() {
         Some(Ok(KeyChanges { create, reset, delete, compared_with, .. })) => {
-            return Some(format!(
-                "compared with revision {compared_with}, this restore recreates {}, reverts {reset}, and \
-                 deletes {delete}",
-                count(*create, "key")
+            return Some(Warning::new(
+                WarningCode::KeyComparison,
+                format!(
+                    "compared with revision {compared_with}, this restore recreates {}, reverts {reset}, and \
+                     deletes {delete}",
+                    count(*create, "key")
+                ),
             ));
         }
         Some(Err(NotCompared::Failed(why, _) | NotCompared::NoAnswer(why))) => why,
         _ => "a comparison needs a snapshot and a cluster with a quorum",
     };
-    Some(format!("the keys were not compared: {why}"))
+    Some(Warning::new(WarningCode::KeysNotCompared, format!("the keys were not compared: {why}")))
 }
 
 fn cannot_restore(reason: impl Into<String>, help: impl Into<String>) -> Blocked {

@@ -10,7 +10,7 @@
 
 use crate::{
     plan::{
-        Blocked, Code, Command, Ending, Intent,
+        Blocked, Code, Command, Ending, Intent, Warning, WarningCode,
         data::way_back,
         model::{facts::recorded_cluster, given::Given},
     },
@@ -44,16 +44,19 @@ pub fn members_to_replace<'a>(
 
 /// If the plan creates a cluster without volumes, returns a warning that says how many pods must be lost for all data
 /// to be lost.
-pub fn warning(given: Given<'_>) -> Option<String> {
+pub fn warning(given: Given<'_>) -> Option<Warning> {
     let members = usize::from(given.desired.stack.members);
     let fatal_losses = members - quorum(members) + 1;
     let is_guarded = given.desired.stack.guard.as_ref().is_some_and(|guard| guard.may(Repair::LostPod));
     let when = if is_guarded { "when the guard repairs it" } else { "with the next `apply`" };
     (given.desired.names.data_in_pods && !given.bootstrapped).then(|| {
-        format!(
-            "members keep their data in their pods. Deleting a pod deletes that member's data. The member \
-             resyncs from its peers {when}. If {fatal_losses} of {members} pods are lost before any of \
-             them has resynced, all data is lost"
+        Warning::new(
+            WarningCode::DataInPods,
+            format!(
+                "members keep their data in their pods. Deleting a pod deletes that member's data. The \
+                 member resyncs from its peers {when}. If {fatal_losses} of {members} pods are lost before \
+                 any of them has resynced, all data is lost"
+            ),
         )
     })
 }

@@ -6,7 +6,7 @@
 
 use crate::{
     desired::{Desired, MISSING_KEYS},
-    plan::{Command, Intent},
+    plan::{Command, Intent, Warning, WarningCode},
     value::{put_back::PutBack, shell::sanitize_untrusted},
     world::observed::{Intended, Journal, Live},
 };
@@ -50,11 +50,14 @@ pub fn command(desired: &Desired, live: &Live, intended: &Intended) -> Option<Co
 }
 
 /// Warns if a plan lets clients connect without first restoring the missing keys.
-pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
-    Some(format!(
-        "this plan lets clients into a new cluster that may be missing keys from {}, because the restore was \
-         interrupted. To restore those keys first, run {}",
-        sanitize_untrusted(&snapshot_argument(desired, live)?),
-        command(desired, live, intended)?
+pub fn warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
+    Some(Warning::new(
+        WarningCode::KeyRestoreUnfinished,
+        format!(
+            "this plan lets clients into a new cluster that may be missing keys from {}, because the restore \
+             was interrupted. To restore those keys first, run {}",
+            sanitize_untrusted(&snapshot_argument(desired, live)?),
+            command(desired, live, intended)?
+        ),
     ))
 }

@@ -20,7 +20,10 @@ use super::{
 };
 use crate::{
     desired::{Desired, move_in_restore_pod},
-    plan::{Action, Blocked, Code, Command, Cost, Intent, MovePart, Restore, Step, model::given::Given},
+    plan::{
+        Action, Blocked, Code, Command, Cost, Intent, MovePart, Restore, Step, Warning, WarningCode,
+        model::given::Given,
+    },
     value::{
         quantity::{Quantity, count},
         source::{Demands, Moving, Phase, SourceReading, UNNAMED},
@@ -230,7 +233,7 @@ fn require_resumable_move(desired: &Desired, live: &Live, unfinished: Unfinished
 /// Warns if the plan starts members on copied data that could be stale. This applies if the journal no longer has the
 /// run that copied the data, and the source does not respond. We then cannot check whether the source has accepted
 /// writes since the copy.
-pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
+pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<Warning> {
     let unfinished = Unfinished::of(desired, observed)?;
     if has_unfinished_move_run(&observed.live) {
         return None;
@@ -239,10 +242,13 @@ pub fn stale_copy_warning(desired: &Desired, observed: &Observed, intended: &Int
     let id = intended.move_source_id()?;
     let revision = unfinished.copied_revision()?;
     (is_unchecked && unfinished.stage != Stage::Serves).then(|| {
-        format!(
-            "this plan starts the members with data that an earlier move copied from cluster {id} at revision \
-             {revision}. Any later writes to that cluster will be missing. To check for such writes, start the \
-             source cluster and plan again"
+        Warning::new(
+            WarningCode::StaleMoveCopy,
+            format!(
+                "this plan starts the members with data that an earlier move copied from cluster {id} at \
+                 revision {revision}. Any later writes to that cluster will be missing. To check for such \
+                 writes, start the source cluster and plan again"
+            ),
         )
     })
 }
@@ -292,14 +298,17 @@ pub fn step(desired: &Desired, intended: &Intended, part: MovePart) -> Step {
 /// Returns the warnings for a move: which cluster is the source, what its clients need, and how the stack differs
 /// from the source. A source that is stopping or stopped might not respond. The only warning is then that the source
 /// cannot be compared with the copied data.
-pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
+pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
     if let (Phase::Stopping | Phase::Stopped, Some(Err(why))) =
         (recorded_phase(&observed.live), &observed.live.source)
     {
-        return vec![format!(
-            "cannot check whether the source has changed since its data was copied: {why}. If anyone has \
-             disarmed the source cluster's CORRUPT alarm, start the source before you continue. Otherwise, \
-             any writes made after the alarm was disarmed will be lost"
+        return vec![Warning::new(
+            WarningCode::SourceChangesUnchecked,
+            format!(
+                "cannot check whether the source has changed since its data was copied: {why}. If anyone has \
+                 disarmed the source cluster's CORRUPT alarm, start the source before you continue. \
+                 Otherwise, any writes made after the alarm was disarmed will be lost"
+            ),
         )];
     }
     let Some((id, source)) = intended.move_source_id().zip(require_source_status(&observed.live).ok()) else {
@@ -311,18 +320,32 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
     let name =
         if desired.uses_tls() { ", and its host name must be in `tls.server.extra_dns_names`" } else { "" };
     let general = [
-        format!(
-            "the source is cluster {id}: etcd {version}, {members}, {size}. A trial restore estimates how long writes will pause"
+        Warning::new(
+            WarningCode::SourceSummary,
+            format!(
+                "the source is cluster {id}: etcd {version}, {members}, {size}. A trial restore estimates \
+                 how long writes will pause"
+            ),
         ),
-        format!(
-            "the etcd address that your clients use now must route to {}{name}. The move blocks writes to \
-             the source with an alarm, so suspend any job that disarms the source's alarms",
-            desired.client_service_url()
+        Warning::new(
+            WarningCode::MoveNeedsRouting,
+            format!(
+                "the etcd address that your clients use now must route to {}{name}. The move blocks writes \
+                 to the source with an alarm, so suspend any job that disarms the source's alarms",
+                desired.client_service_url()
+            ),
         ),
-        "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`".to_owned(),
+        Warning::new(
+            WarningCode::MoveStopsSource,
+            "`apply` asks you at the terminal to stop the source, or runs `--stop-source COMMAND`",
+        ),
     ];
     let tokens = "afterwards, restart every client that logs in with a password, or the client will hang because its auth \
      token is no longer valid";
     let differences = differences::warnings(desired, &observed.live, source);
-    general.into_iter().chain(source.has_auth.then(|| tokens.to_owned())).chain(differences).collect()
+    general
+        .into_iter()
+        .chain(source.has_auth.then(|| Warning::new(WarningCode::AuthTokensInvalid, tokens)))
+        .chain(differences)
+        .collect()
 }

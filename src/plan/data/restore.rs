@@ -19,7 +19,7 @@
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Command, Intent, OPERATIONS, Restore,
+        Blocked, Code, Command, Intent, OPERATIONS, Restore, Warning, WarningCode,
         data::folders,
         model::{
             blocked,
@@ -233,17 +233,20 @@ pub(super) fn check_database_quota(desired: &Desired, bytes: u64) -> Option<Bloc
 
 /// Warns if the restored data leaves no room for writes. This does not block the restore of a cluster that is down,
 /// because a single read-only member is better than none, and the volumes cannot be expanded first.
-pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<String> {
+pub fn full_database_warning(desired: &Desired, roster: &Roster<'_>, intent: &Intent) -> Option<Warning> {
     let bytes = match intent.restore.as_ref()? {
         Restore::Snapshot { bytes, .. } => *bytes,
         Restore::Survivors => largest_database_bytes(roster)?,
         Restore::Previous | Restore::Revision(_) | Restore::Moved => return None,
     };
     let Blocked { reason, .. } = check_database_quota(desired, bytes)?;
-    Some(format!(
-        "{reason}. No member can join while the database is full, so `apply` may stop after starting the first \
-         member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards",
-        Command::maintain()
+    Some(Warning::new(
+        WarningCode::RestoredDatabaseFull,
+        format!(
+            "{reason}. No member can join while the database is full, so `apply` may stop after starting the \
+             first member. Raise the quota now if `storage.size` allows it; otherwise run {} afterwards",
+            Command::maintain()
+        ),
     ))
 }
 
@@ -274,7 +277,7 @@ pub fn cluster_id_after_restore(live: &Live, restored: &Restored) -> Option<Id> 
 /// for a move, or if there is no such data.
 ///
 /// `saves_snapshot` is true if the plan saves a snapshot. `deletes_claims` is true if it deletes undersized PVCs.
-pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> Option<String> {
+pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> Option<Warning> {
     let live = &given.observed.live;
     let roster = given.roster;
     let restored = given.restore?;
@@ -293,15 +296,22 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
                 blocked::member_snapshot_command(name)
             )
         };
-        return Some(format!(
-            "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, delete pod \
-             {name} (this deletes its data) and apply again. Writes that are not in the restored snapshot are \
-             lost"
+        return Some(Warning::new(
+            WarningCode::RestoreWithTerminatingPvc,
+            format!(
+                "the PVC of {name} is being deleted, so `apply` will refuse to stop the members. {first}, \
+                 delete pod {name} (this deletes its data) and apply again. Writes that are not in the \
+                 restored snapshot are lost"
+            ),
         ));
     }
     Some(match &restored.source {
         // The members never had volumes, so there is no old data to warn about.
-        Source::Snapshot { .. } if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) => return None,
+        Source::Snapshot { .. }
+            if journal.members.is_empty() && live.claims.found().is_some_and(Vec::is_empty) =>
+        {
+            return None;
+        }
         Source::Cluster(_) => return None,
         Source::Survivors => {
             let lost = match may_revive(given.desired, live, roster) {
@@ -310,46 +320,66 @@ pub fn warning(given: Given<'_>, saves_snapshot: bool, deletes_claims: bool) -> 
             };
             let old = match deletes_claims {
                 true => "The old, smaller volumes will be deleted. From then until the first member \
-                    starts, the saved snapshot is the only copy of the data".to_owned(),
-                false => format!("The remaining members' current data stays on their volumes, in the directory {}", backquoted(folder)),
+                    starts, the saved snapshot is the only copy of the data"
+                    .to_owned(),
+                false => format!(
+                    "The remaining members' current data stays on their volumes, in the directory {}",
+                    backquoted(folder)
+                ),
             };
-            format!(
-                "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a billion. {old}",
-                describe_recoverable_data(given)
+            Warning::new(
+                WarningCode::RecoveryLosesWrites,
+                format!(
+                    "{lost}{}. The cluster gets a new ID, and its revision jumps ahead by at least a \
+                     billion. {old}",
+                    describe_recoverable_data(given)
+                ),
             )
         }
-        Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => format!(
-            "members or their volumes may still have newer data{}. To keep that data instead of \
-             restoring the snapshot, use {}. `--restore previous` cannot undo this restore",
-            describe_recoverable_data(given),
-            Command::recover()
+        Source::Snapshot { .. } if recoverable_data_on_request(given).is_ok() => Warning::new(
+            WarningCode::RestoreDiscardsNewerData,
+            format!(
+                "members or their volumes may still have newer data{}. To keep that data instead of \
+                 restoring the snapshot, use {}. `--restore previous` cannot undo this restore",
+                describe_recoverable_data(given),
+                Command::recover()
+            ),
         ),
         Source::Snapshot { .. } if live.claims.found().is_some_and(Vec::is_empty) => return None,
         Source::Snapshot { .. }
             if roster.members().any(|member| member.record.is_some() && member.cannot_start_again()) =>
         {
-            format!(
-                "you may not be able to undo this restore, because not every member still has its data. The \
-                 remaining data stays on the volumes, in the directory {}",
-                backquoted(folder)
+            Warning::new(
+                WarningCode::RestoreUndoUncertain,
+                format!(
+                    "you may not be able to undo this restore, because not every member still has its data. \
+                     The remaining data stays on the volumes, in the directory {}",
+                    backquoted(folder)
+                ),
             )
         }
-        Source::Snapshot { .. } if changes_version(given) => format!(
-            "`--restore previous` cannot undo this restore, because it also changes the etcd version. The current data \
-             stays on the members' volumes, in the directory {}",
-            backquoted(folder)
+        Source::Snapshot { .. } if changes_version(given) => Warning::new(
+            WarningCode::RestoreUndoImpossible,
+            format!(
+                "`--restore previous` cannot undo this restore, because it also changes the etcd version. \
+                 The current data stays on the members' volumes, in the directory {}",
+                backquoted(folder)
+            ),
         ),
-        Source::Snapshot { .. } => format!(
-            "the members' current data stays on their volumes, in the directory {}, so you can undo this \
-             restore with `--restore previous`. Each volume holds both the old and the restored database \
-             until its member is replaced",
-            backquoted(folder)
+        Source::Snapshot { .. } => Warning::new(
+            WarningCode::RestoreKeepsOldData,
+            format!(
+                "the members' current data stays on their volumes, in the directory {}, so you can undo this \
+                 restore with `--restore previous`. Each volume holds both the old and the restored database \
+                 until its member is replaced",
+                backquoted(folder)
+            ),
         ),
-        Source::Folder(_) => {
-            "the cluster's revision may decrease: restart every client that watches keys, or it will silently \
-             miss changes"
-                .to_owned()
-        }
+        Source::Folder(_) => Warning::new(
+            WarningCode::RevisionMayDecrease,
+            "the cluster's revision may decrease: restart every client that watches keys, or it will \
+             silently miss changes",
+        ),
     })
 }
 

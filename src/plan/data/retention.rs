@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 use crate::{
-    plan::{Plan, Verb},
+    plan::{Plan, Verb, Warning, WarningCode},
     value::{
         object::{AZURE_ACCOUNT_VARIABLE, ENDPOINT_VARIABLES, Kind, items},
         quantity::{count, join_with_and},
@@ -51,7 +51,7 @@ impl<'a> Job<'a> {
 /// The announcement that a plan leads to the deletion of backups.
 pub(crate) struct BackupDeletion {
     /// Says what will be deleted, when and why.
-    pub warning: String,
+    pub warning: Warning,
     /// False if only backups from an earlier time are affected, which may not exist.
     pub is_certain: bool,
 }
@@ -101,11 +101,14 @@ impl Plan {
             }
             _ => describe_deleted(&after, &reductions),
         };
-        let warning = format!(
-            "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
-             deletes {deleted}",
-            if is_certain { "will" } else { "may" },
-            backquoted(after.schedule),
+        let warning = Warning::new(
+            WarningCode::BackupsDeleted,
+            format!(
+                "backups {} be deleted, because {cause}. The next scheduled backup ({} in UTC) permanently \
+                 deletes {deleted}",
+                if is_certain { "will" } else { "may" },
+                backquoted(after.schedule),
+            ),
         );
         Some(BackupDeletion { warning, is_certain })
     }

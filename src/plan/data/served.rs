@@ -17,7 +17,9 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::{Action, Command, Cost, Expects, Intent, Plan, Step, model::facts::data_folder},
+    plan::{
+        Action, Command, Cost, Expects, Intent, Plan, Step, Warning, WarningCode, model::facts::data_folder,
+    },
     value::shell::{backquoted, sanitize_untrusted},
     world::{
         observed::{Journal, Live, Observed, Served, VolumeRecord, journal::Source},
@@ -219,21 +221,22 @@ pub fn check(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &I
     let resumes = intent.unfinished_run(live).is_some_and(|run| run.intended.restore.is_some());
     let missing_writes = if is_restoring || resumes { None } else { find_missing_writes(desired, observed) };
     let warning = missing_writes
-        .map(|gap| gap.of("this plan starts"))
+        .map(|gap| Warning::new(WarningCode::StartsOlderData, gap.of("this plan starts")))
         .or_else(|| move_in::stale_copy_warning(desired, observed, &plan.intended))
         .or_else(|| missing_keys::warning(desired, live, &plan.intended));
     if let Some(warning) = warning
         && let Some(step) = plan.steps.iter_mut().find(|step| lets_clients_in(desired, step))
     {
         step.costs.push(Cost::Rollback);
-        plan.warnings.insert(0, warning);
+        plan.warnings.push(warning);
     }
     if !is_restoring
         && let Some(gap) = unapproved_rollback(desired, observed)
         && let Some(step) = plan.steps.first_mut()
     {
         step.costs.push(Cost::Rollback);
-        plan.warnings.insert(0, gap.of("this plan continues with"));
+        plan.warnings
+            .push(Warning::new(WarningCode::ContinuesWithOlderData, gap.of("this plan continues with")));
     }
     if is_restoring && find_missing_writes(desired, observed).is_some() {
         plan.warnings.extend(omitted_data_warning(plan, desired, live));
@@ -305,15 +308,18 @@ fn lets_clients_in(desired: &Desired, step: &Step) -> bool {
 
 /// Warns that this restore leaves out data that clients have used. Called when an earlier restore has left the
 /// members pointing at a data directory that may be outdated.
-fn omitted_data_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<String> {
+fn omitted_data_warning(plan: &Plan, desired: &Desired, live: &Live) -> Option<Warning> {
     let journal = live.journal.found()?;
     let record = reconciled_volume_record(desired, live).ok()?;
     let started = match &plan.intended.restore.as_ref()?.source {
         Source::Folder(folder) => folder.as_str(),
         _ => "",
     };
-    Some(format!(
-        "after this plan, the members will not use {}",
-        describe_omitted_data(journal, &record, started)?
+    Some(Warning::new(
+        WarningCode::RestoreOmitsData,
+        format!(
+            "after this plan, the members will not use {}",
+            describe_omitted_data(journal, &record, started)?
+        ),
     ))
 }

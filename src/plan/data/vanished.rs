@@ -7,6 +7,7 @@
 use crate::{
     desired::Desired,
     plan::{
+        Warning, WarningCode,
         data::way_back,
         model::{facts::recorded_cluster, given::Given},
     },
@@ -35,21 +36,27 @@ fn is_stack_absent(desired: &Desired, live: &Live) -> bool {
 
 /// Warns if a plan creates an empty cluster although an earlier cluster has backups, or the backups could not be
 /// listed. Clients would find a healthy cluster without their keys. Returns `None` if the plan restores data.
-pub fn existing_backups_warning(given: Given<'_>) -> Option<String> {
+pub fn existing_backups_warning(given: Given<'_>) -> Option<Warning> {
     let desired = given.desired;
     let live = &given.observed.live;
     if given.restore.is_some() || given.intended.put_back.is_some() || !is_stack_absent(desired, live) {
         return None;
     }
     Some(match snapshot(desired, live).and_then(|_| way_back::help(desired, live)) {
-        Some(help) => format!(
-            "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get that data \
-             back, {help}"
+        Some(help) => Warning::new(
+            WarningCode::EmptyClusterDespiteBackups,
+            format!(
+                "this plan creates an EMPTY cluster, but there are snapshots of an earlier cluster. To get \
+                 that data back, {help}"
+            ),
         ),
-        None => format!(
-            "this plan creates an empty cluster. If this stack existed before, it may have snapshots, but \
-             this tool could not check for them: {}",
-            live.snapshots.unread.as_ref()?
+        None => Warning::new(
+            WarningCode::EmptyClusterBackupsUnchecked,
+            format!(
+                "this plan creates an empty cluster. If this stack existed before, it may have snapshots, \
+                 but this tool could not check for them: {}",
+                live.snapshots.unread.as_ref()?
+            ),
         ),
     })
 }

@@ -10,7 +10,7 @@
 use crate::{
     desired::{Desired, Names, restore_pod_past_seen_revisions},
     plan::{
-        Action, Blocked, Code, Command, Expects, Plan,
+        Action, Blocked, Code, Command, Expects, Plan, Warning, WarningCode,
         model::{facts::recorded_cluster, given::Given},
     },
     value::{member::Id, object::Object, put_back::Origin},
@@ -99,7 +99,7 @@ pub fn source(intended: &Intended) -> Option<&str> {
 
 /// Warns if backups have writes that a restore or recovery may lose, or if some backups could not be listed. Does not
 /// apply to a move or to `--restore previous`.
-pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
+pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
     if !intended.chooses_data_to_keep() {
         return Vec::new();
     }
@@ -111,9 +111,12 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
         _ => beyond.iter().collect(),
     };
     let left_out = describe_writes_in(&left_out).map(|writes| {
-        format!(
-            "this may leave out {writes}. The backups with those writes are kept, but this tool will no \
-            longer suggest restoring them. Run `etcdctl-stack backups FILE` to list them"
+        Warning::new(
+            WarningCode::NewerBackupLeftOut,
+            format!(
+                "this may leave out {writes}. The backups with those writes are kept, but this tool will no \
+                 longer suggest restoring them. Run `etcdctl-stack backups FILE` to list them"
+            ),
         )
     });
     let accepts = if intended.restore.as_ref().is_some_and(|restored| restored.is_recovery()) {
@@ -121,12 +124,12 @@ pub fn newer_backup_warnings(given @ Given { desired, observed, intended, .. }: 
     } else {
         ""
     };
-    let unread = observed
-        .live
-        .snapshots
-        .unread
-        .as_ref()
-        .map(|why| format!("a newer backup may exist, because {why}{accepts}"));
+    let unread = observed.live.snapshots.unread.as_ref().map(|why| {
+        Warning::new(
+            WarningCode::NewerBackupsUnchecked,
+            format!("a newer backup may exist, because {why}{accepts}"),
+        )
+    });
     left_out.into_iter().chain(unread).collect()
 }
 

@@ -8,7 +8,7 @@
 use crate::{
     desired::{Desired, ORDINALS},
     plan::{
-        Blocked, Code, Intent, Plan,
+        Blocked, Code, Intent, Plan, Warning, WarningCode,
         data::{
             move_in::{Stage, Unfinished},
             served,
@@ -62,7 +62,10 @@ pub fn destroy(
     let roster = &Roster::of(&desired.names, observed);
     plan.intended = resolve_delete_requests(plan, desired, live, intent);
     if facts::is_namespace_terminating(desired, live) {
-        plan.warnings.push(format!("`{}` is being deleted, with everything in it", desired.namespace.key));
+        plan.warnings.push(Warning::new(
+            WarningCode::NamespaceTerminating,
+            format!("`{}` is being deleted, with everything in it", desired.namespace.key),
+        ));
         return;
     }
     if plan.recorded.is_some()
@@ -87,9 +90,10 @@ pub fn destroy(
     block_cascading_deletes(plan, live);
     // Disconnecting the clients restarts the members, which would delete data that is stored in their pods.
     if deletions.snapshot && deletions.data_in_pods {
-        plan.warnings.push(
-            "clients can write until the members stop: what they write after the snapshot is lost".to_owned(),
-        );
+        plan.warnings.push(Warning::new(
+            WarningCode::WritesAfterSnapshotLost,
+            "clients can write until the members stop: what they write after the snapshot is lost",
+        ));
     } else if deletions.snapshot {
         deletions.disconnect = clients::plan_disconnect(desired, observed, &deletions);
     }
@@ -229,7 +233,10 @@ fn objects_to_delete(plan: &mut Plan, desired: &Desired, live: &Live) -> Deletio
                 "destroying the rest of the stack would break the StatefulSet's pods. Run `apply` to see \
                  how to adopt the StatefulSet",
             )),
-            Some(why) => plan.warnings.push(format!("`{key}` is left alone, because {why}")),
+            Some(why) => plan.warnings.push(Warning::new(
+                WarningCode::ObjectLeftAlone,
+                format!("`{key}` is left alone, because {why}"),
+            )),
         }
     }
     deletions
@@ -302,21 +309,24 @@ fn warn_about_kept_objects(
         } else {
             "Without the deleted PVCs, `apply` cannot bring the cluster back"
         };
-        plan.warnings.push(format!(
-            "kept: {}. {apply}; to delete them as well, name them with `--delete`",
-            kept.join(", ")
+        plan.warnings.push(Warning::new(
+            WarningCode::ObjectsKept,
+            format!("kept: {}. {apply}; to delete them as well, name them with `--delete`", kept.join(", ")),
         ));
     }
     if let Some(others) = live.neighbours.describe() {
-        plan.warnings.push(format!(
-            "left alone in `{}`, because they do not belong to this stack: {others}",
-            desired.namespace.key
+        plan.warnings.push(Warning::new(
+            WarningCode::OtherObjectsInNamespace,
+            format!(
+                "left alone in `{}`, because they do not belong to this stack: {others}",
+                desired.namespace.key
+            ),
         ));
     }
     if let Some(unread) = live.neighbours.describe_unread() {
-        plan.warnings.push(format!(
-            "there may be other objects in `{}`: {unread} cannot be listed",
-            desired.namespace.key
+        plan.warnings.push(Warning::new(
+            WarningCode::NamespaceNotListed,
+            format!("there may be other objects in `{}`: {unread} cannot be listed", desired.namespace.key),
         ));
     }
     let unrecorded = roster.members().filter(|known| known.has_started() && known.record.is_none());
@@ -328,10 +338,13 @@ fn warn_about_kept_objects(
             .is_some_and(|etcd| etcd.has_quorum && etcd.healthy.iter().any(|member| member == name))
     };
     if !unrecorded.iter().all(is_healthy) && !kept.is_empty() && !is_moving_in {
-        plan.warnings.push(format!(
-            "the journal has no record of {}: run `apply` first to record all members. The PVC of an \
-             unrecorded member cannot be reused after the stack is destroyed",
-            unrecorded.join(", ")
+        plan.warnings.push(Warning::new(
+            WarningCode::UnrecordedMembers,
+            format!(
+                "the journal has no record of {}: run `apply` first to record all members. The PVC of an \
+                 unrecorded member cannot be reused after the stack is destroyed",
+                unrecorded.join(", ")
+            ),
         ));
     }
 }

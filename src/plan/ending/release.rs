@@ -8,7 +8,7 @@ use super::{destroy::pvc_key, unfinished_adoption};
 use crate::{
     desired::{Desired, Window},
     plan::{
-        Change, Command, Intent, Plan, Verb,
+        Change, Command, Intent, Plan, Verb, Warning, WarningCode,
         data::{folders, served},
         model::object_owner::{InStackFile, why_not_ours},
         order::{self, end_of_stack::Target},
@@ -34,7 +34,10 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
             None => targets.push(Target::of(object)),
             // The object was already released, or no run ever created it.
             Some(_) if !recorded_inventory(desired, live).has(&object.key) => {}
-            Some(why) => plan.warnings.push(format!("`{}` is left alone, because {why}", object.key)),
+            Some(why) => plan.warnings.push(Warning::new(
+                WarningCode::ObjectLeftAlone,
+                format!("`{}` is left alone, because {why}", object.key),
+            )),
         }
     }
     let has_records = live.has_journal_or_lock();
@@ -46,7 +49,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
     if live.journal.found().and_then(Journal::previous).is_some() && !will_be_on_volume {
         let warning = "the journal will be deleted, so `--restore previous` will no longer be able to return to the data from \
          before the last restore";
-        plan.warnings.push(warning.to_owned());
+        plan.warnings.push(Warning::new(WarningCode::ReleaseForgetsPreviousData, warning));
     }
     if unfinished_adoption::has_foreign_pods(live) {
         unfinished_adoption::undo_adoption(plan, desired, observed);
@@ -69,7 +72,7 @@ pub fn release(plan: &mut Plan, desired: &Desired, observed: &Observed) {
 
 /// Warns if a run was interrupted while a member was joining. That can leave the bootstrap ConfigMap unsealed
 /// or the PVCs without a cluster ID, and the stack could then not be adopted again.
-fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<String> {
+fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let key = desired.names.bootstrap();
     let is_open = Window::read(&desired.names, live.object(&key)?) != Some(Window::Sealed);
     let is_annotated = live.claims.found().into_iter().flatten().any(|claim| claim.cluster_id.is_some());
@@ -78,21 +81,27 @@ fn interrupted_join_warning(desired: &Desired, live: &Live) -> Option<String> {
     let should_be_annotated =
         !has_restored_data && !desired.names.data_in_pods && !unfinished_adoption::has_foreign_pods(live);
     (is_open || should_be_annotated && !is_annotated).then(|| {
-        format!(
-            "a run was interrupted while a member was joining, so `--adopt` would refuse `{key}` after the \
-             release. To avoid that, first finish the run with {}",
-            Command::apply(Intent::default())
+        Warning::new(
+            WarningCode::ReleaseDuringJoin,
+            format!(
+                "a run was interrupted while a member was joining, so `--adopt` would refuse `{key}` after \
+                 the release. To avoid that, first finish the run with {}",
+                Command::apply(Intent::default())
+            ),
         )
     })
 }
 
 /// Warns if etcd has a downgrade enabled. An interrupted run can leave it that way, even during an upgrade.
-fn downgrade_warning(observed: &Observed) -> Option<String> {
+fn downgrade_warning(observed: &Observed) -> Option<Warning> {
     let Members::Read(reading) = &observed.members else { return None };
     let to = reading.statuses.values().flatten().find_map(|status| status.downgrade.as_deref())?;
-    Some(format!(
-        "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
-         with `apply`, or run `etcdctl downgrade cancel`",
-        minor_of(to)
+    Some(Warning::new(
+        WarningCode::ReleaseDuringDowngrade,
+        format!(
+            "a downgrade to etcd {} is enabled, so no new member can join. First finish the version change \
+             with `apply`, or run `etcdctl downgrade cancel`",
+            minor_of(to)
+        ),
     ))
 }

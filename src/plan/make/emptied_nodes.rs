@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use crate::{
     desired::Desired,
-    plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait},
+    plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait, Warning, WarningCode},
     value::quantity::count,
     world::{
         observed::{Live, Lookup, Supplement},
@@ -63,15 +63,17 @@ pub fn add_autoscaler_risk(
         plan.checks.push(volume_check(live, &local, &unknown));
     }
     if !unknown.is_empty() {
-        plan.warnings
-            .push(format!("if the members' volumes are on node-local disks, {}", describe_risk(&unknown)));
+        plan.warnings.push(Warning::new(
+            WarningCode::AutoscalerMayDeleteVolumes,
+            format!("if the members' volumes are on node-local disks, {}", describe_risk(&unknown)),
+        ));
     }
     if !local.is_empty() {
         let snapshot = "To be able to recover from that loss, store a snapshot in a bucket or in a persistent \
              directory";
-        plan.warnings.push(format!(
-            "the members' volumes are tied to their nodes, so {}. {snapshot}",
-            describe_risk(&local)
+        plan.warnings.push(Warning::new(
+            WarningCode::AutoscalerDeletesVolumes,
+            format!("the members' volumes are tied to their nodes, so {}. {snapshot}", describe_risk(&local)),
         ));
     }
     if local.is_empty() && unknown.is_empty() {
@@ -123,8 +125,12 @@ fn is_snapshot_safe(
     if let Some(pvc) = store.pvc_name() {
         let volume = supplement.backup_volume.as_ref().and_then(Lookup::found);
         if Locality::of(pvc, volume, supplement) != Locality::Portable {
-            plan.warnings.push(format!(
-                "the snapshots on PVC `{pvc}` may be lost too, because its volume is not known to outlive its node"
+            plan.warnings.push(Warning::new(
+                WarningCode::AutoscalerMayDeleteBackups,
+                format!(
+                    "the snapshots on PVC `{pvc}` may be lost too, because its volume is not known to \
+                     outlive its node"
+                ),
             ));
             return false;
         }

@@ -10,7 +10,7 @@
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code, Command, Ending, Intent, OPERATIONS, Plan,
+        Blocked, Code, Command, Ending, Intent, OPERATIONS, Plan, Warning, WarningCode,
         data::{
             move_in::{Stage, Unfinished},
             restore, served,
@@ -93,34 +93,42 @@ fn block_unsafe_release(desired: &Desired, observed: &Observed, run: &Run) -> Op
 pub fn add_warnings(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let run = observed.live.journal.found().and_then(Journal::unfinished);
     let moving = Unfinished::of(desired, observed);
-    let mut warnings = Vec::new();
     match (intent.end, run) {
         _ if !plan.blocked.is_empty() => {}
-        (None, None) if intent.abandon && moving.is_none() => warnings.push(NOTHING_TO_ABANDON.to_owned()),
-        (None, Some(run)) if intent.abandon && moving.is_none() => warnings.push(abandoned_run_warning(run)),
+        (None, None) if intent.abandon && moving.is_none() => {
+            plan.warnings.push(Warning::new(WarningCode::NothingToAbandon, NOTHING_TO_ABANDON))
+        }
+        (None, Some(run)) if intent.abandon && moving.is_none() => {
+            plan.warnings.push(abandoned_run_warning(run))
+        }
         (None, _) => {}
         (Some(_), _) if plan.is_empty() => {}
         (Some(ending), _) => {
             let requested_run =
                 run.filter(|run| run.intended.end.is_none() && !describe_operations(run).is_empty());
-            warnings.extend(
+            plan.warnings.extend(
                 moving
-                    .map(|moving| moving.after(ending))
+                    .map(|moving| Warning::new(WarningCode::MoveUnfinished, moving.after(ending)))
                     .or_else(|| requested_run.map(abandoned_run_warning)),
             );
             let is_down = ending == Ending::Release && observed.members == Members::NotRunning;
             if is_down {
-                warnings.push("no member runs, and `release` will leave the cluster stopped".to_owned());
+                plan.warnings.push(Warning::new(
+                    WarningCode::ReleaseLeavesStopped,
+                    "no member runs, and `release` will leave the cluster stopped",
+                ));
             }
             let keeps_data = plan.needs().data_loss.is_empty();
             if let Some(gap) = served::find_missing_writes(desired, observed)
                 && keeps_data
             {
-                warnings.push(gap.of("the next start would serve"));
+                plan.warnings.push(Warning::new(
+                    WarningCode::NextStartServesOlderData,
+                    gap.of("the next start would serve"),
+                ));
             }
         }
     }
-    plan.warnings.splice(..0, warnings);
 }
 
 const NOTHING_TO_ABANDON: &str = "`--abandon` has no effect on this plan, because no unfinished run is \
@@ -132,19 +140,23 @@ fn describe_operations(run: &Run) -> Vec<String> {
 }
 
 /// Warns that the plan discards `run`, and says how far the run got and what it was asked to do.
-fn abandoned_run_warning(run: &Run) -> String {
+fn abandoned_run_warning(run: &Run) -> Warning {
     let done = run.steps.done;
     let total = run.steps.all;
     match describe_operations(run).join("; ") {
-        requests if requests.is_empty() => format!(
-            "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them. \
-             This plan goes from the current state to what the stack file describes"
-        ),
-        requests => {
+        requests if requests.is_empty() => Warning::new(
+            WarningCode::RunAbandoned,
             format!(
-                "this plan abandons the unfinished run after {done} of its {total} steps. That run was \
-                 asked to {requests}"
-            )
-        }
+                "the unfinished run completed {done} of {total} steps, and `--abandon` does not undo them. \
+                 This plan goes from the current state to what the stack file describes"
+            ),
+        ),
+        requests => Warning::new(
+            WarningCode::RunAbandoned,
+            format!(
+                "this plan abandons the unfinished run after {done} of its {total} steps. That run was asked \
+                 to {requests}"
+            ),
+        ),
     }
 }

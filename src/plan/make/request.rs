@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Foreign, Intent, Plan,
+        Blocked, Foreign, Intent, Plan, Warning, WarningCode,
         actions::Inputs,
         approval::resolve::{self, Resolved},
         check,
@@ -42,7 +42,7 @@ pub struct Request<'a> {
     /// Errors from resolving `intent`. Each one blocks the plan.
     unresolved: Vec<Blocked>,
     /// A warning from resolving `intent`.
-    warning: Option<String>,
+    warning: Option<Warning>,
     /// The foreign fields that the user has asked to remove.
     removals: Vec<Removal>,
     /// The foreign fields that the plan leaves in place.
@@ -147,7 +147,12 @@ impl<'a> Request<'a> {
         }
         comparison.warnings.extend(inventory::ignored_entries_warning(desired, live));
         let help = "install the Prometheus operator, then apply again to create the object";
-        let unknown = |kind| format!("Kubernetes does not know the kind {kind}: {help}");
+        let unknown = |kind| {
+            Warning::new(
+                WarningCode::UnknownKind,
+                format!("Kubernetes does not know the kind {kind}: {help}"),
+            )
+        };
         comparison.warnings.extend(live.unknown_kinds.iter().map(unknown));
         comparison.blocked.extend(foreign::dangerous_field_blockers(&foreign));
         foreign

@@ -19,7 +19,8 @@ use super::{changing, request::Request};
 use crate::{
     desired::{Desired, with_replicas},
     plan::{
-        Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait,
+        Action, Blocked, Code, Cost, Expects, Intent, Plan, Precondition, Restore, Step, Wait, Warning,
+        WarningCode,
         data::{lost_in_pods, restore::stalled, snapshot::Snapshot, way_back},
         members::{cluster_health, evidence},
         model::{blocked::member_snapshot_command, facts::recorded_cluster, given::Given},
@@ -125,7 +126,7 @@ pub fn plan(
     plan.warnings.extend(way_back::newer_backup_warnings(given));
     plan.blocked.extend(refusal);
     plan.steps.splice(..0, teardown);
-    plan.warnings.push(KEYS_ONLY_WARNING.to_owned());
+    plan.warnings.push(Warning::new(WarningCode::OnlyKeysRecovered, KEYS_ONLY_WARNING));
     plan.warnings.extend(evidence::warnings(roster));
     plan.etcd = cluster_health::summary(desired, observed, roster, given.now);
     plan.voters.before = roster.voters();

@@ -88,7 +88,7 @@ fn unchecked<'a>(plan: &'a Plan, name: &str) -> Option<&'a str> {
 
 #[test]
 fn destroy_only_vouches_for_a_final_snapshot_that_was_found() {
-    let vouches = |plan: &Plan| plan.warnings.concat().contains("was saved to");
+    let vouches = |plan: &Plan| plan.warnings.iter().any(|warning| warning.message.contains("was saved to"));
     let mut scene = Scene::second_destroy();
     scene.supplement.saved_snapshot = Some(Lookup::Found(()));
     assert!(scene.plan().is_applicable() && vouches(&scene.plan()), "{:?}", scene.plan().blocked);
@@ -129,7 +129,11 @@ fn unreadable_volume_counts_as_local_unless_its_pvc_names_a_cloud_disk() {
         let pvcs = (0..3).map(|ordinal| scene.desired.names.claim(ordinal).name);
         scene.supplement.provisioners = pvcs.map(|pvc| (pvc, provisioner.to_owned())).collect();
         assert_eq!(scene.needs_consent(), needs_consent, "{provisioner}");
-        assert_eq!(scene.plan().warnings.concat().contains("autoscaler"), needs_consent, "{provisioner}");
+        assert_eq!(
+            scene.plan().warnings.iter().any(|warning| warning.message.contains("autoscaler")),
+            needs_consent,
+            "{provisioner}"
+        );
     }
 }
 

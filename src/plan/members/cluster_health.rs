@@ -11,7 +11,7 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Code, Command, Etcd, Precondition,
+        Action, Blocked, Code, Command, Etcd, Precondition, Warning, WarningCode,
         model::{
             facts::{live_quota, running_quota},
             given::Given,
@@ -328,10 +328,10 @@ fn blocked_by_unhealthy_voters(
 }
 
 /// Warns about a full database and unhealthy members. Used for plans that do not change the members.
-pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
+pub fn warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let Given { desired, roster, .. } = given;
     let Some(reading) = roster.reading.filter(|reading| reading.linearizable) else { return Vec::new() };
-    let warning_for = |known: &Known<'_>| {
+    let describe_member = |known: &Known<'_>| {
         let name = &known.name;
         let what = roster.ailment(known)?;
         if known.mixup().is_some() {
@@ -359,19 +359,20 @@ pub fn warnings(given: Given<'_>, state: &State) -> Vec<String> {
     };
     let full = (state.space == Space::Full).then(|| {
         let (reason, help) = describe_full_database(desired, reading);
-        format!("{reason}; {help}")
+        Warning::new(WarningCode::DatabaseFull, format!("{reason}; {help}"))
     });
     let sick = state.sick.iter().filter_map(|ordinal| roster.at(*ordinal));
-    full.into_iter().chain(sick.filter_map(warning_for)).collect()
+    let unhealthy =
+        sick.filter_map(describe_member).map(|message| Warning::new(WarningCode::MemberUnhealthy, message));
+    full.into_iter().chain(unhealthy).collect()
 }
 
 /// During bootstrap, explains why the first member is not running, if the cause is known.
-pub fn first_member_down_warning(given: Given<'_>) -> Option<String> {
+pub fn first_member_down_warning(given: Given<'_>) -> Option<Warning> {
     let founder = given.roster.at(0)?;
-    (!given.bootstrapped).then_some(format!(
-        "{} is not running: {}",
-        founder.name,
-        founder.trouble()?.describe()
+    (!given.bootstrapped).then_some(Warning::new(
+        WarningCode::FirstMemberDown,
+        format!("{} is not running: {}", founder.name, founder.trouble()?.describe()),
     ))
 }
 

@@ -2,14 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use crate::world::{
-    observed::Clue,
-    roster::{Known, Roster},
-    rules::causes::Cause,
+use crate::{
+    plan::{Warning, WarningCode},
+    world::{
+        observed::Clue,
+        roster::{Known, Roster},
+        rules::causes::Cause,
+    },
 };
 
 /// Returns one warning per member that has evidence. It lists the cause, if known, followed by the evidence.
-pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
+pub fn warnings(roster: &Roster<'_>) -> Vec<Warning> {
     let mut shown = BTreeSet::new();
     let warning = |known: &Known<'_>| {
         let clues = known.clues();
@@ -25,7 +28,10 @@ pub fn warnings(roster: &Roster<'_>) -> Vec<String> {
         let cause = known.likely_cause().map(Cause::describe_with_prefix).or_else(cause);
         let lines: Vec<String> =
             cause.into_iter().chain(Clue::format_new_clues(&clues, &mut shown)).collect();
-        Some(format!("diagnostics for {}:\n{}", known.name, lines.join("\n")))
+        Some(Warning::new(
+            WarningCode::MemberDiagnostics,
+            format!("diagnostics for {}:\n{}", known.name, lines.join("\n")),
+        ))
     };
     roster.members().filter_map(warning).collect()
 }

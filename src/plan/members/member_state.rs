@@ -13,7 +13,7 @@ use super::{
 use crate::{
     desired::Window,
     plan::{
-        Blocked,
+        Blocked, Warning, WarningCode,
         compare::{
             Comparison,
             template::{self, Template},
@@ -340,7 +340,7 @@ fn members_inferred_from_pvcs(given: Given<'_>) -> BTreeSet<usize> {
 }
 
 /// Warns that the journal was deleted and that the members were inferred from their PVCs.
-pub fn inferred_members_warning(given: Given<'_>) -> Option<String> {
+pub fn inferred_members_warning(given: Given<'_>) -> Option<Warning> {
     let Given { observed, roster, .. } = given;
     let ordinals = members_inferred_from_pvcs(given);
     let known = roster.members().filter(|known| ordinals.contains(&known.ordinal) && known.claim.is_some());
@@ -348,10 +348,13 @@ pub fn inferred_members_warning(given: Given<'_>) -> Option<String> {
     let founding = observed.live.journal.found().and_then(|journal| journal.founding.as_ref());
     let is_deleted = founding.is_none_or(|founding| founding.claim_uid.is_none());
     (observed.members == Members::NotRunning && !names.is_empty() && is_deleted).then(|| {
-        format!(
-            "the journal, which records the members, was deleted. The members whose PVCs are annotated \
-             with this cluster's ID will be started ({})",
-            names.join(", ")
+        Warning::new(
+            WarningCode::MembersInferredFromPvcs,
+            format!(
+                "the journal, which records the members, was deleted. The members whose PVCs are annotated \
+                 with this cluster's ID will be started ({})",
+                names.join(", ")
+            ),
         )
     })
 }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     plan::{
-        Action, BeforeAfter, Blocked, Change, Code,
+        Action, BeforeAfter, Blocked, Change, Code, Warning, WarningCode,
         actions::Inputs,
         compare::{self, Comparison},
         data::{lost_in_pods, restore, vanished},
@@ -42,7 +42,7 @@ pub struct MemberFindings {
     changes: Vec<Change>,
     blocked: Vec<Blocked>,
     unread: Option<Unread>,
-    warnings: Vec<String>,
+    warnings: Vec<Warning>,
 }
 
 impl MemberFindings {
@@ -117,7 +117,7 @@ impl<'a> DraftMoves<'a> {
     pub fn finish(
         self,
         before: usize,
-        warnings: impl IntoIterator<Item = Option<String>>,
+        warnings: impl IntoIterator<Item = Option<Warning>>,
         reasons: Vec<Blocked>,
     ) -> (Moves, MemberFindings) {
         let given = self.given;
@@ -132,7 +132,10 @@ impl<'a> DraftMoves<'a> {
             state.map_or(!self.found.cut_off, |state| needs_no_further_plan(state, &self.moves));
         if self.may_regain_quorum() {
             complete = false;
-            findings.warnings.extend(self.state.reasons().iter().cloned().map(Blocked::into_warning));
+            let reasons = self.state.reasons().iter().cloned();
+            findings
+                .warnings
+                .extend(reasons.map(|reason| reason.into_warning(WarningCode::BlockerAwaitsQuorum)));
         } else {
             findings.blocked.extend_from_slice(self.state.reasons());
         }
@@ -151,7 +154,7 @@ impl<'a> DraftMoves<'a> {
 
     /// Warns about a member that has not responded since its pod changed. Returns `None` if the plan restarts that
     /// member, or if member changes are blocked.
-    pub fn revert_advice(&self) -> Option<String> {
+    pub fn revert_advice(&self) -> Option<Warning> {
         match self.state {
             MemberState::Known(state) => unreachable::revert_advice(self.given, &state.rollout.outdated),
             MemberState::Unknown => unreachable::revert_advice(self.given, &[].into()),
@@ -160,11 +163,14 @@ impl<'a> DraftMoves<'a> {
     }
 
     /// Returns warnings about the existing cluster, such as a deleted journal or settings lost in an adoption.
-    fn cluster_warnings(&self) -> Vec<String> {
+    fn cluster_warnings(&self) -> Vec<Warning> {
         let given = self.given;
         let mut warnings = Vec::from_iter(match self.state {
             MemberState::Known(_) => member_state::inferred_members_warning(given),
-            _ => self.found.cut_off.then(|| CERTIFICATES_NEEDED_WARNING.to_owned()),
+            _ => self
+                .found
+                .cut_off
+                .then(|| Warning::new(WarningCode::CertificatesNeeded, CERTIFICATES_NEEDED_WARNING)),
         });
         warnings.extend(adopt_cluster::former_owners::warnings(given));
         warnings.extend(
@@ -179,13 +185,16 @@ impl<'a> DraftMoves<'a> {
     }
 
     /// Returns warnings about problems that will remain after the moves.
-    fn remaining_problem_warnings(&self, state: &State) -> Vec<String> {
+    fn remaining_problem_warnings(&self, state: &State) -> Vec<Warning> {
         let given @ Given { desired, observed, .. } = self.given;
         let (last, mut warnings) = match self.moves.last() {
             None => (state, cluster_health::warnings(given, state)),
             Some(last) => (&last.after, Vec::from_iter(volumes::kept_pvcs_warning(desired, &self.moves))),
         };
-        warnings.extend(last.has_postponed_joins().then(|| JOINS_POSTPONED_WARNING.to_owned()));
+        warnings.extend(
+            last.has_postponed_joins()
+                .then(|| Warning::new(WarningCode::JoinsPostponed, JOINS_POSTPONED_WARNING)),
+        );
         if last.rollout.rotations.contains_key(&Side::Client) {
             warnings.extend(rotation::describe_clients_to_restart(desired, &observed.live));
             warnings.extend(rotation::rotation_in_progress_warning(desired, &observed.live, given.intended));
@@ -222,10 +231,14 @@ const JOINS_POSTPONED_WARNING: &str = "members cannot join during a downgrade or
     `tls.peer.mode`. This plan finishes that change first. Apply again afterwards to add the remaining \
     members";
 
-fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Option<String> {
+fn no_fault_tolerance_warning(BeforeAfter { before, after }: BeforeAfter) -> Option<Warning> {
     let copy = if after == 1 { ", and one member has the only copy of the data" } else { "" };
-    (after < before && (1..3).contains(&after))
-        .then(|| format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"))
+    (after < before && (1..3).contains(&after)).then(|| {
+        Warning::new(
+            WarningCode::NoFaultTolerance,
+            format!("afterwards the cluster tolerates no failures: every restart means downtime{copy}"),
+        )
+    })
 }
 
 /// Returns true if no further plan is needed after these moves. Orphaned pods always need another plan, because we

@@ -1,7 +1,7 @@
 //! Restricts plans while a member's volume may hold the data of another member or cluster (a `Mixup`).
 
 use crate::{
-    plan::{Blocked, Code, Plan},
+    plan::{Blocked, Code, Plan, Warning, WarningCode},
     world::{
         observed::{Mixup, journal::Restored},
         roster::Roster,
@@ -32,14 +32,19 @@ pub fn check(plan: &mut Plan, roster: &Roster<'_>) {
                 "`etcdctl-stack status FILE` says what to do",
             ));
         } else if known.claim.is_some_and(|claim| plan.needs().data_loss.contains(&claim.name)) {
-            plan.warnings
-                .push(format!("{what}. This plan deletes that PVC without saving a snapshot of its data"));
+            plan.warnings.push(Warning::new(
+                WarningCode::MismatchedPvcDeleted,
+                format!("{what}. This plan deletes that PVC without saving a snapshot of its data"),
+            ));
         } else if intended.restore.as_ref().is_some_and(Restored::is_recovery)
             && known.mixup() == Some(&Mixup::Unseen)
         {
-            plan.warnings.push(format!(
-                "{what}. The recovery ignores a volume that holds another member's data, even if that \
-                 volume has the most recent writes"
+            plan.warnings.push(Warning::new(
+                WarningCode::MismatchedVolumeIgnored,
+                format!(
+                    "{what}. The recovery ignores a volume that holds another member's data, even if that \
+                     volume has the most recent writes"
+                ),
             ));
         }
     }

@@ -6,7 +6,7 @@
 
 use crate::{
     desired::{STACK_LABEL, is_protection, missing_protection},
-    plan::{Action, Change, Command, Step, Verb, actions::Inputs},
+    plan::{Action, Change, Command, Step, Verb, Warning, WarningCode, actions::Inputs},
     value::quantity::count,
 };
 
@@ -23,20 +23,23 @@ pub fn claims(inputs: &Inputs<'_>) -> Option<Step> {
 }
 
 /// Warns if recreating the StatefulSet would briefly orphan unprotected pods, which Argo CD could then prune.
-pub fn unprotected_pods_warning(inputs: &Inputs<'_>) -> Option<String> {
+pub fn unprotected_pods_warning(inputs: &Inputs<'_>) -> Option<Warning> {
     let names = &inputs.desired.names;
     let set =
         inputs.live.object(&names.stateful_set()).filter(|set| inputs.recreated.contains_key(&set.key))?;
     let is_exposed =
         set.label(STACK_LABEL).is_some() && !missing_protection(&set.body["spec"]["template"]).is_empty();
     is_exposed.then(|| {
-        format!(
-            "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
-             recreated. This tool needs permission to `patch` pods to protect running pods from pruning. \
-             If that application exists, run {} before you make this change, so that the pods are \
-             recreated with prune protection",
-            names.stack,
-            Command::restart()
+        Warning::new(
+            WarningCode::ArgoMayPrunePods,
+            format!(
+                "an Argo CD application named `{}` could prune the members' pods while the StatefulSet is \
+                 recreated. This tool needs permission to `patch` pods to protect running pods from pruning. \
+                 If that application exists, run {} before you make this change, so that the pods are \
+                 recreated with prune protection",
+                names.stack,
+                Command::restart()
+            ),
         )
     })
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::procedures::{Listed, State};
 use crate::{
-    plan::{Command, model::given::Given},
+    plan::{Command, Warning, WarningCode, model::given::Given},
     world::{
         observed::{Journal, Pod, journal::Run},
         roster::Known,
@@ -40,17 +40,20 @@ pub fn unresponsive_since_restart(given: Given<'_>) -> BTreeSet<usize> {
 
 /// Advises reverting the stack file if a member has been unresponsive since its pod changed. Ignores the members in
 /// `restarted`, which the plan restarts anyway.
-pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<String> {
+pub fn revert_advice(given: Given<'_>, restarted: &BTreeSet<usize>) -> Option<Warning> {
     let name = given.desired.names.member(*unresponsive_since_restart(given).difference(restarted).next()?);
-    Some(format!(
-        "{name} has not answered since its pod changed. If a change to the stack file caused that, revert \
-         the change and apply"
+    Some(Warning::new(
+        WarningCode::UnresponsiveSinceRestart,
+        format!(
+            "{name} has not answered since its pod changed. If a change to the stack file caused that, \
+             revert the change and apply"
+        ),
     ))
 }
 
 /// Warns about a running but unresponsive learner with an outdated pod. The new template cannot fix the learner,
 /// because learners are not restarted until they are promoted.
-pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<String> {
+pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<Warning> {
     let is_stuck_learner = |known: &&Known<'_>| {
         let runs = known.pod.is_some_and(|pod| pod.phase == "Running" && pod.trouble.is_none());
         let stays = known.ordinal < state.wanted && !state.replace.contains_key(&known.ordinal);
@@ -62,9 +65,12 @@ pub fn unresponsive_learner_warning(given: Given<'_>, state: &State) -> Option<S
             && state.rollout.outdated.contains(&known.ordinal)
     };
     let name = &given.roster.members().find(is_stuck_learner)?.name;
-    Some(format!(
-        "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
-         template. If that is the cause, run {} to replace the member using the current template",
-        Command::replace(name)
+    Some(Warning::new(
+        WarningCode::LearnerUnresponsive,
+        format!(
+            "{name} is a learner that does not answer, so it cannot be promoted. Its pod uses an outdated \
+             template. If that is the cause, run {} to replace the member using the current template",
+            Command::replace(name)
+        ),
     ))
 }

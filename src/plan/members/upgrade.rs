@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use super::procedures::{Moved, State, leaves_no_restarts};
 use crate::{
     plan::{
-        Action, Blocked, Code, Precondition, Step, Wait,
+        Action, Blocked, Code, Precondition, Step, Wait, Warning, WarningCode,
         compare::Comparison,
         data::snapshot::Snapshot,
         model::{
@@ -104,7 +104,7 @@ pub fn plan_version_change(
     if !running.oldest.supported() {
         // Versions before 3.5 migrate their data format automatically, and cannot be downgraded.
         if begins_change && wanted.minor == 5 {
-            comparison.warnings.push(WRITE_A_KEY_WARNING.to_owned());
+            comparison.warnings.push(Warning::new(WarningCode::UpgradeNeedsWrite, WRITE_A_KEY_WARNING));
         }
         return Upgrade { first: snapshot.into_iter().collect(), ..Upgrade::default() };
     }
@@ -182,7 +182,7 @@ fn data_format_steps(
 
 impl Upgrade {
     /// Plans an upgrade to `wanted` that follows another upgrade in the same plan.
-    pub fn for_later_version(given: Given<'_>, wanted: Version, warnings: &mut Vec<String>) -> Self {
+    pub fn for_later_version(given: Given<'_>, wanted: Version, warnings: &mut Vec<Warning>) -> Self {
         let preparation = preparation_for(given, wanted);
         warnings
             .extend((preparation == Some(Preparation::CheckRemovalMarks)).then(|| v2_data_warning(given)));
@@ -321,20 +321,23 @@ const WRITE_A_KEY_WARNING: &str = "etcd 3.5 can wrongly mark the newest member a
     3.6. To prevent this, write any key first";
 
 /// Warns that an adopted cluster may hold v2 API data, which prevents etcd 3.6 from starting.
-fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> String {
+fn v2_data_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Warning {
     let path = match stateful_set_to_adopt(desired, &observed.live, &intended.adopt) {
         Some(set) => observed.live.as_started(set).etcd().and_then(data_path),
         None => {
             Some(desired.names.data_path(&desired.names.member(0), &data_folder(desired, &observed.live)))
         }
     };
-    format!(
-        "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
-         `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
-         \"Before etcd 3.6\" in docs/migrating.md",
-        desired.names.namespace,
-        desired.names.member(0),
-        quoted(path.as_deref().unwrap_or("DATA_DIR"))
+    Warning::new(
+        WarningCode::UpgradeNeedsV2Check,
+        format!(
+            "etcd 3.6 does not start with data from the old v2 API. Check each member, for example with \
+             `kubectl exec -n {} {} -- etcdutl check v2store --data-dir={}`. If the check finds v2 data, see \
+             \"Before etcd 3.6\" in docs/migrating.md",
+            desired.names.namespace,
+            desired.names.member(0),
+            quoted(path.as_deref().unwrap_or("DATA_DIR"))
+        ),
     )
 }
 
@@ -356,11 +359,14 @@ fn block_if_version_unreachable(given: Given<'_>, running: &RunningVersions) -> 
 
 /// Warns that a rollback may fail. We cannot know in advance, because members before 3.6 do not report their data
 /// format.
-fn rollback_warning(runs: Version, wanted: Version) -> String {
-    format!(
-        "rolling back to {wanted} will fail if every member has already run {}. In that case, `apply` \
-         stops at the first restart, and you have to set `cluster.version` to \"{runs}\" again",
-        major_minor(runs)
+fn rollback_warning(runs: Version, wanted: Version) -> Warning {
+    Warning::new(
+        WarningCode::VersionRollbackMayFail,
+        format!(
+            "rolling back to {wanted} will fail if every member has already run {}. In that case, `apply` \
+             stops at the first restart, and you have to set `cluster.version` to \"{runs}\" again",
+            major_minor(runs)
+        ),
     )
 }
 

@@ -16,8 +16,8 @@ use super::{
 use crate::{
     desired::Desired,
     plan::{
-        Action, Blocked, Change, Code, Command, FieldChange, Intent, Source, Verb, model::given::Given,
-        objects::immutable,
+        Action, Blocked, Change, Code, Command, FieldChange, Intent, Source, Verb, Warning, WarningCode,
+        model::given::Given, objects::immutable,
     },
     value::{quantity::Quantity, shell::backquoted},
     world::{
@@ -145,7 +145,7 @@ fn with_replace_advice(
 }
 
 /// Warns about PVCs whose StorageClass or size differs from the stack file and cannot be changed in place.
-pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
+pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let Given { desired, observed: Observed { live, .. }, .. } = given;
     let storage = &desired.stack.storage;
     let replace = |ordinal: usize| {
@@ -154,14 +154,19 @@ pub fn mismatch_warnings(given: Given<'_>, state: &State) -> Vec<String> {
             Command::replace(&desired.names.member(ordinal))
         )
     };
-    let mut all = Vec::from_iter(old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state)));
+    let old_class = old_class::describe_old_class_pvcs(desired, retained_pvcs(given, state));
+    let mut all =
+        Vec::from_iter(old_class.map(|message| Warning::new(WarningCode::OldStorageClass, message)));
     for (ordinal, claim) in retained_pvcs(given, state) {
         if cannot_grow_to(live, claim, storage.size) && !is_size_changing(given) {
-            all.push(format!(
-                "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
-                claim.name,
-                claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
-                replace(ordinal)
+            all.push(Warning::new(
+                WarningCode::PvcCannotGrow,
+                format!(
+                    "PVC `{}` has {}, less than `storage.size`, and cannot grow: {}",
+                    claim.name,
+                    claim.capacity.or(claim.requested).unwrap_or(Quantity::ZERO),
+                    replace(ordinal)
+                ),
             ));
         }
     }
@@ -193,7 +198,7 @@ pub fn expansion_changes(given: Given<'_>, small: &BTreeSet<usize>) -> Vec<Chang
 }
 
 /// Warns that the PVCs of removed members are kept but will never be reused.
-pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<String> {
+pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<Warning> {
     let kept = moves.iter().filter(|moved| !moved.after.deletes_claims()).flat_map(|moved| {
         let leaves = moved.step.actions.iter().filter_map(|action| match action {
             Action::ForgetMember { name } => desired.names.ordinal_named(name),
@@ -204,11 +209,14 @@ pub fn kept_pvcs_warning(desired: &Desired, moves: &[Moved]) -> Option<String> {
     });
     let kept: Vec<String> = kept.collect();
     (!kept.is_empty()).then(|| {
-        format!(
-            "the volumes of removed members are kept ({}) but never reused. If you add members later, \
-             these volumes and their data are deleted first. To delete them now, set \
-             `storage.on_scale_down = \"delete\"`",
-            kept.join(", ")
+        Warning::new(
+            WarningCode::RemovedMemberPvcsKept,
+            format!(
+                "the volumes of removed members are kept ({}) but never reused. If you add members later, \
+                 these volumes and their data are deleted first. To delete them now, set \
+                 `storage.on_scale_down = \"delete\"`",
+                kept.join(", ")
+            ),
         )
     })
 }

@@ -4,7 +4,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::code::Code;
+use super::{
+    code::Code,
+    warning::{Warning, WarningCode},
+};
 use crate::value::{
     object::ObjectKey,
     shell::{LAST_RESORT, backquoted, without_commands},
@@ -120,8 +123,8 @@ impl Blocked {
     }
 
     /// Joins the reason and its help into one line, for use as a warning.
-    pub(crate) fn into_warning(self) -> String {
-        format!("{}; {}", self.reason, self.help.unwrap_or_default())
+    pub(crate) fn into_warning(self, code: WarningCode) -> Warning {
+        Warning::new(code, format!("{}; {}", self.reason, self.help.unwrap_or_default()))
     }
 
     pub(crate) fn is(&self, code: Code) -> bool {

@@ -17,7 +17,7 @@ use super::adopt::is_adoption_requested;
 use crate::{
     desired::Desired,
     plan::{
-        Blocked, Code,
+        Blocked, Code, Warning, WarningCode,
         model::{blocked::member_snapshot_command, given::Given, object_owner::others},
     },
     value::{
@@ -204,7 +204,7 @@ pub fn scaled_down_blocker(desired: &Desired, replicas: usize) -> Blocked {
 
 /// Warns about the containers and access restrictions that an adoption removes from the pods. The plan's diff does not
 /// show these losses, because the StatefulSet is recreated.
-pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<String> {
+pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<Warning> {
     let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = given.observed.live.as_started(found);
     let [old, new] = [&*found, &given.desired.stateful_set].map(|set| &set.body["spec"]["template"]["spec"]);
@@ -214,29 +214,41 @@ pub fn dropped_pod_settings_warning(given: Given<'_>) -> Option<String> {
     let limits = LIMITS_ON_ACCESS.into_iter().filter(|name| has_option(old, name) && !has_option(new, name));
     let containers = other_containers(old).map(|name| format!("container {}", backquoted(name)));
     let losses: Vec<String> = containers.chain(limits.map(|name| format!("`--{name}`"))).collect();
-    (!losses.is_empty())
-        .then(|| format!("once they restart, the pods will no longer have {}", losses.join(", ")))
+    (!losses.is_empty()).then(|| {
+        Warning::new(
+            WarningCode::AdoptionDropsPodSettings,
+            format!("once they restart, the pods will no longer have {}", losses.join(", ")),
+        )
+    })
 }
 
 /// Warns about the ports that the client Service loses.
-pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
+pub fn dropped_ports_warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<Warning> {
     stateful_set_to_adopt(desired, &observed.live, &intended.adopt)?;
     let service = observed.live.object(&desired.client_service.key)?;
     let ports =
         service_ports::describe_extra_ports(&service.body, Some(desired.names.ports.client)).join(", ");
-    (!ports.is_empty()).then(|| format!("`{}` loses {ports}: {}", service.key, service_ports::WITHOUT_A_PORT))
+    (!ports.is_empty()).then(|| {
+        Warning::new(
+            WarningCode::AdoptionDropsPorts,
+            format!("`{}` loses {ports}: {}", service.key, service_ports::WITHOUT_A_PORT),
+        )
+    })
 }
 
 /// Warns if the data directory in the stack file cannot be checked against the StatefulSet.
-pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<String> {
+pub fn unchecked_data_dir_warning(given: Given<'_>) -> Option<Warning> {
     let found = stateful_set_to_adopt(given.desired, &given.observed.live, &given.intended.adopt)?;
     let found = &*given.observed.live.as_started(found);
     (found.claim_template().is_some() && data_dir_of(found).is_none()).then(|| {
-        format!(
-            "the members' data directory cannot be determined from the StatefulSet. Check now that the \
-             directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
-             cannot be corrected after the adoption",
-            given.desired.names.data_folder()
+        Warning::new(
+            WarningCode::DataDirectoryUnchecked,
+            format!(
+                "the members' data directory cannot be determined from the StatefulSet. Check now that the \
+                 directory `{}` on each volume has a `member` subdirectory, because `inherited.data_dir` \
+                 cannot be corrected after the adoption",
+                given.desired.names.data_folder()
+            ),
         )
     })
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Blocked, Code, Command, model::object_owner::others},
+    plan::{Blocked, Code, Command, Warning, WarningCode, model::object_owner::others},
     value::{
         object::{Kind, Object, ObjectKey},
         shell::backquoted,
@@ -88,17 +88,20 @@ pub fn copied_journal_blocker(desired: &Desired, live: &Live) -> Option<Blocked>
 
 /// Warns about inventory entries that no run would record. Entries from other namespaces are reported by
 /// `copied_journal_blocker`.
-pub fn ignored_entries_warning(desired: &Desired, live: &Live) -> Option<String> {
+pub fn ignored_entries_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let names = &desired.names;
     let is_local = |key: &&ObjectKey| namespace_of(key).is_none_or(|namespace| namespace == names.namespace);
     let keys: Vec<String> =
         invalid_entries(desired, live).filter(is_local).map(|key| format!("`{key}`")).collect();
     (!keys.is_empty()).then(|| {
-        format!(
-            "`{}` lists objects that `apply` cannot have created for this stack. These entries are \
-             ignored: {}",
-            names.journal(),
-            keys.join(", ")
+        Warning::new(
+            WarningCode::JournalEntriesIgnored,
+            format!(
+                "`{}` lists objects that `apply` cannot have created for this stack. These entries are \
+                 ignored: {}",
+                names.journal(),
+                keys.join(", ")
+            ),
         )
     })
 }

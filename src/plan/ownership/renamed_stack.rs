@@ -5,12 +5,13 @@
 
 use crate::{
     desired::Desired,
+    plan::{Warning, WarningCode},
     value::quantity::count,
     world::observed::{Live, Lookup},
 };
 
 /// Warns about a possible rename if the stack is new, and its namespace holds a stack that has no stack file.
-pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bool) -> Option<String> {
+pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bool) -> Option<Warning> {
     let names = &desired.names;
     if !is_new(desired, live) {
         return None;
@@ -21,13 +22,16 @@ pub fn renamed(desired: &Desired, live: &Live, is_described: impl Fn(&str) -> bo
     let others: Vec<String> =
         others.map(|(stack, claims)| describe_stack_with_pvc_count(stack, *claims)).collect();
     (!others.is_empty()).then(|| {
-        format!(
-            "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
-             matches that data. This plan creates a second, empty cluster and does not move any data. If \
-             you renamed the stack, restore its old name",
-            names.stack,
-            names.namespace,
-            others.join(" and of ")
+        Warning::new(
+            WarningCode::EmptyClusterBesideOtherData,
+            format!(
+                "`{}` is a new stack, but namespace `{}` holds the data of {}. No stack file in this folder \
+                 matches that data. This plan creates a second, empty cluster and does not move any data. If \
+                 you renamed the stack, restore its old name",
+                names.stack,
+                names.namespace,
+                others.join(" and of ")
+            ),
         )
     })
 }
@@ -40,15 +44,18 @@ pub(crate) fn is_new(desired: &Desired, live: &Live) -> bool {
 
 /// Warns that a new stack starts empty, although the namespace has an adopted cluster. Usually, the user has installed
 /// this tool's Helm chart under a release name that differs from the adopted stack's name.
-pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Option<String> {
+pub(crate) fn adopted_neighbour_warning(desired: &Desired, live: &Live) -> Option<Warning> {
     let adopted = Vec::from_iter(live.neighbours.adopted.iter().map(|stack| format!("`{stack}`")));
     (!adopted.is_empty()).then(|| {
-        format!(
-            "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the adopted stack \
-             {} in the same namespace. To manage the adopted cluster instead, use its stack file, including \
-             `stack.name` and `[inherited]`",
-            desired.names.stack,
-            adopted.join(" or ")
+        Warning::new(
+            WarningCode::EmptyClusterBesideAdopted,
+            format!(
+                "THIS CREATES A SECOND, EMPTY CLUSTER: `{}` is a new stack, and gets none of the keys of the \
+                 adopted stack {} in the same namespace. To manage the adopted cluster instead, use its \
+                 stack file, including `stack.name` and `[inherited]`",
+                desired.names.stack,
+                adopted.join(" or ")
+            ),
         )
     })
 }

@@ -15,7 +15,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     desired::{Desired, enables_auth},
-    plan::{Action, Blocked, Code, Command, Cost, Intent, Step, Verb, model::facts::certificate_in},
+    plan::{
+        Action, Blocked, Code, Command, Cost, Intent, Step, Verb, Warning, WarningCode,
+        model::facts::certificate_in,
+    },
     value::{
         access::{Access, Auth, Change, Keys, ROOT, SecretVersion, User},
         certificate::Side,
@@ -85,7 +88,7 @@ pub struct Changes {
     /// Why the plan cannot be applied.
     pub blocked: Vec<Blocked>,
     /// Warnings to show with the plan.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Warning>,
     /// The reads that failed.
     pub unread: Vec<Unread>,
     /// Whether the changes are deferred to the next plan, for example because etcd cannot be queried yet.
@@ -143,9 +146,12 @@ pub fn changes(desired: &Desired, observed: &Observed, intent: &Intent, cluster:
             let enable = changes.toggle_auth(&wanted, &current, &made, journal, is_serving);
             let revokes = edits.iter().any(|(_, edits)| edits.revokes_access());
             if revokes && current.enabled && (enables || !made.enabled) {
-                changes.warnings.push(format!(
-                    "watches that are already open keep their access: to close them, run {} afterwards",
-                    Command::restart()
+                changes.warnings.push(Warning::new(
+                    WarningCode::OpenWatchesKeepAccess,
+                    format!(
+                        "watches that are already open keep their access: to close them, run {} afterwards",
+                        Command::restart()
+                    ),
                 ));
             }
             if enable.is_some() && is_serving {
@@ -201,16 +207,19 @@ fn passwords_with_placeholders(
 
 /// Warns that enabling auth locks out HTTP API clients whose certificates have a common name. We cannot tell
 /// which API a client uses, so the warning lists every such user.
-fn http_warning(desired: &Desired) -> Option<String> {
+fn http_warning(desired: &Desired) -> Option<Warning> {
     let tls = &desired.stack.tls;
     let named = tls.users.iter().filter_map(|user| user.common_name()).map(backquoted);
     let named = named
         .reduce(|list, name| format!("{list}, {name}"))
         .or_else(|| tls.existing.client.as_ref().map(|_| "any client".to_owned()))?;
-    Some(format!(
-        "with auth enabled, etcd's HTTP API refuses every certificate that has a common name. If {named} \
-         uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
-         password, and set `login = \"password\"` so that its certificate has no common name"
+    Some(Warning::new(
+        WarningCode::HttpClientsLockedOut,
+        format!(
+            "with auth enabled, etcd's HTTP API refuses every certificate that has a common name. If {named} \
+             uses that API, as Patroni and APISIX do, it will be locked out. First give that client a \
+             password, and set `login = \"password\"` so that its certificate has no common name"
+        ),
     ))
 }
 
@@ -226,18 +235,21 @@ pub fn had_auth(journal: &Journal) -> bool {
 }
 
 /// Warns that, while auth was disabled, any client could have set a password for the users that this tool created.
-fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<String> {
+fn tampering_warning(wanted: &Auth, current: &Auth, made: &Made) -> Option<Warning> {
     let kept = wanted
         .users
         .keys()
         .filter(|name| current.users.contains_key(*name) && made.users.contains_key(*name));
     let names: Vec<String> = kept.map(|name| backquoted(name)).collect();
     (!names.is_empty()).then(|| {
-        format!(
-            "while auth is disabled, any client can set a password for {}, and that password stays valid \
-             after auth is enabled. If this may have happened, first run `etcdctl user delete NAME` for \
-             each of these users",
-            names.join(", ")
+        Warning::new(
+            WarningCode::PasswordsMayBeTampered,
+            format!(
+                "while auth is disabled, any client can set a password for {}, and that password stays valid \
+                 after auth is enabled. If this may have happened, first run `etcdctl user delete NAME` for \
+                 each of these users",
+                names.join(", ")
+            ),
         )
     })
 }
@@ -351,12 +363,15 @@ impl AuthComparison<'_> {
             let is_theirs = existing.is_some() && !made.users.contains_key(name);
             if is_theirs && wanted.enabled && !current.enabled && user.password_secret.is_none() {
                 let end_of_flags = if name.starts_with('-') { "-- " } else { "" };
-                changes.warnings.push(format!(
-                    "someone else created the user {}, and may know a password that will work once auth \
-                     is enabled. If you did not expect this user, run `etcdctl user delete \
-                     {end_of_flags}{}` first",
-                    backquoted(name),
-                    quoted(name)
+                changes.warnings.push(Warning::new(
+                    WarningCode::UserCreatedByOthers,
+                    format!(
+                        "someone else created the user {}, and may know a password that will work once auth \
+                         is enabled. If you did not expect this user, run `etcdctl user delete \
+                         {end_of_flags}{}` first",
+                        backquoted(name),
+                        quoted(name)
+                    ),
                 ));
             }
             let edits = self::compare_user(name, user, existing, made.users.get(name), passwords, changes);
@@ -534,9 +549,9 @@ impl Changes {
             Lookup::Absent => "does not exist",
         };
         if exists {
-            self.warnings.push(format!(
-                "`Secret/{name}` {lacks}, so the user {} keeps its old password",
-                backquoted(user)
+            self.warnings.push(Warning::new(
+                WarningCode::OldPasswordKept,
+                format!("`Secret/{name}` {lacks}, so the user {} keeps its old password", backquoted(user)),
             ));
             return None;
         }
@@ -586,7 +601,7 @@ impl Changes {
     fn warn_that_auth_was_disabled(&mut self) {
         let warning = "auth was disabled since the last apply: until it is enabled again, every client with a \
                        certificate can read and write everything";
-        self.warnings.push(warning.to_owned());
+        self.warnings.push(Warning::new(WarningCode::AuthFoundDisabled, warning));
     }
 
     fn plan_enabling_auth(&mut self, is_serving: bool) -> Step {
@@ -604,7 +619,7 @@ impl Changes {
     fn plan_disabling_auth(&mut self) {
         let warning = "the stack file no longer enables auth: every client with a certificate will be able to read \
                        and write everything";
-        self.warnings.push(warning.to_owned());
+        self.warnings.push(Warning::new(WarningCode::AuthDisabled, warning));
         self.show_auth_change(Some(Verb::Update), "on -> off");
         let title = "disable auth: every client with a certificate can do everything from now on";
         self.gives.push(Step::new(title, vec![auth_action(Change::Disable)]));

@@ -2,7 +2,7 @@
 
 use crate::{
     desired::Desired,
-    plan::{Action, Plan},
+    plan::{Action, Plan, Warning, WarningCode},
     value::{access::Change, shell::backquoted},
     world::observed::{Intended, Members, Observed, journal::Source},
 };
@@ -12,7 +12,11 @@ use crate::{
 /// An auth token ends with a Raft index, and a member waits to reach that index before it validates the token.
 /// The restored cluster has a different index, so requests with an old token hang and the client never logs in
 /// again.
-pub fn client_restart_warning(desired: &Desired, observed: &Observed, intended: &Intended) -> Option<String> {
+pub fn client_restart_warning(
+    desired: &Desired,
+    observed: &Observed,
+    intended: &Intended,
+) -> Option<Warning> {
     let is_new_cluster = intended.put_back.as_ref().is_some_and(|keys| keys.cluster_id.is_none());
     if intended.restore.is_none() && !is_new_cluster {
         return None;
@@ -29,10 +33,13 @@ pub fn client_restart_warning(desired: &Desired, observed: &Observed, intended: 
     let source = intended.restore.as_ref().map(|restored| &restored.source);
     let is_unmanaged =
         !wanted.enabled && matches!(source, Some(Source::Snapshot { contents, .. }) if contents.has_auth);
-    Some(format!(
-        "after this restore, restart every client that logs in with a password as {}. Otherwise their \
-         requests hang, because etcd neither accepts nor rejects auth tokens from before the restore",
-        names.or(is_unmanaged.then(|| "any user".to_owned()))?
+    Some(Warning::new(
+        WarningCode::AuthTokensInvalid,
+        format!(
+            "after this restore, restart every client that logs in with a password as {}. Otherwise their \
+             requests hang, because etcd neither accepts nor rejects auth tokens from before the restore",
+            names.or(is_unmanaged.then(|| "any user".to_owned()))?
+        ),
     ))
 }
 

@@ -6,7 +6,7 @@
 use super::access;
 use crate::{
     desired::Desired,
-    plan::{Blocked, model::given::Given},
+    plan::{Blocked, Warning, WarningCode, model::given::Given},
     value::{
         access::{Auth, ROOT},
         shell::{backquoted, sanitize_untrusted},
@@ -16,7 +16,7 @@ use crate::{
 
 /// Reports problems with the incoming users. They can block a move, but only cause warnings for a restore,
 /// because the cluster may be down.
-pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blocked>) {
+pub fn check(given: Given<'_>, warnings: &mut Vec<Warning>, blocked: &mut Vec<Blocked>) {
     let desired = given.desired;
     let live = &given.observed.live;
     match (given.restore.map(|restored| &restored.source), &live.source, &live.snapshot_auth) {
@@ -30,9 +30,12 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
             warnings.extend(access::blockers_after_restore(desired, live, incoming).into_iter().map(
                 |blocker| {
                     let help = blocker.help.unwrap_or_default();
-                    format!(
-                        "the run will stop before it configures the etcd users, because {}: {help}",
-                        blocker.reason
+                    Warning::new(
+                        WarningCode::UserSetupWillFail,
+                        format!(
+                            "the run will stop before it configures the etcd users, because {}: {help}",
+                            blocker.reason
+                        ),
                     )
                 },
             ));
@@ -40,11 +43,14 @@ pub fn check(given: Given<'_>, warnings: &mut Vec<String>, blocked: &mut Vec<Blo
         (Some(Source::Snapshot { contents, .. }), _, None) if contents.has_auth => {
             let without_users = Auth { enabled: true, ..Auth::default() };
             warnings.extend(unknown(desired, &without_users).map(|name| {
-                format!(
-                    "the snapshot has auth enabled, but this tool has not read its list of users. If the \
-                     user {} is missing from that list, etcd will refuse that user's certificate: \
-                     {LIST_IT}",
-                    backquoted(name)
+                Warning::new(
+                    WarningCode::SnapshotUsersUnchecked,
+                    format!(
+                        "the snapshot has auth enabled, but this tool has not read its list of users. If the \
+                         user {} is missing from that list, etcd will refuse that user's certificate: \
+                         {LIST_IT}",
+                        backquoted(name)
+                    ),
                 )
             }));
         }
@@ -66,13 +72,16 @@ pub fn unknown<'a>(desired: &'a Desired, incoming: &'a Auth) -> impl Iterator<It
 }
 
 /// Warns about each loss of access that applying the stack file will cause. `origin` is "source" or "snapshot".
-fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec<String> {
-    let mut all: Vec<String> = unknown(desired, incoming)
+fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec<Warning> {
+    let mut all: Vec<Warning> = unknown(desired, incoming)
         .map(|name| {
-            format!(
-                "the {origin} has auth enabled, but no user {}, so etcd will refuse that user's \
-                 certificate: {LIST_IT}",
-                backquoted(name)
+            Warning::new(
+                WarningCode::CertificateUserMissing,
+                format!(
+                    "the {origin} has auth enabled, but no user {}, so etcd will refuse that user's \
+                     certificate: {LIST_IT}",
+                    backquoted(name)
+                ),
             )
         })
         .collect();
@@ -83,10 +92,13 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
             continue;
         }
         all.extend(existing.roles.difference(&user.roles).map(|role| {
-            format!(
-                "the user {} loses its role {}: to keep the role, add it to the user in `auth.users`",
-                backquoted(name),
-                backquoted(role)
+            Warning::new(
+                WarningCode::UserLosesRole,
+                format!(
+                    "the user {} loses its role {}: to keep the role, add it to the user in `auth.users`",
+                    backquoted(name),
+                    backquoted(role)
+                ),
             )
         }));
     }
@@ -95,7 +107,15 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
         let lost = had
             .filter(|(keys, access)| permissions.get(keys).is_none_or(|kept| kept.with(**access) != *kept));
         all.extend(lost.map(|(keys, access)| {
-            format!("the role {} loses its permission `{access} {}`: to keep the permission, add it to the role in `auth.roles`", backquoted(name), sanitize_untrusted(&keys.to_string()))
+            Warning::new(
+                WarningCode::RoleLosesPermission,
+                format!(
+                    "the role {} loses its permission `{access} {}`: to keep the permission, add it to the \
+                     role in `auth.roles`",
+                    backquoted(name),
+                    sanitize_untrusted(&keys.to_string())
+                ),
+            )
         }));
     }
     all
@@ -103,12 +123,15 @@ fn lost_access_warnings(desired: &Desired, incoming: &Auth, origin: &str) -> Vec
 
 /// Warns about each user whose password a move will replace. Restores skip this warning, because they are
 /// expected to reset passwords.
-fn replaced_password_warnings<'a>(desired: &'a Desired, incoming: &'a Auth) -> impl Iterator<Item = String> {
+fn replaced_password_warnings<'a>(desired: &'a Desired, incoming: &'a Auth) -> impl Iterator<Item = Warning> {
     let wanted = desired.stack.auth.iter().flat_map(|auth| &auth.users);
     wanted.filter(|(name, _)| incoming.users.contains_key(*name)).filter_map(|(name, user)| {
         let secret = user.password_secret.as_ref()?;
-        Some(format!(
-            "the user `{name}` gets the password in `Secret/{secret}` instead of its current password"
+        Some(Warning::new(
+            WarningCode::PasswordReplaced,
+            format!(
+                "the user `{name}` gets the password in `Secret/{secret}` instead of its current password"
+            ),
         ))
     })
 }

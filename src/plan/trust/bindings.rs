@@ -10,7 +10,10 @@ use serde_json::Value;
 use super::{applications, rotation};
 use crate::{
     desired::{Desired, bindings::binding_for_annotated_copy},
-    plan::{Action, Blocked, Change, Code, Cost, Plan, Step, Verb, model::facts::certificate_in},
+    plan::{
+        Action, Blocked, Change, Code, Cost, Plan, Step, Verb, Warning, WarningCode,
+        model::facts::certificate_in,
+    },
     value::{
         access::ROOT,
         binding::{Binding, Binds, Bound, COPY_OF, secret_copy_key_from_annotation},
@@ -122,9 +125,9 @@ pub fn add(plan: &mut Plan, desired: &Desired, live: &Live) {
         let bound = match found {
             Ok(bound) => bound,
             Err(why) if was_written(&binding, live) || is_urgent => {
-                plan.warnings.push(format!(
-                    "{why}. It stays as it is: {}",
-                    unwritable_secret_help(desired, live, &binding)
+                plan.warnings.push(Warning::new(
+                    WarningCode::BindingNotUpdated,
+                    format!("{why}. It stays as it is: {}", unwritable_secret_help(desired, live, &binding)),
                 ));
                 continue;
             }
@@ -209,9 +212,12 @@ pub fn add_to_destroy(plan: &mut Plan, desired: &Desired, live: &Live) {
     for name in desired.stack.tls.users.iter().filter_map(|user| user.generated.as_ref()) {
         if !live.passwords.get(name).is_some_and(Lookup::is_absent) {
             let namespace = &desired.names.namespace;
-            plan.warnings.push(format!(
-                "a generated password is kept in its Secret. To delete it, run `kubectl -n {namespace} \
-                 delete secret {name}`"
+            plan.warnings.push(Warning::new(
+                WarningCode::GeneratedPasswordKept,
+                format!(
+                    "a generated password is kept in its Secret. To delete it, run `kubectl -n {namespace} \
+                     delete secret {name}`"
+                ),
             ));
         }
     }
@@ -239,9 +245,10 @@ fn steps_to_empty_secret_copies(
                         .costing([cost]),
                 );
             }
-            Err(why) => {
-                plan.warnings.push(format!("{why}. This stack no longer manages it, and leaves it unchanged"))
-            }
+            Err(why) => plan.warnings.push(Warning::new(
+                WarningCode::BindingNotEmptied,
+                format!("{why}. This stack no longer manages it, and leaves it unchanged"),
+            )),
         }
     }
     steps
@@ -372,14 +379,17 @@ fn unwritable_secret_help(desired: &Desired, live: &Live, binding: &Binding) -> 
 
 /// Warns that the guard needs permission to update a copied Secret. Planning only tests the current user's
 /// permissions, so the warning appears once, when the copy or the guard is created.
-fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -> Option<String> {
+fn guard_permission_warning(desired: &Desired, live: &Live, binding: &Binding) -> Option<Warning> {
     let is_new =
         !was_written(binding, live) || live.object(&desired.names.guard(Kind::ServiceAccount)).is_none();
     (desired.stack.guard.is_some() && binding.targets_secret_copy() && is_new).then(|| {
-        format!(
-            "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
-            binding.object.key,
-            rbac_commands(desired, binding, "")
+        Warning::new(
+            WarningCode::GuardNeedsBindingPermission,
+            format!(
+                "the guard needs permission to renew `{}`: if you have not granted it yet, run {}",
+                binding.object.key,
+                rbac_commands(desired, binding, "")
+            ),
         )
     })
 }

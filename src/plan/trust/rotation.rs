@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 use crate::{
     desired::{Desired, SecretRequest},
     plan::{
-        Blocked, Code, Command, Intent, IssueReason,
+        Blocked, Code, Command, Intent, IssueReason, Warning, WarningCode,
         model::{facts::certificate_in, given::Given},
     },
     value::{
@@ -171,26 +171,32 @@ pub fn resolve(desired: &Desired, live: &Live, intent: &Intent, intended: &mut I
 
 /// Warns that repeating `--rotate-ca client` during a rotation does not create a third CA. Certificates from
 /// the new CA therefore stay valid.
-pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<String> {
+pub fn rotation_in_progress_warning(desired: &Desired, live: &Live, intended: &Intended) -> Option<Warning> {
     let next = incoming_ca(live, &desired.names.client_authority())?;
     intended.rotate.contains_key(&Side::Client).then(|| {
-        format!(
-            "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
-             too, finish with `--retire-ca client`, then rotate again",
-            next.name
+        Warning::new(
+            WarningCode::CaRotationInProgress,
+            format!(
+                "a rotation to `{0}` is already in progress, so no other CA is created. To replace `{0}` \
+                 too, finish with `--retire-ca client`, then rotate again",
+                next.name
+            ),
         )
     })
 }
 
 /// Tells the user which clients to restart before retiring the old client CA.
-pub fn describe_clients_to_restart(desired: &Desired, live: &Live) -> Option<String> {
+pub fn describe_clients_to_restart(desired: &Desired, live: &Live) -> Option<Warning> {
     let key = desired.names.client_authority();
     let old = certificate_in(live, &key)?;
-    Some(format!(
-        "clients may still need the CA {}: restart {}, and then run {}",
-        backquoted(&old.subject),
-        describe_clients(desired),
-        Command::apply(Intent { retire: true, ..Intent::default() })
+    Some(Warning::new(
+        WarningCode::OldCaStillTrusted,
+        format!(
+            "clients may still need the CA {}: restart {}, and then run {}",
+            backquoted(&old.subject),
+            describe_clients(desired),
+            Command::apply(Intent { retire: true, ..Intent::default() })
+        ),
     ))
 }
 

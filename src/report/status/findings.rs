@@ -46,7 +46,9 @@ fn add_data_findings(status: &mut ClusterStatus, plan: &Plan, desired: &Desired,
         list.push(moving.describe());
     }
     status.attention.extend(plan::served::restore_status_warning(desired, observed));
-    status.notes.extend(helm::last_release(live).iter().flat_map(|release| release.warnings()));
+    let release_warnings =
+        helm::last_release(live).into_iter().flat_map(|release| helm::release_warnings(&release));
+    status.notes.extend(release_warnings.map(|warning| warning.message));
     status.notes.extend(live.snapshots.unread.clone());
     status.notes.extend(plan::way_back::judge(desired, live).describe_unrestorable_timelines());
     if status.state != State::Unhealthy {
@@ -70,7 +72,7 @@ fn add_member_findings(status: &mut ClusterStatus, desired: &Desired, observed: 
     status.notes.extend(rejected::notes(desired, live));
     status.notes.extend(defragmentations::note(desired, observed, now));
     status.notes.extend(zones::note(live, &roster));
-    status.notes.extend(plan::applications::notes(desired, live));
+    status.notes.extend(plan::applications::notes(desired, live).into_iter().map(|warning| warning.message));
     status.notes.extend(plan::applications::disabled_gateway_note(desired, live));
     // Before a cluster is recorded, `apply` replaces the first member's PVC without `--replace`.
     let is_bootstrapping = live
@@ -116,7 +118,9 @@ fn add_auxiliary_findings(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)
             .map(plan::backup_test::describe_recorded),
     );
-    status.attention.extend(plan::guard_notices(desired, live, now));
+    status
+        .attention
+        .extend(plan::guard_notices(desired, live, now).into_iter().map(|warning| warning.message));
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
     status.notes.extend(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {

@@ -168,7 +168,8 @@ impl Person {
     pub fn insists(&mut self, mut intent: Intent) -> Result<Option<String>, String> {
         for _ in 0..12 {
             let plan = self.world.plan_with(&intent);
-            let mut texts = plan.blocked.iter().flat_map(|reason| &reason.help).chain(&plan.warnings);
+            let warnings = plan.warnings.iter().map(|warning| &warning.message);
+            let mut texts = plan.blocked.iter().flat_map(|reason| &reason.help).chain(warnings);
             if texts.any(|text| text.contains("to the number of PVCs with data")) {
                 return Ok(Some("which PVCs have data".to_owned()));
             }

@@ -432,11 +432,11 @@ impl Person {
         }
         if plan.needs().rollback && self.hazards.caller == Caller::ChartJob {
             self.diary.push("  refused: it needs --allow-rollback".to_owned());
-            self.printed = plan.warnings.join("\n");
+            self.printed = Vec::from_iter(plan.warnings.iter().map(ToString::to_string)).join("\n");
             return Ok(false);
         }
         self.has_released_half_a_stack |=
-            plan.warnings.iter().any(|one| one.contains("`--adopt` would refuse"));
+            plan.warnings.iter().any(|one| one.message.contains("`--adopt` would refuse"));
         let ended = self.runs(&plan, intent, kill);
         let rollback = if plan.needs().rollback { " --allow-rollback" } else { "" };
         let how = match &ended {
@@ -452,7 +452,7 @@ impl Person {
             titles(&plan).last()
         ));
         if how == "done" {
-            self.printed = plan.warnings.join("\n");
+            self.printed = Vec::from_iter(plan.warnings.iter().map(ToString::to_string)).join("\n");
         }
         self.world.read().clients.harm.clone().map_or(Ok(true), Err)
     }

@@ -15,6 +15,7 @@ use serde_json::json;
 use crate::harness::{
     edits::adds_env,
     records::saved,
+    warnings::WarningTexts,
     worlds::{NOW, World, codes, days, reasons, titles, uid},
 };
 
@@ -87,7 +88,7 @@ fn destroy_disconnects_clients_then_saves_a_snapshot_then_stops_members() {
     assert!(plan.changes.iter().all(|change| change.verb == Verb::Delete) && plan.changes.len() == 8);
     assert_eq!((plan.voters.before, plan.voters.after), (3, 0));
     assert_eq!(
-        plan.warnings,
+        plan.warning_texts(),
         ["kept: PersistentVolumeClaim/data-orders-0, PersistentVolumeClaim/data-orders-1, \
              PersistentVolumeClaim/data-orders-2, Secret/orders-client-ca, Secret/orders-peer-ca. `apply` with the \
              same stack file brings the cluster back from the kept objects; to delete them as well, \
@@ -117,7 +118,7 @@ fn destroy_deletes_named_pvcs_and_ca_secrets_and_requires_allowances() {
     assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
     let secrets = ["Secret/orders-client-ca", "Secret/orders-peer-ca"];
     assert_eq!(plan.needs().delete, secrets.map(|named| named.parse::<Named>().unwrap()).into());
-    assert_eq!(plan.warnings, Vec::<String>::new());
+    assert_eq!(plan.warning_texts(), Vec::<String>::new());
 }
 
 #[test]
@@ -133,7 +134,7 @@ fn on_destroy_setting_deletes_only_pvcs_annotated_with_this_cluster() {
     assert_eq!(plan.needs().data_loss, CLAIMS.map(str::to_owned).into());
     let delete = |title: &&str| title.contains("`storage.on_destroy` is `delete`");
     assert_eq!(titles(&plan).into_iter().filter(delete).count(), 3);
-    assert!(plan.warnings[0].starts_with("kept: PersistentVolumeClaim/data-orders-7, Secret/"));
+    assert!(plan.warning_texts()[0].starts_with("kept: PersistentVolumeClaim/data-orders-7, Secret/"));
     assert!(!titles(&plan).iter().any(|title| title.contains("journal")), "a PVC is left");
 }
 
@@ -142,7 +143,9 @@ fn delete_flag_rejects_unknown_objects_but_accepts_missing_member_pvcs() {
     let plan = destroyed(World::founded(), &["Secret/payments-ca"]).plan();
     assert_eq!(reasons(&plan), [("plan::no_such_object", "there is no `Secret/payments-ca` to delete")]);
     let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-1"]).plan();
-    assert!(plan.warnings[0].contains("Without the deleted PVCs, `apply` cannot bring the cluster back"));
+    assert!(
+        plan.warning_texts()[0].contains("Without the deleted PVCs, `apply` cannot bring the cluster back")
+    );
     let plan = destroyed(World::founded(), &["PersistentVolumeClaim/data-orders-5"]).plan();
     assert!(plan.is_applicable(), "the stack may have had it");
 }
@@ -155,7 +158,7 @@ fn destroy_does_not_delete_recreated_objects_or_those_of_another_stack() {
     world.body(&names.bootstrap())["metadata"]["uid"] = json!("another");
     let plan = world.plan();
     assert_eq!(
-        plan.warnings[..2],
+        plan.warning_texts()[..2],
         [
             "`ConfigMap/etcd-orders/orders-bootstrap` is left alone, because someone recreated it",
             "`PodDisruptionBudget/etcd-orders/orders` is left alone, because it belongs to stack `payments`",
@@ -184,8 +187,8 @@ fn destroy_without_a_journal_identifies_objects_by_their_labels() {
     // The run records the voters that answer.
     assert_eq!(plan.warnings.len(), 1, "{:?}", plan.warnings);
     world.reading().statuses.insert("orders-2".into(), Err("no answer".into()));
-    let warnings = world.plan().warnings;
-    assert!(warnings[1].starts_with("the journal has no record of orders-0, orders-1, orders-2: "));
+    let warnings = world.plan().warning_texts();
+    assert!(warnings[0].starts_with("the journal has no record of orders-0, orders-1, orders-2: "));
 }
 
 /// No member answers, but all objects still exist.
@@ -200,7 +203,7 @@ fn deleting_the_data_of_unreachable_members_requires_skip_snapshot() {
     let plan = silent("", &[]).plan();
     assert!(plan.is_applicable() && !titles(&plan)[0].contains("snapshot"));
     assert_eq!(
-        plan.warnings[0],
+        plan.warning_texts()[0],
         "no snapshot will be saved, because the members cannot be queried: connection refused; the volumes \
          keep their data"
     );
@@ -283,7 +286,11 @@ fn destroy_warns_when_it_deletes_data_without_a_snapshot() {
     let warns = |file: &str| {
         let mut world = destroyed(World::wanting(file), &[]);
         world.intent.skip_snapshot = true;
-        world.plan().warnings.iter().any(|text| text.starts_with("data will be deleted without a snapshot"))
+        world
+            .plan()
+            .warning_texts()
+            .iter()
+            .any(|text| text.starts_with("data will be deleted without a snapshot"))
     };
     assert!(warns(DELETES_DATA) && !warns(""));
 }
@@ -322,7 +329,7 @@ fn deleting_the_data_of_a_stopped_cluster_requires_its_snapshot_on_this_machine(
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let was_saved = "the data to be deleted was saved to `/s/orders.db` after all clients were disconnected";
-    assert_eq!(plan.warnings[0], was_saved);
+    assert_eq!(plan.warning_texts()[0], was_saved);
 
     world.live.has_snapshot = false;
     let help = |world: &World| {
@@ -476,7 +483,7 @@ fn destroy_deletes_orphaned_pods_and_warns_that_it_saves_no_snapshot() {
     );
     let why = "no snapshot will be saved, because clients cannot be disconnected without \
                `StatefulSet/etcd-orders/orders`";
-    assert!(plan.warnings[0].starts_with(why), "{:?}", plan.warnings);
+    assert!(plan.warning_texts()[0].starts_with(why), "{:?}", plan.warnings);
     assert_eq!(plan.steps[1].actions, [Action::EndPods { ordinals: vec![0, 1, 2] }]);
 }
 
@@ -583,7 +590,7 @@ fn unrelated_objects_are_reported_without_blocking_destroy_or_changing_the_plan_
     assert!(plan.is_applicable());
     let told = "left alone in `Namespace/etcd-orders`, because they do not belong to this stack: 2 \
                 Deployment.apps";
-    assert!(plan.warnings.iter().any(|warning| warning == told), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().any(|warning| warning == told), "{:?}", plan.warnings);
     let digest = plan.digest;
     world.live.neighbours = Neighbours::default();
     assert_eq!(world.plan().digest, digest, "they come and go");
@@ -624,7 +631,7 @@ fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
     assert_eq!(released.iter().filter(|key| key.kind == Kind::PersistentVolumeClaim).count(), 3);
     assert!(plan.changes.iter().all(|change| change.verb == Verb::Release));
     assert_eq!(
-        plan.warnings,
+        plan.warning_texts(),
         ["`PodDisruptionBudget/etcd-orders/orders` is left alone, because it belongs to stack `payments`"]
     );
     assert_eq!((plan.needs(), plan.voters.after), (Default::default(), 3));
@@ -634,7 +641,7 @@ fn releasing_a_stack_keeps_its_objects_but_deletes_its_journal_and_lock() {
 #[test]
 fn destroy_that_deletes_data_warns_that_the_next_cluster_will_be_empty() {
     let plan = destroyed(World::wanting(DELETES_DATA), &[]).plan();
-    assert!(plan.warnings.concat().contains("for a new, empty cluster"), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().concat().contains("for a new, empty cluster"), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -642,5 +649,5 @@ fn destroy_warns_that_it_cannot_stop_a_member_whose_node_is_not_ready() {
     let mut world = destroyed(World::wanting(DELETES_DATA), &[]);
     let Lookup::Found(nodes) = &mut world.live.nodes else { panic!("nodes were read") };
     nodes[2].ready = false;
-    assert!(world.plan().warnings.iter().any(|one| one.starts_with("orders-2 cannot be stopped")));
+    assert!(world.plan().warning_texts().iter().any(|one| one.starts_with("orders-2 cannot be stopped")));
 }

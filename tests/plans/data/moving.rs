@@ -16,7 +16,10 @@ use etcdctl_stack::{
     world::observed::Lookup,
 };
 
-use crate::harness::worlds::{World, empty, good, reading, reasons, stack, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, empty, good, reading, reasons, stack, titles},
+};
 
 const APPLICATION: &str = "[[tls.users]]\nname = 'app'\nnamespace = 'shop'\nsecret = 'etcd'\n";
 const READER: &str = "[auth]\nenabled = true\nusers = [{ name = 'app', roles = ['r'] }]\n\
@@ -66,7 +69,7 @@ fn with_writer() -> Auth {
 
 fn warning(plan: &Plan, words: &str) -> Option<String> {
     assert_eq!(reasons(plan), []);
-    plan.warnings.iter().find(|warning| warning.contains(words)).cloned()
+    plan.warning_texts().iter().find(|warning| warning.contains(words)).cloned()
 }
 
 fn refusal(world: &World) -> String {

@@ -19,6 +19,7 @@ use crate::{
     harness::{
         faults::losing,
         records::{run, snapshot},
+        warnings::WarningTexts,
         worlds::{NOW, World, codes, titles, voter},
     },
 };
@@ -51,7 +52,7 @@ fn recover_rebuilds_the_cluster_from_a_snapshot_of_the_last_survivor() {
     let plan = world.plan();
     needs(&plan, 0, true);
     assert!(
-        plan.warnings.iter().any(|text| text.contains("orders-2 is at revision 3123")),
+        plan.warning_texts().iter().any(|text| text.contains("orders-2 is at revision 3123")),
         "{:?}",
         plan.warnings
     );
@@ -73,7 +74,12 @@ fn restore_without_a_quorum_first_saves_snapshots_of_the_members_that_respond() 
         let plan = world.plan();
         assert_eq!(titles(&plan)[0], saves);
         assert!(titles(&plan)[2].starts_with("restore monday.db "), "{:?}", titles(&plan));
-        assert_eq!(plan.warnings.concat().contains("FILE --recover`"), can_recover, "{:?}", plan.warnings);
+        assert_eq!(
+            plan.warning_texts().concat().contains("FILE --recover`"),
+            can_recover,
+            "{:?}",
+            plan.warnings
+        );
         world.intent.skip_snapshot = true;
         assert_eq!(titles(&world.plan()), titles(&plan)[1..]);
     }
@@ -263,7 +269,7 @@ fn recover_suggests_deleting_the_pod_of_a_survivor_with_a_terminating_pvc() {
     losing(&mut world, &[0, 1]);
     world.claims()[2].terminating = true;
     world.intent.restore = Some(Restore::Survivors);
-    assert!(world.plan().warnings.concat().contains("delete pod orders-"));
+    assert!(world.plan().warning_texts().concat().contains("delete pod orders-"));
 }
 
 #[test]
@@ -283,7 +289,8 @@ fn recovering_a_database_at_its_quota_warns_that_the_run_may_stop_early() {
     world.status("orders-2").db_size = i64::try_from(world.desired.stack.etcd.quota).expect("small");
     let plan = world.plan();
     assert!(
-        plan.is_applicable() && plan.warnings.concat().contains("may stop after starting the first member"),
+        plan.is_applicable()
+            && plan.warning_texts().concat().contains("may stop after starting the first member"),
         "{plan:?}"
     );
 }

@@ -14,6 +14,7 @@ use etcdctl_stack::{
 use crate::harness::{
     faults::losing,
     records::{run, snapshot},
+    warnings::WarningTexts,
     worlds::{NOW, World, codes, reasons, titles},
 };
 
@@ -63,7 +64,11 @@ fn restore_saves_a_snapshot_and_stops_the_members_but_deletes_no_data() {
         ]
     );
     assert!(plan.complete && plan.voters.after == 3, "{:?}", titles(&plan));
-    assert!(plan.warnings.iter().any(|text| text.contains("in the directory `data`")), "{:?}", plan.warnings);
+    assert!(
+        plan.warning_texts().iter().any(|text| text.contains("in the directory `data`")),
+        "{:?}",
+        plan.warnings
+    );
     let deletes = |action: &Action| matches!(action, Action::DeleteClaim { .. } | Action::Empty { .. });
     assert!(!plan.steps.iter().flat_map(|step| &step.actions).any(deletes));
     // The snapshot may have been saved during a downgrade, which keeps members from joining.
@@ -124,7 +129,7 @@ fn restored_cluster_needs_no_further_changes_and_the_restore_can_be_undone() {
         ]
     );
     assert!(
-        plan.warnings.iter().any(|text| text.contains("every client that watches")),
+        plan.warning_texts().iter().any(|text| text.contains("every client that watches")),
         "{:?}",
         plan.warnings
     );
@@ -161,7 +166,7 @@ fn undoing_a_restore_requires_a_quorum_of_the_original_volumes() {
     assert_eq!(reasons(&plan), []);
     assert!(plan.steps.iter().any(|step| step.title.contains("bring orders-0, orders-2 back")));
     assert!(
-        plan.warnings.iter().any(|warning| warning.contains("--replace orders-1")),
+        plan.warning_texts().iter().any(|warning| warning.contains("--replace orders-1")),
         "{:?}",
         plan.warnings
     );
@@ -228,7 +233,7 @@ fn restore_is_blocked_if_the_snapshot_is_too_large() {
     }
     let mut world = restored();
     world.intent.restore = snapshot();
-    assert!(world.plan().warnings.concat().contains("still hold data from before an earlier restore"));
+    assert!(world.plan().warning_texts().concat().contains("still hold data from before an earlier restore"));
 }
 
 #[test]
@@ -360,7 +365,7 @@ fn restore_cannot_be_combined_with_maintain() {
 
 #[test]
 fn undoing_a_restore_is_only_offered_if_all_members_have_their_data() {
-    let promises = |world: &World| world.plan().warnings.concat().contains("--restore previous");
+    let promises = |world: &World| world.plan().warning_texts().concat().contains("--restore previous");
     let mut world = World::founded();
     world.intent.restore = snapshot();
     world.members = Members::Failed("nobody answers".into());
@@ -456,9 +461,9 @@ fn restore_with_a_terminating_pvc_says_whether_the_current_data_is_saved_first()
     losing(&mut world, &[0, 1]);
     world.claims()[2].terminating = true;
     world.intent.restore = snapshot();
-    assert!(world.plan().warnings.concat().contains("Once a snapshot is saved"));
+    assert!(world.plan().warning_texts().concat().contains("Once a snapshot is saved"));
     world.intent.skip_snapshot = true;
-    assert!(world.plan().warnings.concat().contains("saves no snapshot"));
+    assert!(world.plan().warning_texts().concat().contains("saves no snapshot"));
 }
 
 #[test]
@@ -466,7 +471,7 @@ fn restore_with_a_terminating_pvc_and_skip_snapshot_warns_that_no_data_is_saved(
     let mut world = restored();
     world.claims()[1].terminating = true;
     (world.intent.restore, world.intent.skip_snapshot) = (snapshot(), true);
-    assert!(world.plan().warnings.concat().contains("saves no snapshot"));
+    assert!(world.plan().warning_texts().concat().contains("saves no snapshot"));
     world.intent.restore = Some(Restore::Previous);
     assert!(format!("{:?}", world.plan().blocked).contains("is being deleted"));
 }
@@ -530,7 +535,13 @@ fn replacing_a_stuck_learner_after_a_restore_deletes_its_pvc() {
 fn releasing_a_stack_warns_that_the_last_restore_can_no_longer_be_undone() {
     let mut world = restored();
     world.intent.end = Some(etcdctl_stack::world::observed::journal::Ending::Release);
-    assert!(world.plan().warnings.concat().contains("`--restore previous` will no longer be able to return"));
+    assert!(
+        world
+            .plan()
+            .warning_texts()
+            .concat()
+            .contains("`--restore previous` will no longer be able to return")
+    );
 }
 
 #[test]
@@ -547,8 +558,9 @@ fn restore_reports_the_space_it_needs_and_is_blocked_if_a_volume_lacks_it() {
         world.live.free_bytes = measured.collect();
         world.plan()
     };
-    let warning =
-        |free| with(free).warnings.into_iter().find(|one| one.contains("restore needs 133Mi")).unwrap();
+    let warning = |free| {
+        with(free).warning_texts().into_iter().find(|one| one.contains("restore needs 133Mi")).unwrap()
+    };
     let (plenty, unknown) = (Ok(1 << 30), Err("that needs a permission"));
     assert!(warning([plenty; 3]).ends_with("The kubelets report enough free space"));
     assert!(warning([plenty, unknown, plenty]).ends_with("it was not measured (that needs a permission)"));

@@ -13,6 +13,7 @@ use crate::{
     harness::{
         faults::{dies, losing},
         records::snapshot,
+        warnings::WarningTexts,
         worlds::{World, reasons},
     },
     members::upgrading::{adopted, run, unfinished_from, want, world},
@@ -58,8 +59,10 @@ fn restoring_a_3_4_cluster_requires_changing_the_version_to_3_5() {
         }
         let plan = plan("3.5.35");
         assert_eq!(reasons(&plan), []);
-        assert!(plan.warnings.concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35"));
-        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"));
+        assert!(
+            plan.warning_texts().concat().contains("the restored cluster will run etcd 3.5.35, not 3.4.35")
+        );
+        assert!(plan.warning_texts().concat().contains("`--restore previous` cannot undo this restore"));
     }
 }
 
@@ -115,7 +118,7 @@ fn restore_during_a_stalled_version_change_uses_a_version_that_can_read_the_data
         let restored = plan.intended.restore.as_ref().expect("it is requested");
         assert_eq!(restored.old_version.as_deref(), Some(expected), "{case}");
         assert_eq!(plan.is_applicable(), expected == wanted || expected == old, "{case}");
-        assert!(!plan.is_applicable() || !plan.warnings.concat().contains("graded from"), "{case}");
+        assert!(!plan.is_applicable() || !plan.warning_texts().concat().contains("graded from"), "{case}");
     }
 }
 
@@ -166,7 +169,13 @@ fn restore_can_change_the_minor_version_if_the_cluster_has_lost_all_data() {
     restore_after_losing(&mut world, &[0, 1, 2]);
     want(&mut world, "3.7.3");
     (world.members, world.intent.restore) = (Members::Failed("connection refused".into()), snapshot_of(7));
-    assert!(world.plan().warnings.concat().contains("the restored cluster will run etcd 3.7.3, not 3.5.35"));
+    assert!(
+        world
+            .plan()
+            .warning_texts()
+            .concat()
+            .contains("the restored cluster will run etcd 3.7.3, not 3.5.35")
+    );
     // A member that is down may still have its data.
     let recorded = begin(&mut world).restore.and_then(|restored| restored.old_version);
     assert_eq!(recorded.as_deref(), Some("3.5.35"));
@@ -208,7 +217,10 @@ fn restore_to_a_newer_version_resumes_after_the_pods_that_showed_data_loss_are_g
         (world.members, world.intent.restore) = (Members::NotRunning, None);
         let plan = world.plan();
         assert_eq!(reasons(&plan), [], "{old}");
-        assert!(plan.warnings.concat().contains("`--restore previous` cannot undo this restore"), "{old}");
+        assert!(
+            plan.warning_texts().concat().contains("`--restore previous` cannot undo this restore"),
+            "{old}"
+        );
         world.desired = adopted(old, other).desired;
         let reason = format!("the snapshot has the data format of etcd 3.7, which is too new for {other}");
         assert_eq!(reasons(&world.plan()), [("plan::cannot_restore", reason.as_str())]);

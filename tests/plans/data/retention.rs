@@ -35,9 +35,9 @@ fn plan_to(mut world: World, file: &str) -> Plan {
 }
 
 fn deletion_warning(plan: &Plan) -> Option<&str> {
-    plan.warnings
-        .iter()
-        .find_map(|warning| Some(warning.strip_prefix("backups ")?.split_once(" be deleted, because ")?.1))
+    plan.warnings.iter().find_map(|warning| {
+        Some(warning.message.strip_prefix("backups ")?.split_once(" be deleted, because ")?.1)
+    })
 }
 
 #[test]

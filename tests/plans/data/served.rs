@@ -13,7 +13,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{NOW, reasons, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, reasons, stack},
+};
 
 const RECORDING: &str = include_str!("../../fixtures/recordings/1.8.json");
 
@@ -39,7 +42,7 @@ fn planned(intent: &Intent, has_journal: bool, change: impl FnOnce(&mut Value)) 
 fn warns(plan: &Plan, parts: &[&str]) {
     assert_eq!(reasons(plan), []);
     assert!(plan.needs().rollback);
-    assert!(parts.iter().all(|part| plan.warnings[0].contains(part)), "{:?}", plan.warnings);
+    assert!(parts.iter().all(|part| plan.warning_texts()[0].contains(part)), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -80,7 +83,11 @@ fn killed_restore_can_still_be_undone_after_a_destroy() {
     for has_journal in [true, false] {
         let plan = planned(&previous, has_journal, |_| ());
         assert_eq!(reasons(&plan), []);
-        assert!(!plan.warnings.iter().any(|one| one.contains("members will not use")), "{:?}", plan.warnings);
+        assert!(
+            !plan.warning_texts().iter().any(|one| one.contains("members will not use")),
+            "{:?}",
+            plan.warnings
+        );
     }
 }
 

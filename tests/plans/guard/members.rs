@@ -12,6 +12,7 @@ use super::{EMPTY, Guard, LOST_VOLUME, file, wiped};
 use crate::{
     harness::{
         faults::dies,
+        warnings::WarningTexts,
         worlds::{Change, NOW, World, node, stack},
     },
     members::in_pods::founded_with,
@@ -203,13 +204,13 @@ fn plan_and_guard_explain_why_an_empty_volume_is_not_repaired_if_data_folder_is_
         let mut world = World::with_namespace();
         world.desired = stack(&file(settings));
         world.live.volumes = volumes;
-        world.plan().warnings.concat()
+        world.plan().warning_texts().concat()
     };
     let provisioned = warnings(&settings, Lookup::Absent);
     assert!(provisioned.contains(rule) && !provisioned.contains("no provisioner"), "{provisioned}");
     assert!(warnings(&settings, Lookup::Found(Vec::new())).contains("no provisioner"));
     assert!(!warnings(LOST_VOLUME, Lookup::Absent).contains(rule));
-    assert!(!World::applied(&file(&settings)).plan().warnings.concat().contains(rule));
+    assert!(!World::applied(&file(&settings)).plan().warning_texts().concat().contains(rule));
 }
 
 #[test]

@@ -17,6 +17,7 @@ use serde_json::json;
 
 use crate::harness::{
     records::run,
+    warnings::WarningTexts,
     worlds::{NOW, World, reasons, titles},
 };
 
@@ -63,7 +64,7 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
         ],
         &["--replace"],
     );
-    assert!(world.plan().warnings.concat().contains("log: 08:00:00 db file is flocked"));
+    assert!(world.plan().warning_texts().concat().contains("log: 08:00:00 db file is flocked"));
 
     silent(&mut world, 1, 60).log = Some(logged("warn", "gremlins \u{1b}[2J", Some("in the wires")));
     let next = "Next: kubectl -n shop delete pod orders-1".replace("shop", &world.desired.names.namespace);
@@ -76,7 +77,7 @@ fn status_names_a_cause_only_if_the_logs_support_it() {
         &["likely: the members' names do not resolve", "log of orders-0: 08:00:00 prober", "Next: fix DNS"],
         &["--replace"],
     );
-    assert!(!world.plan().warnings.concat().contains("--replace"));
+    assert!(!world.plan().warning_texts().concat().contains("--replace"));
 }
 
 #[test]
@@ -343,7 +344,7 @@ fn disabled_http_gateway_is_reported_by_the_plan_that_disables_it_and_then_by_st
         "[etcd.extra_env]\nETCD_ENABLE_GRPC_GATEWAY = '0'",
     ] {
         let pending = World::wanting(off);
-        assert!(pending.plan().warnings.concat().contains("Patroni and APISIX"), "{off}");
+        assert!(pending.plan().warning_texts().concat().contains("Patroni and APISIX"), "{off}");
         says(&pending, &[], &["HTTP API"]);
         says(&World::applied(off), &["·  healthy", "HTTP API is off"], &["Next:"]);
     }
@@ -360,7 +361,7 @@ fn failed_probe_replaces_the_guess_about_a_clean_exit() {
     let failed_probe = Some(FailedProbe { kind: ProbeKind::Liveness, message: None, is_confirmed: true });
     pod.last_exit = Some(LastExit { failed_probe, ..LastExit::default() });
     says(&world, &["is not running: the kubelet stopped etcd"], &["may have been removed"]);
-    assert!(world.plan().warnings.concat().contains("cause: the kubelet stopped etcd"));
+    assert!(world.plan().warning_texts().concat().contains("cause: the kubelet stopped etcd"));
 }
 
 #[test]

@@ -7,7 +7,10 @@ use etcdctl_stack::{
 use jiff::Timestamp;
 use serde_json::json;
 
-use crate::harness::worlds::{NOW, World, claim, codes, empty, reading, reasons, stack, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, World, claim, codes, empty, reading, reasons, stack, titles},
+};
 
 #[test]
 fn new_cluster_bootstraps_one_member_and_adds_the_rest_as_learners() {
@@ -220,7 +223,7 @@ fn unreadable_journal_is_not_treated_as_absent() {
 fn too_few_nodes_are_a_warning_because_an_autoscaler_may_add_some() {
     let desired = stack("[cluster]\nmembers = 5\n");
     let plan = plan(&desired, &empty(&desired), &Intent::default(), NOW);
-    let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
+    let [warning] = &plan.warning_texts()[..] else { panic!("{:?}", plan.warnings) };
     assert!(
         warning.starts_with("3 of 3 nodes accept pods, but 5 members each need their own node: unless"),
         "{warning}"

@@ -5,7 +5,10 @@ use etcdctl_stack::{
     world::observed::{Claim, KnownSnapshot, Lookup, Members},
 };
 
-use crate::harness::worlds::{Change, NOW, World, codes, days, reasons, stack, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{Change, NOW, World, codes, days, reasons, stack, titles},
+};
 
 mod disk;
 
@@ -150,7 +153,7 @@ fn scaling_an_in_memory_cluster_needs_no_restarts_and_keeps_no_volumes() {
     let plan = world.plan();
     assert_eq!((reasons(&plan), plan.voters.after), (Vec::new(), 3));
     assert!(plan.needs().data_loss.is_empty());
-    assert!(plan.warnings.iter().all(|text| !text.contains("kept")), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().all(|text| !text.contains("kept")), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -165,7 +168,7 @@ fn destroying_an_in_memory_stack_requires_the_data_loss_allowance() {
     // Their restart would delete the data before it is saved.
     assert_eq!(plan.restarts(), Vec::<&str>::new());
     assert!(
-        plan.warnings.iter().any(|text| text.starts_with("clients can write until")),
+        plan.warning_texts().iter().any(|text| text.starts_with("clients can write until")),
         "{:?}",
         plan.warnings
     );

@@ -13,6 +13,7 @@ use serde_json::json;
 
 use crate::harness::{
     records::run,
+    warnings::WarningTexts,
     worlds::{NOW, World, claim, codes, node, reasons, titles, voter},
 };
 
@@ -33,7 +34,7 @@ fn scaling_from_five_to_three_removes_the_highest_ordinal_first() {
     assert!(plan.is_applicable() && plan.complete, "{:?}", plan.blocked);
     assert_eq!((plan.needs().data_loss.len(), plan.restarts().len(), plan.voters.after), (0, 0, 3));
     assert!(
-        plan.warnings[0]
+        plan.warning_texts()[0]
             .starts_with("the volumes of removed members are kept (data-orders-4, data-orders-3)")
     );
     assert_eq!(plan.lowest(), Some((2, Tally { voters: 4, quorum: 3, can_lose: 1 })));
@@ -395,7 +396,7 @@ fn approval_to_remove_a_member_no_longer_applies_if_its_member_id_changes() {
 
 #[test]
 fn scaling_to_one_member_warns_about_downtime_and_lost_redundancy() {
-    let warnings = World::wanting("[cluster]\nmembers = 1\n").plan().warnings.concat();
+    let warnings = World::wanting("[cluster]\nmembers = 1\n").plan().warning_texts().concat();
     assert!(
         warnings.contains("every restart means downtime, and one member has the only copy"),
         "{warnings}"

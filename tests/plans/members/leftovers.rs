@@ -6,21 +6,24 @@ use etcdctl_stack::{
     plan::{Action, Fill},
 };
 
-use crate::harness::worlds::{World, reasons, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, reasons, titles},
+};
 
 #[test]
 fn changing_the_cluster_token_after_bootstrap_only_warns() {
     let plan = World::wanting("[cluster]\ntoken = \"late\"\n").plan();
     assert!(plan.is_empty());
     assert_eq!(
-        plan.warnings,
+        plan.warning_texts(),
         [
             "`cluster.token` differs from the token that the cluster was bootstrapped with; changing it now has \
           no effect"
         ]
     );
     let plan = World::wanting("[cluster]\ntoken = \"token\"\n").plan();
-    assert_eq!(plan.warnings, Vec::<String>::new());
+    assert_eq!(plan.warning_texts(), Vec::<String>::new());
 }
 
 #[test]

@@ -5,6 +5,7 @@ use etcdctl_stack::value::member::Role;
 
 use crate::harness::{
     faults::dies,
+    warnings::WarningTexts,
     worlds::{NOW, World, codes, reasons, stops, titles},
 };
 
@@ -52,7 +53,9 @@ fn scaled_down_member_is_brought_back_before_a_lost_member_is_replaced() {
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 2 -> 3: bring orders-2 back with its data"]);
     assert!(
-        plan.warnings.iter().any(|warning| warning.contains("`etcdctl-stack apply FILE --replace orders-1`")),
+        plan.warning_texts()
+            .iter()
+            .any(|warning| warning.contains("`etcdctl-stack apply FILE --replace orders-1`")),
         "{:?}",
         plan.warnings
     );
@@ -108,7 +111,8 @@ fn quorum_must_be_regained_before_a_member_that_lost_its_data_is_replaced() {
     let plan = world.plan();
     assert_eq!(titles(&plan), ["restart orders-0, which currently serves no requests"]);
     assert!(
-        !plan.complete && plan.warnings.concat().contains("`etcdctl-stack apply FILE --replace orders-1`")
+        !plan.complete
+            && plan.warning_texts().concat().contains("`etcdctl-stack apply FILE --replace orders-1`")
     );
 }
 

@@ -11,7 +11,10 @@ use etcdctl_stack::{
     world::observed::{Lookup, Members},
 };
 
-use crate::harness::worlds::{NOW, World, codes, reasons, stack, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, World, codes, reasons, stack, titles},
+};
 
 pub mod emptied_nodes;
 
@@ -89,7 +92,7 @@ fn a_cluster_hibernates_and_wakes() {
     let plan = world.plan();
     assert_eq!(titles(&plan), ["replicas 0 -> 3: bring orders-0, orders-2 back with their data"]);
     let lost = "orders-1 cannot restart with its data: once the other members are running, `etcdctl-stack apply FILE --replace orders-1` rebuilds it from their data";
-    assert!(plan.warnings.iter().any(|warning| warning == lost), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().any(|warning| warning == lost), "{:?}", plan.warnings);
     world.claims().retain(|claim| claim.name != "data-orders-0");
     assert!(format!("{:?}", world.plan().blocked).contains("keep the PVC of orders-2"));
     world.claims().clear();

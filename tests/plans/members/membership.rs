@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{CLUSTER, Change, World, claim, reasons, stops, titles, voter};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{CLUSTER, Change, World, claim, reasons, stops, titles, voter},
+};
 
 const FIVE: &str = "[cluster]\nmembers = 5\n";
 
@@ -17,7 +20,7 @@ fn three_healthy_members_leave_nothing_to_do() {
     let world = World::founded();
     let plan = world.plan();
     assert!(plan.is_empty() && plan.is_applicable(), "{plan:#?}");
-    assert_eq!((plan.voters.before, plan.voters.after, plan.warnings), (3, 3, Vec::new()));
+    assert_eq!((plan.voters.before, plan.voters.after, plan.warning_texts()), (3, 3, Vec::new()));
     assert_eq!(plan.unchanged.len(), world.desired.objects().len());
 }
 
@@ -219,7 +222,7 @@ fn membership_does_not_change_while_a_voter_is_unhealthy() {
             "orders-2 {words}; if its volume is lost, `etcdctl-stack apply FILE --replace orders-2` rebuilds it from the other members"
         );
         assert!(plan.is_empty(), "{words}");
-        assert_eq!(plan.warnings, [warning]);
+        assert_eq!(plan.warning_texts(), [warning]);
     }
 }
 
@@ -252,7 +255,7 @@ fn scaling_from_three_to_five_adds_members_in_turn_and_warns_about_nodes() {
         ]
     );
     assert!(plan.is_applicable());
-    let [warning] = &plan.warnings[..] else { panic!("{:?}", plan.warnings) };
+    let [warning] = &plan.warning_texts()[..] else { panic!("{:?}", plan.warnings) };
     assert!(
         warning.starts_with("3 of 3 nodes accept pods, but 5 members each need their own node: unless"),
         "{warning}"

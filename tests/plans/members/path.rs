@@ -17,6 +17,7 @@ use crate::harness::{
     edits::{adds_env, edits_etcd, edits_pod, sets},
     records::run,
     told,
+    warnings::WarningTexts,
     worlds::{NOW, World, days, titles},
 };
 
@@ -263,12 +264,12 @@ fn status_and_verify_note_a_network_policy_that_blocks_the_application() {
         &["NetworkPolicy closed, and no policy allows pods in shop", "usage `client auth`"],
     );
     world.certificate(&world.desired.names.server_secret()).usage = Usage::ServerAndClient;
-    assert_eq!(world.plan().warnings, [""; 0]);
+    assert_eq!(world.plan().warning_texts(), [""; 0]);
     world.intent.verify = true;
-    assert!(world.plan().warnings.concat().contains("NetworkPolicy closed"));
+    assert!(world.plan().warning_texts().concat().contains("NetworkPolicy closed"));
     world.live.network.policies =
         Lookup::Found(vec![closed, policy("open", json!({ "namespaceSelector": {} }))]);
-    assert_eq!(world.plan().warnings, [""; 0]);
+    assert_eq!(world.plan().warning_texts(), [""; 0]);
     world.pods()[2].missing_labels = vec!["a=b".into()];
     says(&world, State::Unhealthy, &["changed: NetworkPolicy etcd-orders/closed; it selects the members"]);
 }

@@ -2,13 +2,16 @@
 
 use etcdctl_stack::world::observed::Lookup;
 
-use crate::harness::worlds::{World, node};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, node},
+};
 
 fn warnings(mut world: World, provisioner: &str) -> String {
     world.classes()[0].provisioner = Some(provisioner.to_owned());
     let plan = world.plan();
     assert!(plan.is_applicable());
-    plan.warnings.concat()
+    plan.warning_texts().concat()
 }
 
 #[test]

@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{NOW, World, codes, reasons, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, World, codes, reasons, titles},
+};
 
 const QUOTA: &str = "[etcd]\nquota = \"1Gi\"\n";
 
@@ -149,7 +152,7 @@ fn unreachable_member_that_may_be_serving_clients_is_not_restarted() {
     world.reading().statuses.insert("orders-0".into(), Err("connection refused".into()));
     world.reading().linearizable = false;
     let plan = world.plan();
-    let warned = plan.warnings.iter().any(|warning| warning.contains("no quorum"));
+    let warned = plan.warning_texts().iter().any(|warning| warning.contains("no quorum"));
     assert!(warned && plan.restarts().is_empty(), "{plan:?}");
     // No member can be asked.
     let mut world = World::wanting(QUOTA);
@@ -203,7 +206,8 @@ fn unreachable_member_is_not_blamed_on_a_template_that_works_elsewhere_or_is_not
 
 #[test]
 fn revert_is_suggested_while_the_stack_file_has_a_change_that_made_a_member_unreachable() {
-    let suggests = |world: &World| world.plan().warnings.concat().contains("revert the change and apply");
+    let suggests =
+        |world: &World| world.plan().warning_texts().concat().contains("revert the change and apply");
     let mut world = World::founded();
     lock_out(&mut world, &[1]);
     assert!(!suggests(&world), "it is reverted already");
@@ -229,7 +233,7 @@ fn unreachable_cluster_restarts_only_if_an_unfinished_run_changed_its_only_membe
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     assert_eq!(plan.needs().downtime, ["orders-0".to_owned()].into());
     let revision = world.pods()[0].revision.replace(crate::harness::worlds::TEMPLATE.into());
-    assert!(world.plan().warnings.iter().any(|one| one.contains("revert the change and apply")));
+    assert!(world.plan().warning_texts().iter().any(|one| one.contains("revert the change and apply")));
     world.pods()[0].revision = revision;
     // The pod is older than this run, which may be the revert of the one that changed it.
     let before = NOW - jiff::SignedDuration::from_mins(1);
@@ -245,7 +249,7 @@ fn replace_is_suggested_for_a_learner_that_rejects_this_tool() {
     world.listed()[2].role = Learner;
     lock_out(&mut world, &[2]);
     world.pods()[2].ready = false;
-    let warnings = world.plan().warnings;
+    let warnings = world.plan().warning_texts();
     assert!(
         warnings
             .iter()
@@ -277,7 +281,7 @@ fn deleted_peer_service_is_created_again_without_quorum() {
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.complete, "{:?}", plan.blocked);
     assert_eq!(titles(&plan), ["apply Service/etcd-orders/orders-peer"]);
-    assert!(plan.warnings[0].starts_with("the cluster has no quorum"), "{:?}", plan.warnings);
+    assert!(plan.warning_texts()[0].starts_with("the cluster has no quorum"), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -357,7 +361,9 @@ fn quota_at_or_below_the_database_size_blocks_the_plan_and_shows_both_sizes() {
     // A restart does not free space by itself, whatever its reason.
     let mut world = full(grown(World::founded()));
     world.desired.stack.etcd.quota = 50 << 20;
-    assert!(world.plan().warnings[0].starts_with("etcd refuses every write: the database takes up 50Mi"));
+    assert!(
+        world.plan().warning_texts()[0].starts_with("etcd refuses every write: the database takes up 50Mi")
+    );
     world.intent.restart = true;
     assert_eq!(codes(&world.plan()), ["plan::quota_reached"]);
 }
@@ -383,7 +389,7 @@ fn raising_the_quota_restarts_members_then_clears_the_nospace_alarm() {
     // The alarm is raised shortly before the quota is reached.
     let mut world = full(grown(World::founded()));
     world.desired.stack.etcd.quota = 51 << 20;
-    let warning = &world.plan().warnings[0];
+    let warning = &world.plan().warning_texts()[0];
     let told = "etcd refuses every write: the database takes up 50Mi, which leaves no room for another \
                 request within `etcd.quota` (51Mi); run `etcdctl-stack apply FILE --maintain` to free up space (only 12Mi of the database is in use)";
     assert!(world.plan().is_empty() && warning.starts_with(told), "{warning}");
@@ -409,7 +415,7 @@ fn nospace_alarm_allows_restarts_but_a_corrupt_alarm_blocks_them() {
 fn patch_downgrade_is_a_rolling_restart_with_a_warning() {
     let plan = World::wanting("[cluster]\nversion = \"3.6.15\"\n").plan();
     assert_eq!(
-        (plan.restarts().len(), plan.warnings),
+        (plan.restarts().len(), plan.warning_texts()),
         (3, vec!["etcd will be downgraded from 3.6.16 to 3.6.15".to_owned()])
     );
 }
@@ -432,7 +438,10 @@ fn image_without_a_version_tag_requires_an_explicit_cluster_version() {
         let told = World::wanting(&format!("[cluster]\nversion = \"3.6.16\"\n[image]\n{image}\n")).plan();
         assert_eq!((reasons(&told), told.restarts().len()), (vec![], 3), "{image}");
         let other = World::wanting(&format!("[cluster]\nversion = \"3.7.3\"\n[image]\n{image}\n")).plan();
-        assert!(other.warnings.iter().any(|text| text.starts_with("etcd will be upgraded")), "{image}");
+        assert!(
+            other.warning_texts().iter().any(|text| text.starts_with("etcd will be upgraded")),
+            "{image}"
+        );
         // What runs already is no change.
         let mut same = untold(image);
         let key = same.desired.names.stateful_set();

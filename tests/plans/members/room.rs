@@ -7,7 +7,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{Change, World, node, reasons, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{Change, World, node, reasons, titles},
+};
 
 /// Three nodes with a member each. orders-1 is to be replaced.
 fn replacing(file: &str, change: Change) -> World {
@@ -203,9 +206,9 @@ fn scale_up_warns_about_too_few_free_volumes() {
     let plan = world.plan();
     assert!(plan.is_applicable(), "{:?}", plan.blocked);
     let told = "too few volumes: 1 suitable free volume for 2 new members";
-    assert!(plan.warnings.iter().any(|warning| warning == told), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().any(|warning| warning == told), "{:?}", plan.warnings);
     world.live.volumes = Lookup::Found(vec![Volume { on_demand: true, ..volume(2, false) }]);
-    assert!(!world.plan().warnings.concat().contains("free volume"));
+    assert!(!world.plan().warning_texts().concat().contains("free volume"));
 }
 
 /// If volumes are local to a node, another node does not help.
@@ -281,7 +284,7 @@ fn with_an_autoscaler_a_member_is_replaced_before_its_node_exists() {
     );
     let plan = replacing(AUTOSCALER, &gone).plan();
     assert_eq!((reasons(&plan), titles(&plan)), (vec![], titles(&replacing("", &|_| {}).plan())));
-    assert!(plan.warnings.concat().contains(&format!("no node can run orders-1 now ({OTHERS})")));
+    assert!(plan.warning_texts().concat().contains(&format!("no node can run orders-1 now ({OTHERS})")));
     assert!(World::wanting(AUTOSCALER).plan().changes.is_empty());
 }
 

@@ -19,6 +19,7 @@ use serde_json::Value;
 
 use crate::harness::{
     records::run,
+    warnings::WarningTexts,
     worlds::{NOW, World, codes, good, reasons, stack},
 };
 
@@ -148,7 +149,7 @@ fn missing_pod_is_explained_by_its_admission_error_without_suggesting_replace() 
     world.answers.insert(world.desired.names.pod(2), refusal);
     let cause = "the StatefulSet could not create its pod: no webhook";
     assert_eq!(status(&world).members[2].problem, Some(format!("is down: {cause}")));
-    assert_eq!(planned(&world).warnings, [format!("orders-2 has no pod: {cause}")]);
+    assert_eq!(planned(&world).warning_texts(), [format!("orders-2 has no pod: {cause}")]);
     world.intent.restart = true;
     let help = planned(&world).blocked[0].help.clone().expect("help");
     assert!(help.contains(cause) && !help.contains("--replace"), "{help}");
@@ -183,7 +184,10 @@ fn finalizers_and_webhook_failures_only_warn_when_replacing_a_dead_member() {
     world.answers.insert(world.desired.names.pod(1), Proposal::Failed("failed calling webhook".into()));
     let plan = planned(&world);
     assert_eq!(reasons(&plan), []);
-    assert_eq!(plan.warnings.iter().filter(|one| one.contains(HOLD) || one.contains("webhook")).count(), 2);
+    assert_eq!(
+        plan.warning_texts().iter().filter(|one| one.contains(HOLD) || one.contains("webhook")).count(),
+        2
+    );
 }
 
 #[test]

@@ -7,7 +7,10 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    harness::worlds::{World, reasons, stack, titles},
+    harness::{
+        warnings::WarningTexts,
+        worlds::{World, reasons, stack, titles},
+    },
     ownership::adopting_clusters::INHERITED,
 };
 
@@ -252,7 +255,7 @@ fn upgrading_an_adopted_cluster_to_3_6_checks_for_members_marked_as_removed() {
     assert!(is_checked(adopted("3.5.35", "3.6.16")));
     assert!(!is_checked(adopted("3.6.16", "3.5.35")));
     assert!(!is_checked(world("3.5.35", "3.6.16")));
-    let warnings = adopted("3.4.35", "3.5.35").plan().warnings;
+    let warnings = adopted("3.4.35", "3.5.35").plan().warning_texts();
     assert!(warnings.iter().any(|one| one.contains("write any key first")), "{warnings:?}");
 }
 
@@ -305,7 +308,7 @@ fn upgrade_stalled_by_a_missing_pod_can_be_rolled_back_without_a_downgrade() {
         world.reading().statuses.remove("orders-0");
         let plan = world.plan();
         assert_eq!(reasons(&plan), [], "{runs}");
-        assert_eq!(plan.warnings.concat().contains("has already run 3.5"), before == "3.4.35");
+        assert_eq!(plan.warning_texts().concat().contains("has already run 3.5"), before == "3.4.35");
         assert!(!titles(&plan).iter().any(|title| title.contains("format")), "{:?}", titles(&plan));
     }
 }
@@ -320,7 +323,7 @@ fn replace_is_suggested_when_a_pvc_is_lost_during_a_stalled_upgrade() {
     world.pods().iter_mut().for_each(|pod| pod.ready = false);
     let plan = world.plan();
     assert!(
-        plan.warnings.concat().contains("`etcdctl-stack apply FILE --replace orders-1`"),
+        plan.warning_texts().concat().contains("`etcdctl-stack apply FILE --replace orders-1`"),
         "{:?}",
         plan.warnings
     );
@@ -347,12 +350,12 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
     let names_both = |one: &String| {
         one.contains("with etcd 3.7.3") && one.ends_with("set `cluster.version` to \"3.6.16\"")
     };
-    let is_told = |world: &World| world.plan().warnings.iter().any(names_both);
+    let is_told = |world: &World| world.plan().warning_texts().iter().any(names_both);
     assert!(!is_told(&world));
     world.desired = settle(&stack(""), &world.live);
     assert!(is_told(&world));
     unfinished_from(&mut world, "3.7.3");
-    assert!(!world.plan().warnings.concat().contains("is not set"));
+    assert!(!world.plan().warning_texts().concat().contains("is not set"));
     // The first member failed, and the others still run the old version.
     let mut world = World::applied("[cluster]\nversion = \"3.7.3\"\n");
     unfinished_from(&mut world, "3.6.16");
@@ -368,7 +371,7 @@ fn unsetting_the_version_during_an_upgrade_warns_which_version_members_will_run(
 fn warning_about_v2_data_names_the_active_data_directory() {
     let mut world = adopted("3.5.35", "3.6.16");
     world.journal().folder = Some("restored".to_owned());
-    let warnings = world.plan().warnings;
+    let warnings = world.plan().warning_texts();
     assert!(warnings.iter().any(|one| one.contains("--data-dir=/var/lib/etcd/restored`")), "{warnings:?}");
 }
 
@@ -376,7 +379,8 @@ fn warning_about_v2_data_names_the_active_data_directory() {
 fn releasing_a_stack_warns_about_an_enabled_downgrade() {
     let mut world = world("3.6.16", "3.7.3");
     world.intent.end = Some(Ending::Release);
-    let is_told = |world: &World| world.plan().warnings.iter().any(|one| one.contains("downgrade cancel"));
+    let is_told =
+        |world: &World| world.plan().warning_texts().iter().any(|one| one.contains("downgrade cancel"));
     assert!(!is_told(&world));
     world.status("orders-1").downgrade = Some("3.5.0".to_owned());
     assert!(is_told(&world));

@@ -9,7 +9,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{Change, World, days, stack, stops, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{Change, World, days, stack, stops, titles},
+};
 
 #[test]
 fn new_stack_label_updates_objects_without_restarting_members() {
@@ -164,6 +167,6 @@ fn pod_monitor_is_skipped_with_a_warning_when_its_crd_is_missing() {
     world.live.unknown_kinds = [Kind::PodMonitor].into();
     world.desired = settle(&stack(monitoring), &world.live);
     assert!(!has_monitor(&world));
-    let warnings = world.plan().warnings;
+    let warnings = world.plan().warning_texts();
     assert!(warnings[0].starts_with("Kubernetes does not know the kind PodMonitor"), "{warnings:?}");
 }

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use crate::{
     harness::{
         records::{run, snapshot},
+        warnings::WarningTexts,
         worlds::{NOW, TEMPLATE, World, codes, reasons, stack, titles},
     },
     members::in_pods::founded_with,
@@ -68,7 +69,7 @@ fn planned(world: &World, rest: &str) -> Planned {
 }
 
 fn waits(plan: &Plan) -> bool {
-    plan.warnings.iter().any(|warning| warning == WAITS)
+    plan.warning_texts().iter().any(|warning| warning == WAITS)
 }
 
 #[test]
@@ -76,7 +77,7 @@ fn stack_with_old_defaults_gets_a_warning_but_no_changes() {
     let world = earlier();
     let Planned { plan, desired, observed } = planned(&world, "");
     assert!(plan.is_empty(), "{:?} {:?}", titles(&plan), plan.changes);
-    assert_eq!(plan.warnings, [WAITS]);
+    assert_eq!(plan.warning_texts(), [WAITS]);
     let status = status::of(&plan, &desired, &observed, NOW);
     assert_eq!((status.notes.as_slice(), status.needs_attention()), (&[WAITS.to_owned()][..], false));
 }
@@ -145,7 +146,7 @@ fn restart_skips_new_defaults_that_would_exceed_a_resource_quota() {
     let plan = planned(&world, "").plan;
     assert_eq!((reasons(&plan), plan.restarts().len(), waits(&plan)), (vec![], 3, true));
     assert!(
-        plan.warnings.concat().contains("would block this plan, so they are left out"),
+        plan.warning_texts().concat().contains("would block this plan, so they are left out"),
         "{:?}",
         plan.warnings
     );
@@ -166,7 +167,7 @@ fn plan_warns_when_it_orphans_pods_without_prune_protection() {
     let warns = |world: &World| {
         planned(world, "[storage]\nclass = \"local\"\n")
             .plan
-            .warnings
+            .warning_texts()
             .concat()
             .contains("could prune the members' pods")
     };
@@ -246,11 +247,11 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
         let Planned { plan, desired, observed } = planned(&world, file);
         assert!(plan.is_empty(), "{file}: {:?}", plan.changes);
         assert!(
-            plan.warnings.concat().contains(&format!("new defaults ({subjects}) are postponed")),
+            plan.warning_texts().concat().contains(&format!("new defaults ({subjects}) are postponed")),
             "{:?}",
             plan.warnings
         );
-        for said in [plan.warnings.clone(), status::of(&plan, &desired, &observed, NOW).attention] {
+        for said in [plan.warning_texts(), status::of(&plan, &desired, &observed, NOW).attention] {
             let said = said.iter().find(|one| one.starts_with("all data can be lost"));
             assert_eq!(
                 said.map(|one| one.contains(danger.unwrap_or("none"))),
@@ -261,7 +262,7 @@ fn old_default_that_risks_data_loss_is_reported_until_the_user_restarts() {
         world.intent.restart = true;
         let Planned { plan, desired, .. } = planned(&world, file);
         assert_eq!((reasons(&plan), &desired.pod), (vec![], &stack(file).pod));
-        assert!(!plan.warnings.concat().contains("defaults"), "{:?}", plan.warnings);
+        assert!(!plan.warning_texts().concat().contains("defaults"), "{:?}", plan.warnings);
     }
 }
 

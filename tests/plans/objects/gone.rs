@@ -7,7 +7,10 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    harness::worlds::{CLUSTER, World, codes, reasons, titles},
+    harness::{
+        warnings::WarningTexts,
+        worlds::{CLUSTER, World, codes, reasons, titles},
+    },
     objects::quotas::with,
 };
 
@@ -64,12 +67,12 @@ fn members_are_identified_by_pvc_annotations_when_the_journal_is_deleted() {
     assert_eq!((titles(&plan), plan.complete), (vec![back], false));
     let told = "the journal, which records the members, was deleted. The members whose PVCs are annotated with this \
              cluster's ID will be started (orders-0, orders-1, orders-2)";
-    assert_eq!(plan.warnings, [told]);
+    assert_eq!(plan.warning_texts(), [told]);
     assert!(plan.needs().data_loss.is_empty());
     let mut unread = forgotten();
     unread.live.journal = Lookup::Failed("forbidden".into());
     assert!(unread.plan().steps.iter().all(|step| step.tally.is_none()) && !unread.plan().unread.is_empty());
-    assert!(!unread.plan().warnings.iter().any(|warning| warning.contains("deleted")));
+    assert!(!unread.plan().warning_texts().iter().any(|warning| warning.contains("deleted")));
 }
 
 #[test]

@@ -7,7 +7,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{NOW, World, codes, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, World, codes, stack},
+};
 
 pub const CHECKS: &str = "[tls.peer]\ncheck_addresses = true\n";
 
@@ -73,7 +76,7 @@ fn plan_warns_when_sidecar_injection_is_enabled_after_members_have_started() {
         let mut world = World::applied(file);
         world.body(&world.desired.namespace.key.clone())["metadata"]["labels"]["istio-injection"] =
             json!(value);
-        world.plan().warnings.concat()
+        world.plan().warning_texts().concat()
     };
     assert!(warnings(CHECKS, "enabled").contains("members would reject each other"));
     assert_eq!(warnings("", "enabled"), "");
@@ -107,7 +110,11 @@ fn job_pods_opt_out_of_sidecar_injection_by_default() {
 fn plan_warns_when_members_are_in_the_mesh_but_cron_jobs_are_not() {
     let warns = |rest: &str| {
         let file = format!("[cluster]\nmembers = 1\n[maintenance]\ndefragment = \"0 3 * * *\"\n{rest}");
-        injected(&file, "containers", "istio-proxy").plan().warnings.concat().contains("outside the mesh")
+        injected(&file, "containers", "istio-proxy")
+            .plan()
+            .warning_texts()
+            .concat()
+            .contains("outside the mesh")
     };
     assert_eq!(["", "[pod]\nsidecars_in_jobs = true"].map(warns), [true, false]);
 }
@@ -121,7 +128,10 @@ fn plan_warns_when_a_network_policy_blocks_the_istio_ambient_port() {
         let ingress = json!([{ "ports": [{ "port": open_port }] }]);
         let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
         world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
-        plan(&world.desired, &world.observed(), &world.intent, NOW).warnings.concat().contains("port 15008")
+        plan(&world.desired, &world.observed(), &world.intent, NOW)
+            .warning_texts()
+            .concat()
+            .contains("port 15008")
     };
     let policy = "[network]\npolicy = true\n";
     assert!(warns(policy, 80));
@@ -139,7 +149,7 @@ fn plan_warns_until_the_probes_of_ambient_mode_may_reach_the_metrics_port() {
         let spec = json!({ "podSelector": {}, "policyTypes": ["Ingress"], "ingress": ingress });
         world.live.network.policies = Lookup::Found(vec![json!({ "spec": spec })]);
         plan(&world.desired, &world.observed(), &world.intent, NOW)
-            .warnings
+            .warning_texts()
             .concat()
             .contains("169.254.7.127")
     };

@@ -28,7 +28,7 @@ pub fn with_former_user() -> (World, ObjectKey) {
 
 fn left_alone(plan: &Plan) -> Vec<&str> {
     assert!(plan.is_empty(), "{:?}", titles(plan));
-    plan.warnings.iter().map(String::as_str).collect()
+    plan.warnings.iter().map(|warning| warning.message.as_str()).collect()
 }
 
 #[test]

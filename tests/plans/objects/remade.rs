@@ -10,7 +10,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{CLUSTER, NOW, World, codes, reasons, stops, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{CLUSTER, NOW, World, codes, reasons, stops, titles},
+};
 
 /// A larger volume and the quota that the members have.
 const LARGER: &str = "[storage]\nsize = \"16Gi\"\n[etcd]\nquota = \"3686Mi\"\n";
@@ -143,7 +146,7 @@ fn new_storage_class_warns_that_existing_pvcs_keep_the_old_class() {
         "recreate StatefulSet/etcd-orders/orders without restarting its pods: storage class none -> local";
     assert_eq!(titles(&plan), [anew]);
     assert_eq!(
-        plan.warnings[0],
+        plan.warning_texts()[0],
         "PVC `data-orders-0` keeps its StorageClass `slow`, PVC `data-orders-1` keeps its StorageClass `slow`, \
          PVC `data-orders-2` keeps its StorageClass `slow`, but the stack file says `local`: \
          `etcdctl-stack apply FILE --replace orders-0 --replace orders-1 --replace orders-2` deletes these PVCs and \

@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{World, codes, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, codes, stack},
+};
 
 const DEFRAGMENT: &str = "[maintenance]\ndefragment = '@weekly'\n";
 const RESOURCES: &str = "/spec/jobTemplate/spec/template/spec/containers/0/resources";
@@ -30,7 +33,7 @@ fn rejected_cron_job_pod_is_reported_only_when_the_cron_job_is_new_or_changed() 
         world.answers.insert(pod, Proposal::Rejected { message: "no".into(), fields: Vec::new() });
         let plan = world.plan();
         assert_eq!(codes(&plan), [""; 0]);
-        plan.warnings.iter().any(|warning| warning.contains("would reject the pods of `CronJob/"))
+        plan.warning_texts().iter().any(|warning| warning.contains("would reject the pods of `CronJob/"))
     };
     assert!(warns(World::founded(), DEFRAGMENT));
     assert!(warns(World::applied(DEFRAGMENT), &format!("{DEFRAGMENT}timeout = '7m'")));

@@ -3,7 +3,10 @@
 use etcdctl_stack::{desired::restore_pod, world::observed::Proposal};
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{World, codes, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, codes, stack},
+};
 
 const ROOT: &str = "[pod]\nrun_as_user = 0\n";
 
@@ -24,7 +27,7 @@ fn plan_warns_when_members_stop_running_as_root() {
     let warns = |before: &str, after: &str| {
         let mut world = World::applied(before);
         world.desired = stack(after);
-        world.plan().warnings.concat().contains("members will no longer run as root")
+        world.plan().warning_texts().concat().contains("members will no longer run as root")
     };
     assert_eq!([warns(ROOT, ""), warns("", ROOT), warns(ROOT, ROOT)], [true, false, false]);
 }
@@ -64,7 +67,7 @@ fn plan_suggests_platform_ids_on_openshift_even_if_the_dry_run_passes() {
     let warns = |file: &str| {
         let world =
             admitted(file, |pod| pod["metadata"]["annotations"]["openshift.io/scc"] = json!("nonroot-v2"));
-        world.plan().warnings.concat().contains("set `platform_ids = true`")
+        world.plan().warning_texts().concat().contains("set `platform_ids = true`")
     };
     assert_eq!(["", PLATFORM, "[pod]\nrun_as_user = 1000680000"].map(warns), [true, false, false]);
 }

@@ -15,7 +15,10 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{World, codes, reasons, stack, titles, uid};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, codes, reasons, stack, titles, uid},
+};
 
 mod addresses;
 mod bitnami;
@@ -122,7 +125,7 @@ fn cluster_adoption_starts_with_a_snapshot_and_disables_pre_stop_hooks() {
     assert_eq!(restarts.filter(|action| matches!(action, Action::Restart { .. })).count(), 3);
     let one_way = "etcd will be upgraded from 3.4.23 to 3.5.35. Once every member runs 3.5, the data can no \
                    longer be used with 3.4";
-    assert!(plan.warnings.iter().any(|one| one == one_way), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().any(|one| one == one_way), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -284,12 +287,12 @@ fn auth_error_during_adoption_says_that_no_password_was_sent() {
 #[test]
 fn adoption_warns_about_containers_and_flags_that_it_removes() {
     let mut world = theirs();
-    assert!(!world.plan().warnings.concat().contains("no longer have"));
+    assert!(!world.plan().warning_texts().concat().contains("no longer have"));
     let key = world.desired.names.stateful_set();
     let containers = &mut world.body(&key)["spec"]["template"]["spec"]["containers"];
     containers[0]["args"] = json!(["--peer-cert-allowed-cn=member"]);
     containers.as_array_mut().expect("a list").push(json!({ "name": "backup" }));
-    let warnings = world.plan().warnings.concat();
+    let warnings = world.plan().warning_texts().concat();
     assert!(warnings.contains("no longer have container `backup`, `--peer-cert-allowed-cn`"), "{warnings}");
 }
 
@@ -376,8 +379,9 @@ fn adoption_without_quorum_suggests_scaling_up_only_if_members_have_pvcs() {
 #[test]
 fn adoption_warns_when_the_data_directory_cannot_be_verified() {
     let mut world = theirs();
-    let warns =
-        |world: &World| world.plan().warnings.concat().contains("directory `default.etcd` on each volume");
+    let warns = |world: &World| {
+        world.plan().warning_texts().concat().contains("directory `default.etcd` on each volume")
+    };
     assert!(!warns(&world));
     etcd(&mut world)["command"] = json!(["/scripts/start.sh"]);
     assert!(warns(&world));
@@ -439,6 +443,6 @@ fn adoption_that_upgrades_etcd_includes_the_upgrade_preparation() {
         assert!(replaces.is_some_and(|title| title.starts_with(first)), "{:?}", titles(&plan));
         // The pods are still those of the chart.
         let names_their_folder = |one: &String| one.contains("--data-dir=/var/run/etcd/default.etcd`");
-        assert_eq!(plan.warnings.iter().any(names_their_folder), wanted == "3.6.16");
+        assert_eq!(plan.warning_texts().iter().any(names_their_folder), wanted == "3.6.16");
     }
 }

@@ -35,7 +35,7 @@ fn said(plan: &Plan) -> String {
         let facts = one.facts.iter().map(|fact| fact.text.as_str());
         [one.reason.as_str(), one.help.as_deref().unwrap_or_default()].into_iter().chain(facts)
     });
-    blocked.chain(plan.warnings.iter().map(String::as_str)).collect::<Vec<_>>().join("\n")
+    blocked.chain(plan.warnings.iter().map(|warning| warning.message.as_str())).collect::<Vec<_>>().join("\n")
 }
 
 #[test]

@@ -11,7 +11,7 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::World;
+use crate::harness::{warnings::WarningTexts, worlds::World};
 
 #[test]
 fn oldest_file_formats_that_record_guard_state_can_still_be_read() {
@@ -31,7 +31,7 @@ fn plan_suggests_rbac_commands_when_the_guard_cannot_read_nodes() {
     let file = "[guard]\nimage = \"tool\"\nrepairs = [\"lost-node\"]\nskip_snapshot = true\n";
     let warns = |mut world: World, view: ClusterView| {
         world.live.guard_view = view;
-        world.plan().warnings.concat().contains("--serviceaccount=etcd-orders:orders-guard`")
+        world.plan().warning_texts().concat().contains("--serviceaccount=etcd-orders:orders-guard`")
     };
     let (applied, unknown) = (|| World::applied(file), || ClusterView::Unknown("forbidden".into()));
     assert!(warns(applied(), ClusterView::Lacks(vec!["nodes".into()])));

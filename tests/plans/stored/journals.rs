@@ -8,7 +8,10 @@ use etcdctl_stack::{
 };
 use serde_json::json;
 
-use crate::harness::worlds::{World, reasons, titles, uid};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, reasons, titles, uid},
+};
 
 /// Records an existing object with the stack's labels in the journal.
 fn written_down(world: &mut World, key: &ObjectKey) {
@@ -61,8 +64,8 @@ fn journal_entries_for_objects_that_apply_cannot_create_are_ignored_with_a_warni
         if end != Some(Ending::Release) {
             assert!(!touched(&plan, "data-orders-0"), "{end:?}: {:?}", titles(&plan));
         }
-        let told: Vec<&str> =
-            plan.warnings.iter().filter(|told| told.contains("ignored")).map(String::as_str).collect();
+        let told: Vec<String> =
+            plan.warning_texts().into_iter().filter(|told| told.contains("ignored")).collect();
         assert_eq!(
             told,
             [

@@ -3,7 +3,7 @@
 
 use etcdctl_stack::{
     output::plan_file::{Content, Made, Saved, Unreadable},
-    plan::Intent,
+    plan::{Intent, WarningCode},
     value::canonical::sha256,
     world::observed::{Lookup, journal::Run},
 };
@@ -57,9 +57,13 @@ fn worlds() -> Vec<World> {
 #[test]
 fn saved_plan_round_trips_to_identical_bytes_with_sorted_keys() {
     for world in worlds() {
-        let one = saved(&world);
+        let mut one = saved(&world);
         let text = one.text();
         let read = Saved::read(&text).expect("it is whole");
+        // The file holds only the messages of warnings.
+        if let Content::Plan(made) = &mut one.content {
+            made.plan.warnings.iter_mut().for_each(|warning| warning.code = WarningCode::Saved);
+        }
         assert_eq!((&read, &read.text()), (&one, &text));
         let keys: Vec<String> = serde_json::from_str::<Value>(&text)
             .expect("JSON")

@@ -17,7 +17,10 @@ use etcdctl_stack::{
     },
 };
 
-use crate::harness::worlds::{NOW, World, codes, reasons, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, World, codes, reasons, titles},
+};
 
 pub const ORDERS: &str = r#"
 [[tls.users]]
@@ -128,7 +131,7 @@ fn plan_grants_roles_then_enables_auth_then_restarts_all_members() {
     );
     assert!(plan.is_applicable() && plan.complete);
     assert!(
-        matches!(&plan.warnings[..], [only] if only.contains("If `app` uses that API")),
+        matches!(&plan.warning_texts()[..], [only] if only.contains("If `app` uses that API")),
         "{:?}",
         plan.warnings
     );
@@ -187,7 +190,7 @@ fn role_permissions_are_granted_before_any_are_revoked() {
     );
     let plan = world.plan();
     assert_eq!(titles(&plan), ["grant access: role orders", "revoke access: role orders"]);
-    assert!(plan.warnings.concat().contains("watches that are already open"));
+    assert!(plan.warning_texts().concat().contains("watches that are already open"));
     assert_eq!(
         changes(&plan),
         [
@@ -220,7 +223,7 @@ fn new_secret_version_changes_the_password_of_the_etcd_user() {
     // The user keeps the password that it has.
     world.live.passwords.insert("legacy-etcd".into(), Lookup::Absent);
     let plan = world.plan();
-    assert!(plan.is_empty() && plan.warnings.concat().contains("keeps its old password"));
+    assert!(plan.is_empty() && plan.warning_texts().concat().contains("keeps its old password"));
 }
 
 #[test]
@@ -264,7 +267,7 @@ fn password_over_72_bytes_never_causes_a_user_to_be_deleted() {
     let gets =
         ORDERS.replace("name = \"app\"\nroles", "name = \"app\"\npassword_secret = \"legacy-etcd\"\nroles");
     assert_eq!(codes(&plan(&gets)), ["plan::no_password"]);
-    assert!(plan(ORDERS).is_empty() && plan(ORDERS).warnings.concat().contains("more than 72 bytes"));
+    assert!(plan(ORDERS).is_empty() && plan(ORDERS).warning_texts().concat().contains("more than 72 bytes"));
 }
 
 #[test]
@@ -278,7 +281,7 @@ fn access_is_revoked_before_auth_is_enabled() {
 #[test]
 fn recreating_a_user_warns_about_open_watches() {
     let plan = after(&ORDERS.replace("password_secret = \"legacy-etcd\"\n", "")).plan();
-    assert!(plan.warnings.concat().contains("watches that are already open"), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().concat().contains("watches that are already open"), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -333,7 +336,9 @@ fn etcd_user_removed_from_the_stack_file_is_deleted_without_an_allowance() {
     );
     let plan = after(&fewer).plan();
     assert_eq!(changes(&plan), ["delete user legacy"]);
-    assert!(plan.needs().delete.is_empty() && plan.warnings.iter().all(|one| one.starts_with("watches")));
+    assert!(
+        plan.needs().delete.is_empty() && plan.warning_texts().iter().all(|one| one.starts_with("watches"))
+    );
 }
 
 #[test]
@@ -352,7 +357,10 @@ fn removing_the_auth_section_disables_auth_before_deleting_users() {
     );
     let warning = "the stack file no longer enables auth: every client with a certificate will be able to read and \
                    write everything";
-    assert_eq!((plan.warnings.as_slice(), plan.restarts().len()), ([warning.to_owned()].as_slice(), 0));
+    assert_eq!(
+        (plan.warning_texts().as_slice(), plan.restarts().len()),
+        ([warning.to_owned()].as_slice(), 0)
+    );
 }
 
 #[test]
@@ -371,8 +379,16 @@ fn externally_disabled_auth_is_reenabled_with_a_warning() {
     there(&mut world).enabled = false;
     let plan = world.plan();
     assert_eq!((changes(&plan), plan.restarts().len()), (vec!["enable auth".to_owned()], 3));
-    assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
-    assert!(plan.warnings.concat().contains("a password for `app`, `legacy`, `root`"), "{:?}", plan.warnings);
+    assert!(
+        plan.warning_texts()[0].starts_with("auth was disabled since the last apply"),
+        "{:?}",
+        plan.warnings
+    );
+    assert!(
+        plan.warning_texts().concat().contains("a password for `app`, `legacy`, `root`"),
+        "{:?}",
+        plan.warnings
+    );
     let drift = drift(&world.desired, &world.observed(), NOW);
     assert_eq!(drift.access.iter().map(|one| &one.of).collect::<Vec<_>>(), [&Subject::Auth]);
     assert_eq!(drift.count(), 1);
@@ -384,7 +400,11 @@ fn externally_disabled_auth_is_reenabled_with_a_warning() {
     world.journal().run =
         Some(Run { stack, finished_at: Some(NOW), ..crate::harness::records::run(Default::default(), None) });
     let plan = world.plan();
-    assert!(plan.warnings[0].starts_with("auth was disabled since the last apply"), "{:?}", plan.warnings);
+    assert!(
+        plan.warning_texts()[0].starts_with("auth was disabled since the last apply"),
+        "{:?}",
+        plan.warnings
+    );
     assert_eq!(status::of(&plan, &world.desired, &world.observed(), NOW).healthy, Some(false));
 }
 
@@ -442,7 +462,7 @@ fn plan_warns_about_a_foreign_root_user_before_enabling_auth() {
     let mut world = before(ORDERS);
     there(&mut world).roles.insert(ROOT.into(), BTreeMap::new());
     there(&mut world).users.insert(ROOT.into(), User { roles: [ROOT.to_owned()].into(), ..User::default() });
-    assert!(world.plan().warnings.iter().any(|one| one.contains("`root`")));
+    assert!(world.plan().warning_texts().iter().any(|one| one.contains("`root`")));
 }
 
 #[test]

@@ -10,7 +10,10 @@ use etcdctl_stack::{
     world::observed::Lookup,
 };
 
-use crate::harness::worlds::{NOW, World};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{NOW, World},
+};
 
 const COPIED: &str = "[[tls.users]]\nname = 'app'\nlogin = 'password'\nnamespace = 'shop'\nsecret = 'etcd'\n\
                       [auth]\nenabled = true\nusers = [{ name = 'app', roles = [], password_secret = 'gone' }]\n";
@@ -37,7 +40,7 @@ fn role_binding_for_the_guard_is_suggested_only_when_the_app_secret_is_new() {
         .replace(", password_secret = 'gone'", "");
     let says = |mut world: World| {
         world.reading().auth = Lookup::Found(Auth::default());
-        world.plan().warnings.iter().any(|one| one.contains("kubectl -n shop create rolebinding etcd"))
+        world.plan().warning_texts().iter().any(|one| one.contains("kubectl -n shop create rolebinding etcd"))
     };
     assert!(says(World::wanting(&file)) && !says(World::applied(&file)));
 }

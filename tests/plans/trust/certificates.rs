@@ -17,8 +17,9 @@ use etcdctl_stack::{
 };
 use serde_json::{Value, json};
 
-use crate::harness::worlds::{
-    Change, NOW, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles,
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{Change, NOW, World, claim, codes, days, good, handshakes, pod, reasons, stack, stops, titles},
 };
 
 const RENEW_ONE: &str = "renew 1 certificate: members load them at the next TLS handshake, without a restart";
@@ -160,7 +161,7 @@ fn ca_is_renewed_with_the_same_key_before_it_limits_leaf_validity() {
     assert_eq!(notes(&plan)[0], note);
     let title = "renew 3 certificates: members load them at the next TLS handshake, without a restart";
     assert_eq!((titles(&plan), plan.is_applicable()), (vec![title], true));
-    assert_eq!(plan.warnings, Vec::<String>::new());
+    assert_eq!(plan.warning_texts(), Vec::<String>::new());
 }
 
 #[test]
@@ -189,7 +190,7 @@ fn expiring_intermediate_ca_gets_a_warning_instead_of_a_renewal() {
     world.certificate(&names.client_authority()).issuer = "Example Root".into();
     let plan = world.plan();
     assert!(plan.is_empty());
-    assert_eq!(plan.warnings, ["the CA in `Secret/etcd-orders/orders-client-ca` expires in 5 days"]);
+    assert_eq!(plan.warning_texts(), ["the CA in `Secret/etcd-orders/orders-client-ca` expires in 5 days"]);
     // One that expires earlier.
     world.certificate(&names.server_secret()).not_after = days(4);
     assert_eq!(issues(&world.plan()), [("orders-server", IssueReason::Expiring(4))]);
@@ -446,7 +447,7 @@ fn recreating_a_ca_reissues_its_leaf_certificates() {
 fn only_certificates(plan: &Plan, reason: IssueReason) {
     let title = if reason == IssueReason::Missing { "issue 1 certificate" } else { RENEW_ONE };
     assert_eq!(issues(plan).into_iter().map(|(_, reason)| reason).collect::<Vec<_>>(), [reason]);
-    assert_eq!((titles(plan), plan.warnings.as_slice()), (vec![title], &[CUT_OFF.to_owned()][..]));
+    assert_eq!((titles(plan), plan.warning_texts().as_slice()), (vec![title], &[CUT_OFF.to_owned()][..]));
     assert!(plan.is_applicable() && plan.digest.is_some(), "{:?} {:?}", plan.blocked, plan.unread);
 }
 

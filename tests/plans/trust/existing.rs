@@ -12,7 +12,10 @@ use etcdctl_stack::{
 };
 
 use crate::{
-    harness::worlds::{World, codes, days, stack, titles},
+    harness::{
+        warnings::WarningTexts,
+        worlds::{World, codes, days, stack, titles},
+    },
     trust::certificates::ending,
 };
 
@@ -103,7 +106,7 @@ fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
     }
     let mut world = running();
     world.trusts(&key("peer-cert"))[0].not_after = days(5);
-    assert!(world.plan().warnings[0].contains("expires in 5 days, before the certificate does"));
+    assert!(world.plan().warning_texts()[0].contains("expires in 5 days, before the certificate does"));
     world.trusts(&key("peer-cert"))[0].not_after = days(-2);
     assert!(world.plan().blocked[0].reason.contains("its CA expired 2 days ago"));
 
@@ -112,11 +115,15 @@ fn unusable_existing_certificate_blocks_the_plan_with_the_reason() {
     let server = world.certificate(&key("server-cert"));
     server.dns_names = ["*.orders-peer.etcd-orders.svc".to_owned()].into();
     server.not_after = days(5);
-    assert_eq!(world.plan().warnings, [""; 0]);
+    assert_eq!(world.plan().warning_texts(), [""; 0]);
     world.certificate(&key("server-cert")).not_before = days(-85);
     let plan = world.plan();
     assert!(plan.blocked.is_empty() && plan.steps.is_empty(), "{:?}", plan.blocked);
-    assert!(plan.warnings[0].contains("expires in 5 days, and has not been renewed"), "{:?}", plan.warnings);
+    assert!(
+        plan.warning_texts()[0].contains("expires in 5 days, and has not been renewed"),
+        "{:?}",
+        plan.warnings
+    );
 }
 
 /// As an earlier release made the members.
@@ -140,7 +147,7 @@ fn existing_peer_ca_gets_an_allowed_hostname_flag_or_the_plan_warns_that_it_is_m
     for rest in ["", &format!("{BOTH}[etcd.extra_env]\nETCD_PEER_CERT_ALLOWED_CN = \"peer\""), &adopted] {
         assert_eq!(options(rest), "", "{rest}");
     }
-    let warnings = World::applied(&adopted).plan().warnings.concat();
+    let warnings = World::applied(&adopted).plan().warning_texts().concat();
     assert!(warnings.contains("set `peer-cert-allowed-hostname = \"orders-0.orders-peer."), "{warnings}");
 
     let mut world = running();
@@ -149,7 +156,7 @@ fn existing_peer_ca_gets_an_allowed_hostname_flag_or_the_plan_warns_that_it_is_m
     let plan = world.plan();
     assert!(
         plan.is_empty()
-            && plan.warnings[0].ends_with("To prevent that, run `etcdctl-stack apply FILE --restart`"),
+            && plan.warning_texts()[0].ends_with("To prevent that, run `etcdctl-stack apply FILE --restart`"),
         "{plan:?}"
     );
 }
@@ -163,10 +170,10 @@ fn auth_with_existing_certificates_requires_the_common_name_root() {
     assert!(plan.blocked[0].reason.contains("common name must be `root`"), "{:?}", plan.blocked);
     world.certificate(&key("server-cert")).subject = "root".into();
     assert!(world.plan().is_applicable());
-    assert!(!world.plan().warnings.concat().contains("pose as"));
+    assert!(!world.plan().warning_texts().concat().contains("pose as"));
     without_allowed_peers(&mut world);
     world.desired = etcdctl_stack::plan::settle(&world.desired, &world.live);
-    assert!(world.plan().warnings.iter().any(|one| one.contains("a client can pose as a member")));
+    assert!(world.plan().warning_texts().iter().any(|one| one.contains("a client can pose as a member")));
 
     // Auth has to be disabled with it.
     let mut disabled = running();
@@ -248,7 +255,7 @@ fn imported_ca_replaces_the_generated_ca_without_cutting_off_clients() {
     assert!(notes.iter().any(|note| *note == copied), "{notes:?}");
     assert_eq!(plan.restarts(), ["orders-2", "orders-1", "orders-0"]);
     assert!(
-        plan.warnings.iter().any(|warning| warning.contains("--retire-ca client")),
+        plan.warning_texts().iter().any(|warning| warning.contains("--retire-ca client")),
         "{:?}",
         plan.warnings
     );
@@ -314,7 +321,7 @@ fn plan_warns_when_an_existing_certificate_lacks_the_advertised_address() {
         let mut world = running();
         world.desired = stack(&format!("{BOTH}[service]\nadvertised_address = \"etcd.example.com\"\n"));
         world.certificate(&key("server-cert")).dns_names.insert(name.to_owned());
-        world.plan().warnings.concat().contains("is not valid for etcd.example.com")
+        world.plan().warning_texts().concat().contains("is not valid for etcd.example.com")
     };
     assert_eq!(["example.com", "etcd.example.com", "*.example.com"].map(warns), [true, false, false]);
 }

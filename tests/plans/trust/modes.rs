@@ -8,7 +8,10 @@ use etcdctl_stack::{
     value::certificate::Side,
 };
 
-use crate::harness::worlds::{TEMPLATE, World, codes, reasons, stack, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{TEMPLATE, World, codes, reasons, stack, titles},
+};
 
 /// A cluster that was applied with the first stack file, and wants the second one.
 pub fn changed(from: &str, to: &str) -> World {
@@ -51,7 +54,8 @@ fn changing_client_tls_warns_if_some_clients_lose_access_and_is_blocked_if_all_d
         let [old, new] = [from, to].map(|mode| format!("[tls.client]\n{mode}\n"));
         let plan = changed(&old, &new).plan();
         let blocked = codes(&plan);
-        let refused = plan.warnings.iter().find(|one| one.starts_with("members will refuse"));
+        let warnings = plan.warning_texts();
+        let refused = warnings.iter().find(|one| one.starts_with("members will refuse"));
         match wanted {
             Err(()) => assert_eq!(blocked, ["plan::clients_cut_off"], "{from} -> {to}"),
             Ok(who) => {
@@ -146,7 +150,7 @@ fn peer_tls_switch_is_blocked_while_a_member_is_down() {
 fn plan_warns_only_when_a_network_policy_starts_restricting_clients() {
     let limited = "[network]\npolicy = true\nallow_clients = [{ podSelector = {} }]\n";
     let warned =
-        |world: &World| world.plan().warnings.iter().any(|one| one.contains("network.allow_clients"));
+        |world: &World| world.plan().warning_texts().iter().any(|one| one.contains("network.allow_clients"));
     let mut world = World::applied("");
     world.desired = settle(&stack(limited), &world.live);
     assert!(warned(&world), "{:?}", world.plan().warnings);
@@ -157,7 +161,7 @@ fn plan_warns_only_when_a_network_policy_starts_restricting_clients() {
 
 #[test]
 fn plan_warns_when_client_tls_or_port_changes_affect_who_can_connect() {
-    let warnings = |file: &str| changed("", file).plan().warnings.concat();
+    let warnings = |file: &str| changed("", file).plan().warning_texts().concat();
     assert!(warnings("[tls.client]\nmode = \"server\"\n").contains("anyone"));
     assert!(warnings("[ports]\nclient = 3379\n").contains("port 2379 will be cut off"));
 }

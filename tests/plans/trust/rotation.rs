@@ -10,7 +10,10 @@ use etcdctl_stack::{
     },
 };
 
-use crate::harness::worlds::{World, codes, days, stack, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, codes, days, stack, titles},
+};
 
 /// The authorities of a side: the old one and the next one.
 fn old(world: &World, side: Side) -> Authority {
@@ -107,7 +110,8 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
         &["ByNext orders-operator", "ByNext app-etcd"],
     ];
     assert_eq!(order(&plan), wanted.concat());
-    let says = plan.warnings.iter().any(|one| one.contains("app-etcd") && one.contains("--retire-ca client"));
+    let says =
+        plan.warning_texts().iter().any(|one| one.contains("app-etcd") && one.contains("--retire-ca client"));
     assert!(says, "{:?}", plan.warnings);
 
     let names = World::founded().desired.names;
@@ -115,7 +119,7 @@ fn old_client_ca_is_retired_only_after_clients_get_new_certificates() {
     let mut given = begun(Side::Client, &[names.operator_secret()], &["old", "next"]);
     assert!(given.plan().steps.is_empty());
     given.intent = asked(&[Side::Client]);
-    assert!(given.plan().warnings.iter().any(|one| one.contains("no other CA is created")));
+    assert!(given.plan().warning_texts().iter().any(|one| one.contains("no other CA is created")));
     given.intent = retire.clone();
     let wanted = [
         &["ByNext orders-server"][..],

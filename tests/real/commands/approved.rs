@@ -11,6 +11,7 @@ use std::{
 
 use etcdctl_stack::{
     output::plan_file::{Content, Made, Saved},
+    plan::{Warning, WarningCode},
     world::observed::Lookup,
 };
 use serde_json::{Value, json};
@@ -92,7 +93,7 @@ fn approved_plan_is_refused_with_a_diff_only_after_a_relevant_change() {
     edited(&plan, |saved, made| {
         saved.tool_version = "0.0.1".into();
         made.plan.target.context = "as-they-call-it".into();
-        made.plan.warnings.push("worded otherwise".into());
+        made.plan.warnings.push(Warning::new(WarningCode::Saved, "worded otherwise"));
     });
     place.carries_out(&plan).expect(0);
     assert_eq!(place.team(), "b");

@@ -130,7 +130,8 @@ fn latest_mentions_a_newer_unusable_file_and_an_install_that_it_takes_for_a_pred
     let truncated = Kept { proven_at: None, unusable: Some("truncated".into()), ..snapshot(1, 3) };
     let all = catalog(&[saved_by(&install("a", &[1]), 1), saved_by(&install("b", &[1]), 2), truncated], &[]);
     let latest = all.resolve_latest().unwrap().unwrap();
-    let notes = all.notes_on_latest(Some(&latest));
+    let notes = all.describe_skipped_backups(Some(&latest));
     assert_eq!((latest.path.as_str(), notes[0].as_str()), ("1-2", "truncated"));
-    assert!(notes[1].contains("most recently `1-1`"), "{notes:?}");
+    let other = all.describe_other_install(&latest).unwrap();
+    assert!(other.contains("most recently `1-1`"), "{other}");
 }

@@ -31,7 +31,7 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Advice, Intent, Plan},
+    plan::{Advice, Intent, Plan, Warning, WarningCode},
     report::{Allowances, Unfinished, helm, unfinished},
     stack::helm::Release,
     value::url::without_logins,
@@ -197,10 +197,9 @@ impl<'a> PlanOptions<'a> {
             let allow =
                 helm::required_helm_allowances(&loaded.checked.stack, &planned.plan, &planned.observed.live);
             let values = Release::of(&loaded.text).and_then(|release| Some(release.settings?.values));
-            planned
-                .plan
-                .warnings
-                .extend(allow.zip(values).map(|(allow, values)| helm::how_to_allow(&allow, &values)));
+            planned.plan.warnings.extend(allow.zip(values).map(|(allow, values)| {
+                Warning::new(WarningCode::HelmNeedsAllowance, helm::how_to_allow(&allow, &values))
+            }));
         }
         snapshots::warn_about_destination(
             &mut planned.plan,

@@ -77,7 +77,8 @@ fn plan_section(plan: &Plan, is_alone: bool) -> Markup {
         None => blocked.reason.clone(),
     };
     let reasons: Vec<String> = plan.blocked.iter().map(with_help).chain(unread(plan)).collect();
-    let warnings: Vec<String> = plan.warnings.iter().cloned().chain(incomplete_plan_warning(plan)).collect();
+    let warnings: Vec<String> =
+        plan.warnings.iter().map(ToString::to_string).chain(incomplete_plan_warning(plan)).collect();
     html! {
         p {
             "namespace " (plan.namespace)

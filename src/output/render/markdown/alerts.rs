@@ -172,8 +172,12 @@ fn bold(text: &str) -> String {
 
 /// Renders the plan's warnings as a note.
 pub fn warnings_alert(plan: &Plan, style: AlertStyle, max_items: MaxItems) -> String {
-    let items =
-        plan.warnings.iter().map(|warning| words(warning)).chain(incomplete_plan_warning(plan)).collect();
+    let items = plan
+        .warnings
+        .iter()
+        .map(|warning| words(&warning.message))
+        .chain(incomplete_plan_warning(plan))
+        .collect();
     alert(style, Severity::Note, None, &truncate_list(items, max_items))
 }
 

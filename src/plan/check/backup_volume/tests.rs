@@ -64,7 +64,7 @@ fn plan_warns_if_no_allowed_node_can_mount_the_backup_pvc() {
     ] {
         let plan = plan_for(&stack, volume);
         assert_eq!(result(&plan), Some((Outcome::Fail, "no node can mount PVC backups")));
-        assert!(plan.warnings.concat().contains(reason), "{:?}", plan.warnings);
+        assert!(plan.warnings.iter().any(|warning| warning.message.contains(reason)), "{:?}", plan.warnings);
     }
     assert_eq!(result(&plan_for(&stack, volume_on(HOST, "new"))), None);
     assert_eq!(result(&plan_for(&stack, Some(Lookup::Absent))), None);

@@ -8,7 +8,7 @@
 
 use crate::{
     desired::{Desired, Shows, accepted_clients},
-    plan::{model::facts::certificate_in, trust::lost_authority},
+    plan::{Warning, WarningCode, model::facts::certificate_in, trust::lost_authority},
     value::{
         quantity::Quantity,
         source::{Habits, SourceReading},
@@ -17,13 +17,15 @@ use crate::{
 };
 
 /// Returns a warning for each difference from the source. Also warns if the source's certificate was not verified.
-pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<String> {
-    let mut warnings = Vec::from_iter(source.is_unverified.then(|| UNVERIFIED_TLS_WARNING.to_owned()));
+pub fn warnings(desired: &Desired, live: &Live, source: &SourceReading) -> Vec<Warning> {
+    let mut warnings = Vec::from_iter(
+        source.is_unverified.then(|| Warning::new(WarningCode::SourceTlsUnverified, UNVERIFIED_TLS_WARNING)),
+    );
     if let Some(habits) = &source.habits {
         warnings.extend(rejected_clients_warning(desired, habits.shows, source.has_auth));
         warnings.extend(untrusted_ca_warning(desired, live, habits));
         warnings.extend(internal_addresses_warning(desired));
-        warnings.extend(v2_keys_warning(habits).map(str::to_owned));
+        warnings.extend(v2_keys_warning(habits));
         warnings.extend(lower_limit_warnings(desired, habits));
     }
     warnings
@@ -34,15 +36,16 @@ const UNVERIFIED_TLS_WARNING: &str = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY is set, s
 
 /// Warns if the stack would reject clients that the source accepts. `shows` is the least secure kind of connection
 /// that the source accepted from this tool. `has_auth` is true if the source has auth enabled.
-fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> Option<String> {
+fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> Option<Warning> {
     let accepted = accepted_clients(&desired.stateful_set)?;
     let mode = match shows {
         _ if accepted.contains(&shows) => return None,
         Shows::Plain => "off",
         _ if !desired.uses_tls() => {
-            return Some(
-                "the source's clients use TLS, but this stack does not: remove `tls.client.mode`".to_owned(),
-            );
+            return Some(Warning::new(
+                WarningCode::SourceClientsRefused,
+                "the source's clients use TLS, but this stack does not: remove `tls.client.mode`",
+            ));
         }
         Shows::Tls => "server",
         Shows::Certificate => return None,
@@ -55,14 +58,18 @@ fn rejected_clients_warning(desired: &Desired, shows: Shows, has_auth: bool) -> 
     } else {
         format!(". To keep accepting these clients, set `tls.client.mode = \"{mode}\"`")
     };
-    Some(format!(
-        "the source accepts clients {shows}, but this stack will refuse them: each needs {needs}{otherwise}"
+    Some(Warning::new(
+        WarningCode::SourceClientsRefused,
+        format!(
+            "the source accepts clients {shows}, but this stack will refuse them: each needs \
+             {needs}{otherwise}"
+        ),
     ))
 }
 
 /// Warns if the source's clients may not trust the stack's CA. We assume that they trust the CAs in `ETCDCTL_CACERT`.
 /// Returns `None` if the stack does not use TLS, or if the stack has a user-supplied CA that we cannot compare.
-fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Option<String> {
+fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Option<Warning> {
     let authority = certificate_in(live, &desired.names.client_authority());
     let signer =
         certificate_in(live, &desired.names.server_secret()).and_then(|facts| facts.signed_by.as_ref());
@@ -72,45 +79,53 @@ fn untrusted_ca_warning(desired: &Desired, live: &Live, habits: &Habits) -> Opti
     } else if lost_authority::is_client_ca_generated(desired) {
         let fix =
             if habits.shows == Shows::Plain { "" } else { ". `[tls.ca]` keeps the source's CA instead" };
-        Some(lost_authority::new_client_ca_warning(desired) + fix)
+        let mut warning = lost_authority::new_client_ca_warning(desired);
+        warning.message.push_str(fix);
+        Some(warning)
     } else {
         (!keys.is_empty() && !habits.authorities.is_empty()).then(|| {
-            "the CA of this stack is not in ETCDCTL_CACERT, so the source's clients may not trust this \
-             stack. Check `[tls.ca]` or `[tls.existing]`. You can ignore this warning if a CA in \
-             ETCDCTL_CACERT signed the stack's CA"
-                .to_owned()
+            Warning::new(
+                WarningCode::SourceClientsMayDistrustCa,
+                "the CA of this stack is not in ETCDCTL_CACERT, so the source's clients may not trust this \
+                 stack. Check `[tls.ca]` or `[tls.existing]`. You can ignore this warning if a CA in \
+                 ETCDCTL_CACERT signed the stack's CA",
+            )
         })
     }
 }
 
 /// Warns if the Service is for clients outside Kubernetes, but the member list would only have names that resolve
 /// inside Kubernetes. Some clients take their endpoints from that list.
-fn internal_addresses_warning(desired: &Desired) -> Option<String> {
+fn internal_addresses_warning(desired: &Desired) -> Option<Warning> {
     let service = &desired.stack.service;
     (service.kind != "ClusterIP" && service.advertised.is_none()).then(|| {
-        "the member list will contain host names that resolve only inside Kubernetes. If external clients take \
-         their endpoints from that list, as Patroni does, set `service.advertised_address`"
-            .to_owned()
+        Warning::new(
+            WarningCode::InternalMemberAddresses,
+            "the member list will contain host names that resolve only inside Kubernetes. If external \
+             clients take their endpoints from that list, as Patroni does, set `service.advertised_address`",
+        )
     })
 }
 
 /// Warns if the source has or may have keys in the v2 API, which a move leaves behind.
-fn v2_keys_warning(habits: &Habits) -> Option<&'static str> {
+fn v2_keys_warning(habits: &Habits) -> Option<Warning> {
     match habits.has_v2_keys {
         Some(false) => None,
-        Some(true) => Some(
-            "the source has keys in the v2 API. They will not be moved, because this stack does not serve that \
-             API. Switch the clients that use them to the v3 API before the move",
-        ),
-        None => Some(
+        Some(true) => Some(Warning::new(
+            WarningCode::V2KeysNotMoved,
+            "the source has keys in the v2 API. They will not be moved, because this stack does not serve \
+             that API. Switch the clients that use them to the v3 API before the move",
+        )),
+        None => Some(Warning::new(
+            WarningCode::V2KeysUnchecked,
             "could not determine whether the source has keys in the v2 API. Any v2 keys will not be moved",
-        ),
+        )),
     }
 }
 
 /// Warns about each limit that may be higher at the source than in the stack. Always ends with a warning that the
 /// source's other options cannot be read.
-fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
+fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<Warning> {
     let etcd = &desired.stack.etcd;
     let limits = desired.stack.etcd.request_limits();
     let bytes = Quantity::from_bytes(limits.bytes);
@@ -131,15 +146,25 @@ fn lower_limit_warnings(desired: &Desired, habits: &Habits) -> Vec<String> {
     ];
     let warnings = compared.into_iter().filter_map(|(allows, what, key)| match allows {
         Some(false) => None,
-        Some(true) => Some(format!("the source allows {what}, but this stack will not: raise `{key}`")),
-        None => Some(format!(
-            "could not determine whether the source allows {what}. If your clients need that, raise `{key}`"
+        Some(true) => Some(Warning::new(
+            WarningCode::SourceLimitHigher,
+            format!("the source allows {what}, but this stack will not: raise `{key}`"),
+        )),
+        None => Some(Warning::new(
+            WarningCode::SourceLimitUnchecked,
+            format!(
+                "could not determine whether the source allows {what}. If your clients need that, raise \
+                 `{key}`"
+            ),
         )),
     });
     let history = etcd.auto_compaction.describe();
-    let other_options = format!(
-        "the source's etcd settings are not copied, and most of them cannot be read for comparison. This \
-         stack {history}. If the source uses different compaction settings, set `etcd.auto_compaction`"
+    let other_options = Warning::new(
+        WarningCode::SourceSettingsNotCopied,
+        format!(
+            "the source's etcd settings are not copied, and most of them cannot be read for comparison. This \
+             stack {history}. If the source uses different compaction settings, set `etcd.auto_compaction`"
+        ),
     );
     warnings.chain([other_options]).collect()
 }

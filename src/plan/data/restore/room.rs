@@ -8,7 +8,7 @@
 
 use super::{staging::snapshot_bytes, version::needs_etcdutl};
 use crate::{
-    plan::{Blocked, Code, Intent, model::given::Given},
+    plan::{Blocked, Code, Intent, Warning, WarningCode, model::given::Given},
     value::quantity::Quantity,
     world::{
         observed::DormantCluster,
@@ -63,7 +63,7 @@ pub fn check_free_space(given: Given<'_>, intent: &Intent) -> Option<Blocked> {
 
 /// Returns a warning that says how much space the restore needs on each volume, and whether that much is free.
 /// Returns `None` if the restore writes no new data directory, or if the first member has no PVC yet.
-pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<String> {
+pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Warning> {
     let claim = given.roster.at(0)?.claim?;
     if !needs_etcdutl(given) {
         return None;
@@ -100,7 +100,10 @@ pub fn required_space_warning(given: Given<'_>, intent: &Intent) -> Option<Strin
         }
         (None, None) => "The kubelets report enough free space".to_owned(),
     };
-    Some(format!("on each member's volume, the restore needs {}. {verdict}", describe_required_space(intent)))
+    Some(Warning::new(
+        WarningCode::RestoreSpace,
+        format!("on each member's volume, the restore needs {}. {verdict}", describe_required_space(intent)),
+    ))
 }
 
 /// Returns the members that have a PVC and are not being removed by a scale-down.

@@ -12,7 +12,7 @@ use crate::{
         DISK, Desired, Staging, holder_pvc, pod_from_cron_job, restore_pod, restorer, with_disk, with_staging,
     },
     plan::{
-        Blocked, Code, Intent, Restore,
+        Blocked, Code, Intent, Restore, Warning, WarningCode,
         data::{keys, way_back},
         model::{admission_help, facts::replicas, given::Given},
         objects::dry_runs::changed_cron_jobs,
@@ -73,11 +73,17 @@ impl Delivery {
 
     /// Warns if responding members will be stopped before a snapshot at a URL is downloaded. A corrupt snapshot would
     /// then only be detected once the cluster is down.
-    pub fn unverified_download_warning(&self, given: Given<'_>) -> Option<String> {
+    pub fn unverified_download_warning(&self, given: Given<'_>) -> Option<Warning> {
         let Source::Snapshot { path, .. } = &given.restore?.source else { return None };
         (self.staged.is_none() && path.contains("://") && given.roster.has_answers()).then(|| {
-            format!("the snapshot will not be downloaded and verified until the members have stopped. To verify it \
-             before any downtime, run `etcdctl-stack drill FILE {}`", quoted(path))
+            Warning::new(
+                WarningCode::SnapshotVerifiedLate,
+                format!(
+                    "the snapshot will not be downloaded and verified until the members have stopped. To \
+                     verify it before any downtime, run `etcdctl-stack drill FILE {}`",
+                    quoted(path)
+                ),
+            )
         })
     }
 

@@ -6,7 +6,7 @@ use super::{
     recorded_cluster,
 };
 use crate::{
-    plan::{Blocked, Check, Code, Command, model::blocked::member_snapshot_command},
+    plan::{Blocked, Check, Code, Command, Warning, WarningCode, model::blocked::member_snapshot_command},
     value::{
         member::quorum,
         shell::{backquoted, sanitize_untrusted, without_commands},
@@ -123,13 +123,16 @@ fn obstacle_to_disconnecting(
 }
 
 /// Warns about a pod on a NotReady node, because no kubelet would confirm its deletion.
-fn stuck_pod_warning(roster: &Roster<'_>) -> Option<String> {
+fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
     roster.members().find_map(|known| {
         let pod = &known.name;
-let node = known.silent_node()?;
-        Some(format!(
-            "{pod} cannot be stopped while {node} does not answer, so the run will stall before the snapshot: \
-             first bring {node} back, or delete the node if it is gone for good"
+        let node = known.silent_node()?;
+        Some(Warning::new(
+            WarningCode::PodOnUnresponsiveNode,
+            format!(
+                "{pod} cannot be stopped while {node} does not answer, so the run will stall before the \
+                 snapshot: first bring {node} back, or delete the node if it is gone for good"
+            ),
         ))
     })
 }
@@ -150,15 +153,21 @@ fn block_or_warn_without_snapshot(
                 && is_in_store(&path) =>
         {
             plan.checks.push(Check::unconfirmed_snapshot(&path, why));
-            plan.warnings.push(format!(
-                "the final snapshot {} is not known to exist. `destroy` looks for it first, and is blocked if it \
-                 cannot find it",
-                backquoted(&path)
+            plan.warnings.push(Warning::new(
+                WarningCode::FinalSnapshotUnconfirmed,
+                format!(
+                    "the final snapshot {} is not known to exist. `destroy` looks for it first, and is \
+                     blocked if it cannot find it",
+                    backquoted(&path)
+                ),
             ));
         }
-        (Ok(path), true) => plan.warnings.push(format!(
-            "the data to be deleted was saved to {} after all clients were disconnected",
-            backquoted(&path)
+        (Ok(path), true) => plan.warnings.push(Warning::new(
+            WarningCode::FinalSnapshotSaved,
+            format!(
+                "the data to be deleted was saved to {} after all clients were disconnected",
+                backquoted(&path)
+            ),
         )),
         (Err(default_help), true) => plan.blocked.push(Blocked::because(
             Code::NoSnapshot,
@@ -168,9 +177,10 @@ fn block_or_warn_without_snapshot(
             }),
         )),
         (Ok(_), false) => {}
-        (Err(_), false) => plan
-            .warnings
-            .push(format!("no snapshot will be saved, because {reason}; the volumes keep their data")),
+        (Err(_), false) => plan.warnings.push(Warning::new(
+            WarningCode::NoFinalSnapshot,
+            format!("no snapshot will be saved, because {reason}; the volumes keep their data"),
+        )),
     }
 }
 

@@ -6,7 +6,7 @@ use super::{Listed, Replacing, State};
 use crate::{
     desired::{CLUSTER_ID, Desired, Window},
     plan::{
-        Blocked, Code, Command, Ending, Intent, Restore,
+        Blocked, Code, Command, Ending, Intent, Restore, Warning, WarningCode,
         members::{cluster_health, procedures::due_for_restart},
         model::{blocked::member_snapshot_command, given::Given},
         ownership::adopt_cluster,
@@ -169,13 +169,16 @@ pub fn dispensable_lost_voters(given: Given<'_>, state: &State) -> BTreeSet<usiz
 }
 
 /// Advises replacing each voter that has lost its data, once the others are running again.
-pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<String> {
+pub fn lost_data_warnings(given: Given<'_>, state: &State) -> Vec<Warning> {
     let warning = |ordinal: &usize| {
         let member = given.desired.names.member(*ordinal);
-        format!(
-            "{member} cannot restart with its data: once the other members are running, {} rebuilds it \
-             from their data",
-            Command::replace(&member)
+        Warning::new(
+            WarningCode::MemberDataLost,
+            format!(
+                "{member} cannot restart with its data: once the other members are running, {} rebuilds it \
+                 from their data",
+                Command::replace(&member)
+            ),
         )
     };
     state.lost.iter().map(warning).collect()

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use super::{is_adoption_unstarted, parent_charts, stateful_set_to_adopt};
 use crate::{
     desired::{Desired, KEPT_FROM_HELM, PROTECTION},
-    plan::{Action, Blocked, Code, Fact, Step, model::given::Given},
+    plan::{Action, Blocked, Code, Fact, Step, Warning, WarningCode, model::given::Given},
     value::{
         git_ops::{ARGO_INSTANCE, Applier, KEPT_FROM_FLUX, Mark, TRACKING_ID, is_written_by_argo},
         object::Object,
@@ -53,16 +53,20 @@ fn join_names(objects: &BTreeSet<String>) -> String {
 }
 
 /// Warns about how Helm, Argo CD or Flux can still affect the cluster after the adoption.
-pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<String> {
+pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Warning> {
     let live = &observed.live;
     let Some(set) = stateful_set_to_adopt(desired, live, &intended.adopt) else { return Vec::new() };
     let is_release_missing = former_helm_release(live).is_none() && is_adoption_unstarted(desired, live);
     let missing_release = if is_release_missing { set.annotation("meta.helm.sh/release-name") } else { None };
     let missing_release = missing_release.map(|name| {
-        format!(
-            "Helm release {} was not found in the Secrets and ConfigMaps that you have permission to list. \
-             If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the cluster",
-            backquoted(name)
+        Warning::new(
+            WarningCode::HelmReleaseNotFound,
+            format!(
+                "Helm release {} was not found in the Secrets and ConfigMaps that you have permission to \
+                 list. If it is stored elsewhere, such as in SQL, `helm uninstall` would still delete the \
+                 cluster",
+                backquoted(name)
+            ),
         )
     });
     let from_git = Mark::of(set).map(|mark| {
@@ -73,9 +77,12 @@ pub fn warnings(Given { desired, observed, intended, .. }: Given<'_>) -> Vec<Str
             }
             Applier::Application | Applier::Kustomization => "",
         };
-        format!(
-            "{mark} has applied this cluster. Never roll back to a commit that includes etcd, because the \
-             old manifests would be applied again{takeover_note}"
+        Warning::new(
+            WarningCode::GitRollbackReappliesEtcd,
+            format!(
+                "{mark} has applied this cluster. Never roll back to a commit that includes etcd, because \
+                 the old manifests would be applied again{takeover_note}"
+            ),
         )
     });
     missing_release
@@ -95,37 +102,49 @@ fn is_standalone_etcd_chart(release: &HelmRelease) -> bool {
     release.part.as_ref().is_none_or(|part| part.switch.is_none()) && release.runs.iter().all(is_job)
 }
 
-fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &HelmRelease) -> Vec<String> {
+fn parent_release_warnings(desired: &Desired, observed: &Observed, release: &HelmRelease) -> Vec<Warning> {
     let HelmRelease { name, part: Some(part), .. } = release else { return Vec::new() };
     let upgrade = part.is_current.then(|| {
         if is_standalone_etcd_chart(release) {
-            format!(
-                "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
-                backquoted(name)
+            Warning::new(
+                WarningCode::HelmUpgradeRefused,
+                format!(
+                    "after the adoption, Helm refuses any upgrade of release {} that includes etcd",
+                    backquoted(name)
+                ),
             )
         } else {
-            parent_charts::describe_helm_upgrade(desired, observed, release, part.switch.as_deref())
+            Warning::new(
+                WarningCode::ParentChartNeedsValues,
+                parent_charts::describe_helm_upgrade(desired, observed, release, part.switch.as_deref()),
+            )
         }
     });
     let shared = (!part.shared.is_empty()).then(|| {
-        format!(
-            "the members need objects that stay in Helm release {} after the adoption. `helm \
-             uninstall` would delete those objects. To stop upgrades and rollbacks from deleting them, \
-             run `kubectl --namespace {} annotate {} {}={}`",
-            backquoted(name),
-            desired.names.namespace,
-            Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
-            KEPT_FROM_HELM.0,
-            KEPT_FROM_HELM.1
+        Warning::new(
+            WarningCode::ObjectsStayInHelmRelease,
+            format!(
+                "the members need objects that stay in Helm release {} after the adoption. `helm uninstall` \
+                 would delete those objects. To stop upgrades and rollbacks from deleting them, run `kubectl \
+                 --namespace {} annotate {} {}={}`",
+                backquoted(name),
+                desired.names.namespace,
+                Vec::from_iter(part.shared.iter().map(|object| quoted(&object.to_lowercase()))).join(" "),
+                KEPT_FROM_HELM.0,
+                KEPT_FROM_HELM.1
+            ),
         )
     });
     let hooks = (!part.other_hooks.is_empty()).then(|| {
-        format!(
-            "Helm release {} still has hooks that run on `helm uninstall` or `helm rollback`: {}. If \
-             one of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
-             `--no-hooks` to those commands",
-            backquoted(name),
-            join_names(&part.other_hooks)
+        Warning::new(
+            WarningCode::HelmHooksRemain,
+            format!(
+                "Helm release {} still has hooks that run on `helm uninstall` or `helm rollback`: {}. If one \
+                 of them deletes or changes an object that etcd uses, such as a Secret or a PVC, add \
+                 `--no-hooks` to those commands",
+                backquoted(name),
+                join_names(&part.other_hooks)
+            ),
         )
     });
     upgrade.into_iter().chain(shared).chain(hooks).collect()

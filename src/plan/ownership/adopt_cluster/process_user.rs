@@ -6,7 +6,7 @@
 use super::stateful_set_to_adopt;
 use crate::{
     desired::Desired,
-    plan::model::given::Given,
+    plan::{Warning, WarningCode, model::given::Given},
     value::{object::Object, options::Refusal},
     world::observed::Live,
 };
@@ -41,18 +41,21 @@ fn how_to_keep_user(live: &Live, set: &Object) -> String {
 }
 
 /// Warns that the adoption changes the user.
-pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<String> {
+pub fn warning(Given { desired, observed, intended, .. }: Given<'_>) -> Option<Warning> {
     let live = &observed.live;
     let set = stateful_set_to_adopt(desired, live, &intended.adopt)?;
     let change = describe_user_change(desired, live, set)?;
     // Root can read any data, and members without PVCs start on empty volumes.
     if desired.stack.pod.run_as_user == 0 || set.claim_template().is_none() {
-        return Some(change);
+        return Some(Warning::new(WarningCode::AdoptionChangesUser, change));
     }
-    Some(format!(
-        "{change}. If the volumes ignore `fsGroup`, as hostPath and NFS volumes do, a new user cannot read the data. \
-         To keep the user, {}",
-        how_to_keep_user(live, set)
+    Some(Warning::new(
+        WarningCode::NewUserMayNotReadData,
+        format!(
+            "{change}. If the volumes ignore `fsGroup`, as hostPath and NFS volumes do, a new user cannot \
+             read the data. To keep the user, {}",
+            how_to_keep_user(live, set)
+        ),
     ))
 }
 

@@ -5,7 +5,10 @@ use etcdctl_stack::{plan::settle, world::observed::Proposal};
 use serde_json::{Value, json};
 
 use super::founded_with;
-use crate::harness::worlds::{World, codes, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, codes, stack},
+};
 
 const NODE: &str = "[storage]\nkind = \"node\"\nsize = \"1Gi\"\n";
 const DISK: &str = "ephemeral-storage";
@@ -69,5 +72,5 @@ fn low_ephemeral_storage_limit_blocks_a_rollout_but_not_a_repair() {
     super::lose(&mut world, "orders-1");
     let plan = world.plan();
     assert!(plan.is_applicable() && !plan.steps.is_empty(), "{:?}", plan.blocked);
-    assert!(plan.warnings.concat().contains("all data can be lost"), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().concat().contains("all data can be lost"), "{:?}", plan.warnings);
 }

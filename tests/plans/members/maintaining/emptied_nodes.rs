@@ -11,6 +11,7 @@ use serde_json::json;
 use crate::harness::{
     faults::losing,
     records::snapshot,
+    warnings::WarningTexts,
     worlds::{Change, World, reasons},
 };
 
@@ -37,7 +38,7 @@ pub fn on_volumes(file: &str, label: &str) -> World {
 }
 
 fn says_how_to_keep_nodes(plan: &Plan) -> bool {
-    plan.warnings.concat().contains("kubectl annotate --overwrite node node-1 node-2 node-3 ")
+    plan.warning_texts().concat().contains("kubectl annotate --overwrite node node-1 node-2 node-3 ")
 }
 
 #[test]

@@ -15,7 +15,10 @@ use super::{
     former_owners::{owned_by, parent, told},
     hook, interrupted, theirs,
 };
-use crate::harness::worlds::{World, reasons, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, reasons, stack},
+};
 
 fn former(world: &mut World) -> &mut Former {
     let Lookup::Found(former) = &mut world.live.former else { panic!("the former owner was not read") };
@@ -41,7 +44,7 @@ fn known_parent_chart_gets_the_same_values_under_helm_and_argo_cd_and_flux() {
         ("milvus-5.0.19", r#"{"enabled":true,"endpoints":["orders.etcd-orders.svc:2379"]}"#),
     ] {
         let values = format!(r#"{{"etcd":{{"enabled":false}},"externalEtcd":{external}}}"#);
-        let warnings = helm_release_of(chart).plan().warnings.concat();
+        let warnings = helm_release_of(chart).plan().warning_texts().concat();
         assert!(warnings.contains(&values) && warnings.contains("upgrade shop CHART"), "{warnings}");
         for label in ["argocd.argoproj.io/instance", "helm.toolkit.fluxcd.io/name"] {
             let world = owned_by(Some(label), Some(GitOps::Applies("git/shop".into())), Some(parent(true)));
@@ -53,7 +56,7 @@ fn known_parent_chart_gets_the_same_values_under_helm_and_argo_cd_and_flux() {
 
 #[test]
 fn later_minor_version_of_a_known_chart_gets_the_values_and_the_advice_to_compare() {
-    let warnings = |chart| helm_release_of(chart).plan().warnings.concat();
+    let warnings = |chart| helm_release_of(chart).plan().warning_texts().concat();
     let later = warnings("apisix-2.18.0");
     for text in [r#""user":"""#, "last checked on version 2.14", "get manifest shop"] {
         assert!(later.contains(text), "{later}");
@@ -68,13 +71,13 @@ fn suggested_apisix_values_reference_the_root_password_secret() {
     world.reading().auth = Lookup::Found(Auth { enabled: true, ..Auth::default() });
     let plan = world.plan();
     let login = r#""user":"root","existingSecret":"login","secretPasswordKey":"key""#;
-    assert!(plan.warnings.concat().contains(login), "{:?} {:?}", plan.warnings, reasons(&plan));
+    assert!(plan.warning_texts().concat().contains(login), "{:?} {:?}", plan.warnings, reasons(&plan));
 }
 
 #[test]
 fn unknown_parent_chart_gets_the_etcd_address_but_no_upgrade_command() {
     for chart in ["shop-1.0.0", "apisix-1.3.0", "apisix-3.0.0", "apisix-dashboard-2.14.0"] {
-        let warnings = helm_release_of(chart).plan().warnings.concat();
+        let warnings = helm_release_of(chart).plan().warning_texts().concat();
         assert!(warnings.contains("external etcd to orders.etcd-orders.svc:2379"), "{warnings}");
         assert!(warnings.contains("get manifest shop") && !warnings.contains("upgrade shop"), "{warnings}");
     }
@@ -84,7 +87,7 @@ fn unknown_parent_chart_gets_the_etcd_address_but_no_upgrade_command() {
 fn external_etcd_values_are_not_suggested_if_two_known_charts_could_be_the_parent() {
     let mut world = helm_release_of("apisix-2.14.0");
     former(&mut world).charts.insert("milvus-5.0.19".to_owned());
-    assert!(!world.plan().warnings.concat().contains("externalEtcd"));
+    assert!(!world.plan().warning_texts().concat().contains("externalEtcd"));
 }
 
 #[test]
@@ -134,8 +137,10 @@ fn adoption(user: Option<i64>, pod: &str, host_path_pvcs: &[&str]) -> Plan {
 fn adoption_warns_when_etcd_will_run_as_a_different_user() {
     let plan = adoption(Some(1001), "", &["another-pvc"]);
     assert_eq!(reasons(&plan), []);
-    assert!(plan.warnings.concat().contains("etcd runs as user 1001, and will run as user 65532"));
-    assert!(!adoption(Some(1001), "run_as_user = 1001", &[]).warnings.concat().contains("will run as"));
+    assert!(plan.warning_texts().concat().contains("etcd runs as user 1001, and will run as user 65532"));
+    assert!(
+        !adoption(Some(1001), "run_as_user = 1001", &[]).warning_texts().concat().contains("will run as")
+    );
 }
 
 #[test]
@@ -177,9 +182,9 @@ fn releasing_an_unfinished_adoption_restores_the_peer_urls_first() {
         let expected =
             Action::SetPeerUrls { name: "orders-0".to_owned(), peer_urls: vec![restored.to_owned()] };
         assert_eq!((&plan.steps[0].actions[0], plan.steps[0].actions.len()), (&expected, 3));
-        assert_eq!(plan.warnings.concat().matches("$ETCD_DATA_DIR/member_id").count(), 3);
+        assert_eq!(plan.warning_texts().concat().matches("$ETCD_DATA_DIR/member_id").count(), 3);
         let waits = "updatedReplicas}=3' --timeout=30m && kubectl --namespace etcd-orders rollout status";
-        assert_eq!(plan.warnings.concat().matches(waits).count(), 3);
+        assert_eq!(plan.warning_texts().concat().matches(waits).count(), 3);
     }
 }
 
@@ -190,7 +195,7 @@ fn releasing_a_stack_keeps_peer_urls_once_the_adoption_has_restarted_a_member() 
     let plan = world.plan();
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     assert!(!actions.any(|action| matches!(action, Action::SetPeerUrls { .. })));
-    assert!(plan.warnings.concat().contains("has already restarted orders-2"));
+    assert!(plan.warning_texts().concat().contains("has already restarted orders-2"));
 }
 
 #[test]
@@ -202,7 +207,7 @@ fn release_keeps_both_peer_urls_once_the_adoption_has_replaced_the_stateful_set(
     let plan = world.plan();
     let mut actions = plan.steps.iter().flat_map(|step| &step.actions);
     assert!(!actions.any(|action| matches!(action, Action::SetPeerUrls { .. })));
-    let warnings = plan.warnings.concat();
+    let warnings = plan.warning_texts().concat();
     let (before, after) = warnings.split_once("delete statefulset orders --cascade=orphan").unwrap();
     assert_eq!([before, after].map(|text| text.matches("etcdctl member update").count()), [0, 3]);
     assert!(after.contains("--peer-urls=http://orders-2.orders.etcd-orders.svc:2380"), "{after}");
@@ -212,7 +217,7 @@ fn release_keeps_both_peer_urls_once_the_adoption_has_replaced_the_stateful_set(
 fn release_warns_if_the_adoption_has_left_the_pods_without_a_stateful_set() {
     let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
     world.delete(&world.desired.names.stateful_set());
-    assert!(world.plan().warnings.concat().contains("a deleted pod is not recreated"));
+    assert!(world.plan().warning_texts().concat().contains("a deleted pod is not recreated"));
 }
 
 #[test]
@@ -220,7 +225,7 @@ fn steps_for_going_back_require_that_no_pod_has_been_recreated() {
     let mut world = going_back("http://POD.orders.etcd-orders.svc:2380");
     let ours = world.desired.stateful_set.clone();
     world.body(&ours.key)["spec"] = ours.body["spec"].clone();
-    let warnings = world.plan().warnings.concat();
+    let warnings = world.plan().warning_texts().concat();
     let (before, _) = warnings.split_once("delete statefulset").unwrap();
     for text in ["If a pod has been recreated", "lose its quorum", "leave the StatefulSet and the peer URLs"]
     {
@@ -237,9 +242,9 @@ fn steps_for_going_back_ignore_the_helm_release_of_the_namespace() {
         world.body(&key)["metadata"]["annotations"] = json!({});
     }
     world.body(&names.namespace_key())["metadata"]["annotations"][annotation] = json!("tenants");
-    assert!(!world.plan().warnings.concat().contains("tenants"));
+    assert!(!world.plan().warning_texts().concat().contains("tenants"));
     world.body(&names.peer_service())["metadata"]["annotations"][annotation] = json!("shop");
-    let warnings = world.plan().warnings.concat();
+    let warnings = world.plan().warning_texts().concat();
     assert!(warnings.contains("upgrade the Helm release shop "), "{warnings}");
 }
 
@@ -258,7 +263,7 @@ fn steps_for_going_back_depend_on_what_the_adoption_did_to_the_helm_release() {
         let release = HelmRelease { name: "shop".into(), namespace: "apps".into(), runs: [].into(), part };
         let charts = ["shop-2-api-2.14.0-rc.1".to_owned()].into();
         world.live.former = Lookup::Found(Former { release: Some(release), charts, ..Former::default() });
-        let warnings = world.plan().warnings.concat();
+        let warnings = world.plan().warning_texts().concat();
         assert!(warnings.contains(upgrade), "{warnings}");
         assert_eq!(texts.map(|text| warnings.contains(text)), wanted, "{warnings}");
     }

@@ -10,7 +10,10 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use super::theirs;
-use crate::harness::worlds::{World, reasons, titles};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, reasons, titles},
+};
 
 pub fn parent(is_current: bool) -> HelmRelease {
     let objects = ["Secret/root", "StatefulSet/orders"].map(str::to_owned).into();
@@ -50,7 +53,7 @@ fn adoption_removes_etcd_from_its_parent_helm_release_before_changing_objects() 
     assert_eq!(reasons(&plan), []);
     assert!(titles(&plan)[2].starts_with("take Secret/root, StatefulSet/orders out of every revision"));
     let upgrade = "until you switch etcd off (with `kv.enabled`)";
-    assert!(plan.warnings.concat().contains(upgrade), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().concat().contains(upgrade), "{:?}", plan.warnings);
 }
 
 #[test]
@@ -63,7 +66,7 @@ fn adoption_lists_the_helm_hooks_it_removes_and_those_that_remain() {
     assert!(titles(&plan)[2].contains("and the hooks of etcd's chart (Job/wipe) out of every revision"));
     let warns =
         |warning: &String| warning.contains("`helm rollback`: Job/tidy.") && warning.contains("`--no-hooks`");
-    assert!(plan.warnings.iter().any(warns), "{:?}", plan.warnings);
+    assert!(plan.warning_texts().iter().any(warns), "{:?}", plan.warnings);
 }
 
 #[test]

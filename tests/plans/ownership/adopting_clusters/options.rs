@@ -12,7 +12,10 @@ use etcdctl_stack::{
 use serde_json::json;
 
 use super::{INHERITED, etcd, interrupted, theirs};
-use crate::harness::worlds::{World, reasons, stack};
+use crate::harness::{
+    warnings::WarningTexts,
+    worlds::{World, reasons, stack},
+};
 
 /// A member as the StatefulSet describes it, but for these options.
 fn started(options: &[(&str, &str)]) -> Result<Started, Unseen> {
@@ -136,7 +139,7 @@ fn resumed_adoption_is_blocked_if_a_member_would_lose_its_wal() {
 
 #[test]
 fn adoption_warns_about_dropped_options_set_outside_the_stateful_set() {
-    let warnings = all_with(&[("peer-cert-allowed-cn", "member")]).plan().warnings.concat();
+    let warnings = all_with(&[("peer-cert-allowed-cn", "member")]).plan().warning_texts().concat();
     assert!(warnings.contains("no longer have `--peer-cert-allowed-cn`"), "{warnings}");
 }
 
