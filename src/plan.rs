@@ -95,7 +95,6 @@ pub(crate) use data::{
 pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
 pub use make::plan;
-pub(crate) use make::plan_with_supplement;
 pub(crate) use members::{healthy, old_class};
 pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
 pub use model::change::{broken_at, differences, keys, stable};

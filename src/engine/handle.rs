@@ -21,7 +21,7 @@ use super::{
     apply::{Locked, Refused, Runner},
     execute::{Options, Stop},
     identity,
-    observe::{Planned, Purpose, Surveyed, observe_with_local_snapshots},
+    observe::{Planned, Purpose, observe_with_local_snapshots},
     rollback,
     stack_file::StackFile,
 };
@@ -33,7 +33,7 @@ use crate::{
     plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode},
     report::{Allowances, Event, Report},
     stack::{Cloud, Stack},
-    world::observed::{Journal, Supplement},
+    world::observed::Journal,
 };
 
 mod guarded;
@@ -51,8 +51,6 @@ pub struct Handle {
 pub struct Proposal<'a> {
     /// The plan, with the desired and observed state behind it.
     pub planned: Planned,
-    /// The observed data that `planned` has no field for.
-    pub(crate) supplement: Supplement,
     file: &'a StackFile,
     intent: Intent,
     approval: Option<&'a Approval>,
@@ -167,16 +165,11 @@ impl Handle {
     ///
     /// Fails if the stack is for another context, or the API server cannot be queried at all.
     pub async fn plan(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
-        Ok(self.survey(file, intent).await?.planned)
-    }
-
-    /// Like [`Handle::plan`], but also returns the observed data that `Planned` has no field for.
-    pub(crate) async fn survey(&self, file: &StackFile, intent: &Intent) -> Result<Surveyed, Error> {
         self.survey_for(Purpose::Run, file, intent).await
     }
 
-    /// Like [`Handle::survey`], for a plan that is only shown. It starts no pod to look for a snapshot.
-    pub(crate) async fn preview(&self, file: &StackFile, intent: &Intent) -> Result<Surveyed, Error> {
+    /// Like [`Handle::plan`], for a plan that is only shown. It starts no pod to look for a snapshot.
+    pub(crate) async fn preview(&self, file: &StackFile, intent: &Intent) -> Result<Planned, Error> {
         self.survey_for(Purpose::Preview, file, intent).await
     }
 
@@ -185,11 +178,11 @@ impl Handle {
         purpose: Purpose,
         file: &StackFile,
         intent: &Intent,
-    ) -> Result<Surveyed, Error> {
+    ) -> Result<Planned, Error> {
         self.require_matching_context(&file.checked.stack)?;
         let folder = self.snapshots.as_deref();
         let stack = &file.checked.stack;
-        let Surveyed { mut planned, supplement } = Box::pin(observe_with_local_snapshots(
+        let mut planned = Box::pin(observe_with_local_snapshots(
             folder,
             purpose,
             &self.reader(),
@@ -204,7 +197,7 @@ impl Handle {
         file.add_locations_and_warnings(&mut planned, intent);
         let skew = self.clock.is_wrong().map(|message| Warning::new(WarningCode::ClockSkew, message));
         planned.plan.warnings.extend(skew);
-        Ok(Surveyed { planned, supplement })
+        Ok(planned)
     }
 
     /// Computes the plan to apply. If `approval` is `None`, applying the plan counts as approving it.
@@ -218,26 +211,23 @@ impl Handle {
         mut intent: Intent,
         approval: Option<&'a Approval>,
     ) -> Result<Proposal<'a>, NotReady> {
-        let mut surveyed = self.survey(file, &intent).await?;
+        let mut planned = self.plan(file, &intent).await?;
         if let Some(what) = self.clock.is_wrong() {
             return Err(NotReady::Clock(what));
         }
         // If the caller passed an approval, do not interrupt the guard's repair yet, because the approval could be
         // stale. If it is valid, the run asks the guard to yield later, when acquiring the lock.
-        if approval.is_none()
-            && self.take_over_from_guard(&file.names(), &surveyed.planned.observed.live).await?
-        {
-            surveyed = self.survey(file, &intent).await?;
+        if approval.is_none() && self.take_over_from_guard(&file.names(), &planned.observed.live).await? {
+            planned = self.plan(file, &intent).await?;
         }
         let resumed =
-            approval.and_then(|approval| approval.intent_to_resume(&surveyed.planned.observed.live, &intent));
+            approval.and_then(|approval| approval.intent_to_resume(&planned.observed.live, &intent));
         if let Some(resumed) = resumed.filter(|resumed| *resumed != intent) {
             intent = resumed;
-            surveyed = self.survey(file, &intent).await?;
+            planned = self.plan(file, &intent).await?;
         }
-        let Surveyed { planned, supplement } = surveyed;
         intent.pin_key_revision(&planned.plan.intended);
-        Ok(Proposal { planned, supplement, file, intent, approval })
+        Ok(Proposal { planned, file, intent, approval })
     }
 
     /// Acquires the lock, applies the plan and releases the lock.
@@ -359,11 +349,10 @@ impl<'a> Ready<'a> {
         &self.digest
     }
 
-    /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over. The
-    /// earlier supplement does, but is only used to complete the suggested commands.
+    /// Proposes a newer plan for the same file and intent. The earlier approval does not carry over.
     pub(crate) fn propose_newer_plan(&self, planned: Planned) -> Proposal<'a> {
-        let Proposal { supplement, file, intent, .. } = &self.proposal;
-        Proposal { planned, supplement: supplement.clone(), file, intent: intent.clone(), approval: None }
+        let Proposal { file, intent, .. } = &self.proposal;
+        Proposal { planned, file, intent: intent.clone(), approval: None }
     }
 }
 

@@ -21,13 +21,13 @@ use crate::{
     clients::kubernetes::{self, Reader},
     desired::{Desired, desired},
     plan::{
-        Advice, Against, Intent, Plan, Remedy, advice, as_applied, new_defaults, offline,
-        peers_are_as_mounted, plan_with_supplement, predict,
+        Advice, Against, Intent, Plan, advice, as_applied, new_defaults, offline, peers_are_as_mounted, plan,
+        predict,
         reads::{self, Read, Reads},
         settle,
     },
     stack::Stack,
-    world::observed::{Members, Observed, Supplement},
+    world::observed::{Members, Observed},
 };
 
 pub(crate) use beside::{Pulse, observe_for_guard};
@@ -45,40 +45,20 @@ pub struct Planned {
     pub observed: Observed,
 }
 
-/// A plan with everything that was read for it.
-pub(crate) struct Surveyed {
-    pub planned: Planned,
-    /// The observed data that `planned.observed` has no field for.
-    pub supplement: Supplement,
-}
-
-impl Surveyed {
-    /// Wraps a plan that was made from a recording, which has no supplement.
-    pub fn offline(planned: Planned) -> Self {
-        Surveyed { planned, supplement: Supplement::default() }
-    }
-}
-
 impl Planned {
-    /// Suggests a fix if the plan is blocked or would leave the cluster unhealthy. `intent` must be the
-    /// intent that the plan was made for.
-    pub fn remedy(&self, intent: &Intent, now: Timestamp) -> Option<Remedy> {
-        self.advice(Supplement::unknown(), intent, now).map(|advice| advice.remedy)
-    }
-
-    /// Like [`remedy`](Self::remedy), but if the fix is a last resort, the harmless step to try first is returned
-    /// separately.
-    pub(crate) fn advice(&self, supplement: &Supplement, intent: &Intent, now: Timestamp) -> Option<Advice> {
+    /// Suggests a fix if the plan is blocked or would leave the cluster unhealthy. `intent` must be the intent that the
+    /// plan was made for.
+    pub(crate) fn advice(&self, intent: &Intent, now: Timestamp) -> Option<Advice> {
         let Planned { plan: made, desired, observed } = self;
         if *intent == Intent::default() {
-            return advice(desired, observed, supplement, made, now);
+            return advice(desired, observed, made, now);
         }
         let is_stuck = !made.blocked.is_empty() && intent.end.is_none() && made.against.is_none();
         if !is_stuck {
             return None;
         }
-        let plain_plan = plan_with_supplement(desired, observed, supplement, &Intent::default(), now);
-        advice(desired, observed, supplement, &plain_plan, now)
+        let plain_plan = plan(desired, observed, &Intent::default(), now);
+        advice(desired, observed, &plain_plan, now)
     }
 
     /// Returns the desired state with this release's new defaults, if the plan restarts every member anyway.
@@ -103,7 +83,7 @@ pub async fn observe(
     intent: &Intent,
     clock: fn() -> Timestamp,
 ) -> Result<Planned, kubernetes::Error> {
-    Ok(observe_with_local_snapshots(None, Purpose::Run, reader, stack, intent, clock).await?.planned)
+    Ok(observe_with_local_snapshots(None, Purpose::Run, reader, stack, intent, clock).await?)
 }
 
 /// What a plan is made for.
@@ -115,7 +95,7 @@ pub(crate) enum Purpose {
     Preview,
 }
 
-/// Like `observe`, but also considers the snapshots in a local directory, and returns the supplement.
+/// Like `observe`, but also considers the snapshots in a local directory.
 pub(crate) async fn observe_with_local_snapshots(
     folder: Option<&Path>,
     purpose: Purpose,
@@ -123,13 +103,13 @@ pub(crate) async fn observe_with_local_snapshots(
     stack: &Stack,
     intent: &Intent,
     clock: fn() -> Timestamp,
-) -> Result<Surveyed, kubernetes::Error> {
+) -> Result<Planned, kubernetes::Error> {
     let mut survey = Survey::new(reader, intent);
     survey.folder = folder;
     survey.is_preview = purpose == Purpose::Preview;
     let mut kept = read_and_plan(&mut survey, reader, stack, clock).await?;
     let Some(desired) = kept.desired_with_new_defaults(stack, intent) else {
-        return Ok(Surveyed { planned: kept, supplement: survey.supplement });
+        return Ok(kept);
     };
     // The members' responses are still valid, but the reads that depend on the desired objects must be
     // repeated.
@@ -141,7 +121,7 @@ pub(crate) async fn observe_with_local_snapshots(
     let plan = survey.plan(&desired, &mut observed, reader.to_server_time(clock())).await?;
     let renewed = Planned { plan, desired, observed };
     let planned = if new_defaults::choose(&mut kept.plan, &renewed.plan) { renewed } else { kept };
-    Ok(Surveyed { planned, supplement: survey.supplement })
+    Ok(planned)
 }
 
 /// Like [`observe()`], but keeps the members' current defaults even if the plan restarts every member.
@@ -205,26 +185,16 @@ fn reads_for_possible_changes(desired: &Desired, observed: &mut Observed, intent
 /// # Errors
 ///
 /// Fails only if the API server cannot be queried at all.
-pub async fn for_status(reader: &Reader, planned: &mut Planned) -> Result<(), kubernetes::Error> {
-    read_for_status(reader, planned, Supplement::default()).await.map(drop)
-}
-
-/// Like [`for_status`], but also returns `supplement` with the new results added.
-pub(crate) async fn read_for_status(
-    reader: &Reader,
-    planned: &mut Planned,
-    supplement: Supplement,
-) -> Result<Supplement, kubernetes::Error> {
+pub async fn read_for_status(reader: &Reader, planned: &mut Planned) -> Result<(), kubernetes::Error> {
     let Planned { desired, observed, .. } = planned;
     let intent = Intent::default();
     let mut survey = Survey::new(reader, &intent);
-    survey.supplement = supplement;
     survey.read(reads::for_status(desired, observed), desired, observed).await?;
     if let Members::Read(reading) = &mut observed.members {
         vitals::add_recent_log_findings(reader, &desired.names, reading).await;
         defragmentations::add_recent(reader, &desired.names, reading).await;
     }
-    Ok(survey.supplement)
+    Ok(())
 }
 
 /// Observes the whole stack without making any dry runs.

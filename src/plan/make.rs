@@ -36,7 +36,7 @@ use crate::{
     desired::Desired,
     world::{
         observed::{
-            Observed, Supplement,
+            Observed,
             journal::{Adopted, Ending},
         },
         roster::Roster,
@@ -61,17 +61,6 @@ use starting_over::Recovery;
 /// `desired` must come from [`settle`](super::settle()), and `observed` must contain the result of each dry run
 /// listed by [`questions`](super::questions()).
 pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, now: Timestamp) -> Plan {
-    plan_with_supplement(desired, observed, Supplement::unknown(), intent, now)
-}
-
-/// Like [`plan`], but also uses the observed data that `observed` has no field for.
-pub(crate) fn plan_with_supplement(
-    desired: &Desired,
-    observed: &Observed,
-    supplement: &Supplement,
-    intent: &Intent,
-    now: Timestamp,
-) -> Plan {
     // The PVCs to adopt after a backup tool has restored them. They carry this cluster's ID, but are not the PVCs
     // that the journal recorded.
     let claims =
@@ -80,13 +69,12 @@ pub(crate) fn plan_with_supplement(
     let mut plan = plan_for_intent(
         desired,
         &addresses::with_corrected_peer_urls(desired, &accepted),
-        supplement,
         intent,
         &claims,
         now,
     );
-    emptied_nodes::add_autoscaler_risk(&mut plan, desired, &observed.live, supplement, intent);
-    backup_volume::check(&mut plan, desired, &observed.live, supplement, intent);
+    emptied_nodes::add_autoscaler_risk(&mut plan, desired, &observed.live, intent);
+    backup_volume::check(&mut plan, desired, &observed.live, intent);
     served::check(&mut plan, desired, observed, intent);
     giving_up::add_warnings(&mut plan, desired, observed, intent);
     if let Some(deletion) = plan.backup_deletion() {
@@ -120,7 +108,6 @@ pub(crate) fn plan_with_supplement(
 fn plan_for_intent(
     desired: &Desired,
     observed: &Observed,
-    supplement: &Supplement,
     intent: &Intent,
     claims: &BTreeSet<Adopted>,
     now: Timestamp,
@@ -136,7 +123,7 @@ fn plan_for_intent(
     if !blocked.is_empty() {
         return end_of_stack::plan_blocked_by(desired, observed, intent, blocked, now);
     }
-    if let Some(plan) = end_of_stack::plan_destroy_or_release(desired, observed, supplement, intent, now) {
+    if let Some(plan) = end_of_stack::plan_destroy_or_release(desired, observed, intent, now) {
         return plan;
     }
     if let Some(instead) = move_in::planning_override(desired, observed, intent) {
@@ -147,15 +134,14 @@ fn plan_for_intent(
         }
         return plan.with_basis_and_digest(desired, observed);
     }
-    match starting_over::requested_recovery(desired, observed, supplement, intent, now) {
+    match starting_over::requested_recovery(desired, observed, intent, now) {
         Some(Recovery::Due(source)) => {
-            return starting_over::plan(desired, observed, supplement, intent, source, now);
+            return starting_over::plan(desired, observed, intent, source, now);
         }
         Some(Recovery::Begun) => {
             return plan_for_intent(
                 desired,
                 observed,
-                supplement,
                 &Intent { restore: None, ..intent.clone() },
                 claims,
                 now,
@@ -164,7 +150,7 @@ fn plan_for_intent(
         None => {}
     }
     let plan_with = |snapshot: Snapshot| {
-        let mut request = Request::resolve(desired, observed, supplement, intent, now);
+        let mut request = Request::resolve(desired, observed, intent, now);
         request.intended.adopt.extend(claims.iter().cloned());
         match (&intent.scope, restore::pending(desired, live, &request.intended).cloned()) {
             (Some(scope), _) => repairing::plan(request, scope, snapshot),

@@ -27,14 +27,14 @@ use super::{
     model::{facts::foreign_folder_field_owners, given::Given},
     needed,
     ownership::restored,
-    plan_with_supplement,
+    plan,
 };
 use crate::{
     desired::Desired,
     plan::Command,
     value::field::Owned,
     world::{
-        observed::{Observed, Supplement},
+        observed::Observed,
         roster::{Known, Roster},
     },
 };
@@ -125,14 +125,13 @@ pub enum Remedy {
 /// - the stack is hibernating, or the plan is offline;
 /// - the PVCs, the pods or the journal could not be read, since existing data would then appear to be lost.
 pub fn remedy(desired: &Desired, observed: &Observed, plain_plan: &Plan, now: Timestamp) -> Option<Remedy> {
-    advice(desired, observed, Supplement::unknown(), plain_plan, now).map(|advice| advice.remedy)
+    advice(desired, observed, plain_plan, now).map(|advice| advice.remedy)
 }
 
 /// Like [`remedy`], but also returns any last resort separately from the harmless step to try first.
 pub(crate) fn advice(
     desired: &Desired,
     observed: &Observed,
-    supplement: &Supplement,
     plain_plan: &Plan,
     now: Timestamp,
 ) -> Option<Advice> {
@@ -153,7 +152,7 @@ pub(crate) fn advice(
     let given = Given {
         bootstrapped: recorded.is_some(),
         recorded,
-        ..Given::new(desired, observed, supplement, roster, intended, now)
+        ..Given::new(desired, observed, roster, intended, now)
     };
     order::first_matching_advice(given, plain_plan)
 }
@@ -357,8 +356,7 @@ impl PlannedAdvice {
         }
         loop {
             let before = intent.clone();
-            let plan =
-                plan_with_supplement(given.desired, given.observed, given.supplement, &intent, given.now);
+            let plan = plan(given.desired, given.observed, &intent, given.now);
             // Only replace a CA that is lost. If a CA merely does not match a certificate, the certificate could be at
             // fault.
             intent.allow_new_certificates |= plan.blocked.iter().any(|reason| reason.is(Code::AuthorityLost));

@@ -24,7 +24,7 @@ use crate::{
         vitals::Performance,
     },
     world::{
-        observed::{Journal, KnownSnapshot, Live, Members, Observed, Supplement, Unread},
+        observed::{Journal, KnownSnapshot, Live, Members, Observed, Unread},
         roster::Roster,
         rules::{links, restarts},
     },
@@ -255,17 +255,6 @@ pub struct CertificateStatus {
 
 /// Builds the status from an observation and the plan that was made from it.
 pub fn of(plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) -> ClusterStatus {
-    with_supplement(plan, desired, observed, Supplement::unknown(), now)
-}
-
-/// Like [`of`], but also uses the observed data that `observed` has no field for.
-pub(crate) fn with_supplement(
-    plan: &Plan,
-    desired: &Desired,
-    observed: &Observed,
-    supplement: &Supplement,
-    now: Timestamp,
-) -> ClusterStatus {
     let live = &observed.live;
     let roster = Roster::of(&desired.names, observed);
     let reading = roster.reading;
@@ -332,8 +321,7 @@ pub(crate) fn with_supplement(
         }
         next => next,
     };
-    let advice =
-        advice::remedy(Situation { plan, desired, observed, supplement, state, next, lock_holder, now });
+    let advice = advice::remedy(Situation { plan, desired, observed, state, next, lock_holder, now });
     let (remedy, last_resort) =
         advice.map_or((None, None), |advice| (Some(advice.remedy), advice.last_resort));
     let interrupted = if lock_holder.is_none() { describe_interrupted_run(live) } else { None };
@@ -383,7 +371,7 @@ pub(crate) fn with_supplement(
         against: plan.against.clone(),
         unread,
     };
-    findings::add(&mut status, plan, desired, observed, supplement, now);
+    findings::add(&mut status, plan, desired, observed, now);
     status
 }
 

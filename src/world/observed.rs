@@ -40,20 +40,19 @@ mod quota;
 mod served;
 mod snapshots;
 mod stop_hook;
-mod supplement;
 pub(crate) mod template_record;
 mod trouble;
 mod unread;
 mod volume_record;
 
-pub use ancestry::Ancestry;
+pub use ancestry::{Ancestry, Gap};
 pub use claim::{Claim, StorageClass};
 pub use event::{Event, Eviction};
 pub use evidence::{Clue, Evidence};
 pub use exit::{FailedProbe, LastExit, ProbeKind};
 pub use former::{Former, GitOps, HelmRelease, PartOfRelease};
 pub use inventory::Inventory;
-pub(crate) use jobs::{FailedJob, Jobs};
+pub use jobs::{FailedJob, Jobs};
 pub use journal::DormantCluster;
 pub use journal::{Intended, Journal};
 pub use members::{EtcdReading, Members};
@@ -67,7 +66,6 @@ pub use quota::{Quota, Scope};
 pub(crate) use served::Served;
 pub use snapshots::{EMPTY_REVISION, FailedTest, KnownSnapshot, Snapshots};
 pub use stop_hook::{Needs, StopHook};
-pub(crate) use supplement::Supplement;
 pub use trouble::Trouble;
 pub use unread::{Tried, Unread, each_once, without_names};
 pub(crate) use volume_record::VolumeRecord;
@@ -146,6 +144,13 @@ pub struct Live {
     /// The PersistentVolumes of the members' StorageClass, or `Absent` if they are dynamically provisioned. Only
     /// read if members need new volumes.
     pub volumes: Lookup<Vec<Volume>>,
+    /// The volumes that are known to be of the type `hostPath`, by name. They often have no node affinity. Not
+    /// serialized.
+    #[serde(skip)]
+    pub host_path_volumes: BTreeSet<String>,
+    /// The provisioner of each PVC in the namespace that names one, by the PVC's name. Not serialized.
+    #[serde(skip)]
+    pub provisioners: BTreeMap<String, String>,
     /// The quotas of the namespace, if we are allowed to list them.
     pub quotas: Lookup<Vec<Quota>>,
     /// Every permission that was checked, and whether we have it.
@@ -159,6 +164,9 @@ pub struct Live {
     /// Whether this machine has the complete snapshot that the last run saved. Can also be true if the snapshot is in a
     /// bucket or on a PVC that could not be read.
     pub has_snapshot: bool,
+    /// Whether the last run's snapshot was found, or `None` if its store was not read. Not serialized.
+    #[serde(skip)]
+    pub saved_snapshot: Option<Lookup<()>>,
     /// The stack's snapshots. Only listed if a restore may be needed.
     #[serde(default)]
     pub snapshots: Snapshots,
@@ -186,6 +194,10 @@ pub struct Live {
     /// Whether the PVC named by `backup.claim` is known not to exist. Not serialized.
     #[serde(skip)]
     pub lacks_backup_claim: bool,
+    /// The volume of the PVC in `backup.claim`. `Absent` if that PVC is missing or unbound, and `None` if it was not
+    /// read. Not serialized.
+    #[serde(skip)]
+    pub backup_volume: Option<Lookup<Volume>>,
     /// The free space on each member's volume, or why it is unknown. Only read if the plan needs it. Not
     /// serialized.
     #[serde(skip)]
@@ -199,6 +211,12 @@ pub struct Live {
     /// The problem that the last scheduled backup reported. Only read by `status`. Not serialized.
     #[serde(skip)]
     pub backup_trouble: Option<BackupTrouble>,
+    /// The Jobs of the stack's CronJobs. Only read by `status`. Not serialized.
+    #[serde(skip)]
+    pub jobs: Jobs,
+    /// The known gaps in the change log. Only read by `status`. Not serialized.
+    #[serde(skip)]
+    pub log_gaps: Vec<Gap>,
     /// Whether the guard has permission to list nodes and volumes. Not serialized.
     #[serde(skip)]
     pub guard_view: guard::ClusterView,
@@ -230,7 +248,7 @@ fn absent<T>() -> Lookup<T> {
 
 impl Live {
     /// Returns the state before anything is read. Many fields are only filled in if the plan depends on them.
-    pub(crate) fn unread() -> Self {
+    pub fn unread() -> Self {
         fn unread<T>() -> Lookup<T> {
             Lookup::Failed("they were not read".to_owned())
         }
@@ -249,11 +267,14 @@ impl Live {
             storage_classes: unread(),
             nodes: unread(),
             volumes: unread(),
+            host_path_volumes: BTreeSet::new(),
+            provisioners: BTreeMap::new(),
             quotas: unread(),
             rights: Vec::new(),
             journal: unread(),
             install_id: None,
             has_snapshot: false,
+            saved_snapshot: None,
             snapshots: Snapshots::default(),
             keys: None,
             evidence: BTreeMap::new(),
@@ -261,10 +282,13 @@ impl Live {
             pause: None,
             failed_backup_test: None,
             backup_trouble: None,
+            jobs: Jobs::default(),
+            log_gaps: Vec::new(),
             mixups: [].into(),
             source: None,
             snapshot_auth: None,
             lacks_backup_claim: false,
+            backup_volume: None,
             bound: [].into(),
             free_bytes: [].into(),
             guard_view: guard::ClusterView::default(),
@@ -289,6 +313,16 @@ impl Live {
         let is_stored =
             |journal: &Journal| journal.run.is_some() || journal.inventory.keys().next().is_some();
         self.journal.found().is_some_and(is_stored) || self.lease.found().is_some()
+    }
+
+    /// Returns why the last run's snapshot is not known to exist in its bucket or on its PVC. Returns `None` if the
+    /// snapshot is known either to exist or to be gone.
+    pub fn why_snapshot_is_unconfirmed(&self) -> Option<&str> {
+        match &self.saved_snapshot {
+            None => Some("its store was not read"),
+            Some(Lookup::Failed(reason)) => Some(reason),
+            Some(Lookup::Found(()) | Lookup::Absent) => None,
+        }
     }
 
     /// The etcd version that an unfinished upgrade or downgrade began with: [`Journal::from_version`].

@@ -258,7 +258,6 @@ impl Recording {
         };
         let unknown = || Lookup::Failed("it is not in the recording".to_owned());
         Live {
-            keys: None,
             target: Target {
                 context: String::new(),
                 cluster_uid: self.cluster_uid.clone().map_or_else(unknown, Lookup::Found),
@@ -278,34 +277,17 @@ impl Recording {
             // Volumes are never recorded. Use `Absent`, because `Failed` would cause a warning in every plan.
             volumes: Lookup::Absent,
             quotas: list_to_lookup(self.quotas.clone()),
-            rights: Vec::new(),
             journal: self.journal.as_ref().map_or(Lookup::Absent, |past| Lookup::Found(past.journal())),
             lease: Lookup::Absent,
-            pause: None,
-            failed_backup_test: None,
-            backup_trouble: None,
-            install_id: None,
-            mixups: [].into(),
-            source: None,
-            snapshot_auth: None,
-            lacks_backup_claim: false,
-            bound: [].into(),
-            free_bytes: [].into(),
-            guard_view: Default::default(),
-            network: Default::default(),
-            prometheuses: Lookup::Absent,
-            limit_ranges: Lookup::Absent,
-            guard_obstacles: Lookup::Absent,
-            evidence: Default::default(),
             has_snapshot: true,
             former: self.former.clone().map_or(Lookup::Absent, Lookup::Found),
             unknown_kinds: self.unknown_kinds.clone(),
-            snapshots: Default::default(),
             neighbours: Neighbours {
                 unread: ["anything that does not belong to the stack".to_owned()].into(),
                 ..Neighbours::default()
             },
             objects,
+            ..Live::unread()
         }
     }
 }

@@ -99,29 +99,15 @@ impl Simulator {
             allowed: true,
         };
         let live = Live {
-            pause: None,
-            failed_backup_test: None,
-            backup_trouble: None,
-            install_id: None,
             bound: state.bound.iter().map(|key| (key.clone(), Ok(written()))).collect(),
             source: state.source.as_ref().map(|source| source.reading()),
-            snapshot_auth: None,
-            lacks_backup_claim: false,
             mixups: (state.pods.keys().filter(|ordinal| state.serves_foreign_data(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), Mixup::Foreign(Id(0xf0))))
                 .collect(),
-            keys: None,
-            free_bytes: [].into(),
-            guard_view: Default::default(),
-            network: Default::default(),
-            prometheuses: Lookup::Absent,
-            limit_ranges: Lookup::Absent,
-            guard_obstacles: Lookup::Absent,
             evidence: (state.pods.keys().filter(|ordinal| !state.is_ready(**ordinal)))
                 .map(|ordinal| (state.names.member(*ordinal), state.evidence(*ordinal)))
                 .collect(),
             target: Target { context: "simulator".into(), cluster_uid: Lookup::Found("c".into()) },
-            kubernetes: None,
             objects,
             secrets: state.secrets.clone(),
             passwords: self.passwords(),
@@ -147,9 +133,9 @@ impl Simulator {
                 .clone()
                 .filter(|_| state.is_of_others())
                 .map_or(Lookup::Absent, Lookup::Found),
-            unknown_kinds: Default::default(),
             neighbours: state.neighbours.clone(),
             journal: state.journal.clone().map_or(Lookup::Absent, Lookup::Found),
+            ..Live::unread()
         };
         in_its_folder(&self.desired, live)
     }

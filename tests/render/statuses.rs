@@ -34,28 +34,8 @@ fn empty() -> Observed {
     let keys = stack().objects().into_iter().map(|object| object.key.clone()).collect::<Vec<_>>();
     let target = Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) };
     let live = Live {
-        pause: None,
-        failed_backup_test: None,
-        backup_trouble: None,
-        install_id: None,
-        mixups: [].into(),
-        source: None,
-        snapshot_auth: None,
-        lacks_backup_claim: false,
-        bound: [].into(),
-        keys: None,
-        free_bytes: [].into(),
-        guard_view: Default::default(),
-        network: Default::default(),
-        prometheuses: Lookup::Absent,
-        limit_ranges: Lookup::Absent,
-        guard_obstacles: Lookup::Absent,
-        evidence: Default::default(),
-        kubernetes: None,
         target,
         objects: keys.into_iter().map(|key| (key, Lookup::Absent)).collect(),
-        secrets: BTreeMap::new(),
-        passwords: BTreeMap::new(),
         pods: Lookup::Found(Vec::new()),
         revisions: Lookup::Found(Vec::new()),
         claims: Lookup::Found(Vec::new()),
@@ -63,14 +43,9 @@ fn empty() -> Observed {
         nodes: Lookup::Failed("not asked".into()),
         volumes: Lookup::Absent,
         quotas: Lookup::Absent,
-        rights: Vec::new(),
         journal: Lookup::Absent,
         lease: Lookup::Absent,
-        has_snapshot: false,
-        former: Lookup::Absent,
-        unknown_kinds: Default::default(),
-        snapshots: Default::default(),
-        neighbours: Default::default(),
+        ..Live::unread()
     };
     Observed { live, proposals: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
 }

@@ -193,7 +193,7 @@ fn show_and_check<'a>(
     snapshots::check_destination(&mut proposal.planned.plan, &loaded.checked.stack, folder);
     full_pvc::block_if_full(&mut proposal.planned, full_pvc::Database::Smallest);
     snapshots::check_resumed(&mut proposal.planned, folder, flags.is_strict);
-    Commands::of(loaded, global).complete_in_plan(&mut proposal.planned, &proposal.supplement, output.now());
+    Commands::of(loaded, global).complete_in_plan(&mut proposal.planned, output.now());
     print_and_validate_plan(&proposal, round, loaded, approving, global, output)?;
     proposal.ready().map_err(|why| report_not_ready(&why, None, approving, output))
 }
@@ -207,7 +207,7 @@ fn print_and_validate_plan(
     global: &Global,
     output: &Output,
 ) -> Result<(), Exit> {
-    let Proposal { planned, supplement, .. } = proposal;
+    let planned = &proposal.planned;
     let plan = &planned.plan;
     let now = output.now();
     let arguments = approving.arguments;
@@ -226,10 +226,9 @@ fn print_and_validate_plan(
     }
     let mut text = render::plan(plan, view_without_hints(about, global.verbose), style);
     if (!plan.is_applicable() || plan.is_empty())
-        && let Some(advice) = planned.advice(supplement, &arguments.intents.unresolved_intent(), now)
+        && let Some(advice) = planned.advice(&arguments.intents.unresolved_intent(), now)
     {
-        let advice =
-            Commands::of(loaded, global).complete_advice_commands(advice, Found(planned, supplement, now));
+        let advice = Commands::of(loaded, global).complete_advice_commands(advice, Found(planned, now));
         text.push_str(&render::advice(&advice, &stacks::target_arguments(loaded, global), style));
     }
     if arguments.how.json || has_unseen_plan {

@@ -27,7 +27,7 @@ use crate::{
     clients::kubernetes,
     engine::{
         handle::Handle,
-        observe::{Planned, Surveyed, read_for_status},
+        observe::{Planned, read_for_status},
         stack_file::StackFile,
     },
     output::render,
@@ -121,7 +121,7 @@ async fn report_single_stack(
     if let Some(path) = &arguments.against.against {
         let planned = recording::plan(&loaded, Path::new(""), path, &Intent::default(), output)
             .map_err(|_| Exit::Error)?;
-        return print_status(&loaded, &Surveyed::offline(planned), arguments, global, output);
+        return print_status(&loaded, &planned, arguments, global, output);
     }
     let cluster = global.cluster_for(&loaded).await.map_err(|error| failed(&error))?;
     let mut signals = Signals::listen();
@@ -129,12 +129,12 @@ async fn report_single_stack(
     let mut screen = String::new();
     let look = async {
         loop {
-            let surveyed = plan_for_status(&loaded, &cluster).await;
+            let planned = plan_for_status(&loaded, &cluster).await;
             let output = output.clone().resized();
             if redraws {
-                screen = match surveyed {
-                    Ok(surveyed) => render::status_with_metrics(
-                        &status_of(&loaded, &surveyed, global, output.now()),
+                screen = match planned {
+                    Ok(planned) => render::status_with_metrics(
+                        &status_of(&loaded, &planned, global, output.now()),
                         &target,
                         requested_metrics(global),
                         output.answer,
@@ -145,8 +145,8 @@ async fn report_single_stack(
                 screen.push_str(&format!("{:<14}{}\n", "checked at", output.now().strftime("%H:%M:%S UTC")));
                 output.draw(&screen);
             } else {
-                let exit = match surveyed {
-                    Ok(surveyed) => print_status(&loaded, &surveyed, arguments, global, &output)?,
+                let exit = match planned {
+                    Ok(planned) => print_status(&loaded, &planned, arguments, global, &output)?,
                     // With `--watch`, report the error and continue.
                     Err(error) => failed(&error),
                 };
@@ -169,10 +169,10 @@ async fn report_single_stack(
 }
 
 /// Plans the stack and fetches the additional data that `status` needs.
-pub async fn plan_for_status(loaded: &StackFile, cluster: &Handle) -> Result<Surveyed, kubernetes::Error> {
-    let Surveyed { mut planned, supplement } = cluster.preview(loaded, &Intent::default()).await?;
-    let supplement = read_for_status(&cluster.reader(), &mut planned, supplement).await?;
-    Ok(Surveyed { planned, supplement })
+pub async fn plan_for_status(loaded: &StackFile, cluster: &Handle) -> Result<Planned, kubernetes::Error> {
+    let mut planned = cluster.preview(loaded, &Intent::default()).await?;
+    read_for_status(&cluster.reader(), &mut planned).await?;
+    Ok(planned)
 }
 
 fn requested_metrics(global: &Global) -> render::Metrics {
@@ -180,11 +180,9 @@ fn requested_metrics(global: &Global) -> render::Metrics {
 }
 
 /// Builds the status, and fills in its suggested commands so that they can be run as printed.
-pub fn status_of(loaded: &StackFile, surveyed: &Surveyed, global: &Global, now: Timestamp) -> ClusterStatus {
-    let Surveyed { planned, supplement } = surveyed;
-    let mut status =
-        status::with_supplement(&planned.plan, &planned.desired, &planned.observed, supplement, now);
-    Commands::of(loaded, global).complete_in_status(&mut status, commands::Found(planned, supplement, now));
+pub fn status_of(loaded: &StackFile, planned: &Planned, global: &Global, now: Timestamp) -> ClusterStatus {
+    let mut status = status::of(&planned.plan, &planned.desired, &planned.observed, now);
+    Commands::of(loaded, global).complete_in_status(&mut status, commands::Found(planned, now));
     status
 }
 
@@ -199,11 +197,8 @@ type StatusResult = Result<(ClusterStatus, Vec<metrics::Sample>), String>;
 pub async fn read_entry_status(entry: &Entry, look: &Look<'_>, global: &Global) -> StatusResult {
     let loaded = entry.loaded.as_ref().map_err(|_| "the file cannot be used; see above")?;
     let cluster = look.cluster_for(loaded).await.map_err(|error| error.to_string())?;
-    let surveyed = plan_for_status(loaded, &cluster).await.map_err(|error| error.to_string())?;
-    Ok((
-        status_of(loaded, &surveyed, global, cluster.now()),
-        metric_samples(&surveyed.planned, cluster.now()),
-    ))
+    let planned = plan_for_status(loaded, &cluster).await.map_err(|error| error.to_string())?;
+    Ok((status_of(loaded, &planned, global, cluster.now()), metric_samples(&planned, cluster.now())))
 }
 
 /// Reads and prints the status of several stacks, and returns the worst exit code.
@@ -277,14 +272,14 @@ fn exit_code(status: &ClusterStatus, arguments: &Arguments) -> Exit {
 /// Prints one stack's status in the requested format.
 fn print_status(
     loaded: &StackFile,
-    surveyed: &Surveyed,
+    planned: &Planned,
     arguments: &Arguments,
     global: &Global,
     output: &Output,
 ) -> Result<Exit, Exit> {
     let stack = &loaded.checked.stack;
     let context = loaded.checked.stack.context.as_deref();
-    let status = status_of(loaded, surveyed, global, output.now());
+    let status = status_of(loaded, planned, global, output.now());
     let target = &stacks::target_arguments(loaded, global);
     let text = if arguments.format() == Format::Html {
         render::clusters_in_contexts_html(&[(target, Ok(&status), context)], output.now())
@@ -292,7 +287,7 @@ fn print_status(
         render::prometheus(&metrics::stack_file_samples(
             &loaded.file,
             Some(stack),
-            Some((&status, &metric_samples(&surveyed.planned, output.now()))),
+            Some((&status, &metric_samples(planned, output.now()))),
         ))
     } else if arguments.format() == Format::Json {
         let mut value = json!(status);

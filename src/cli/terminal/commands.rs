@@ -21,7 +21,6 @@ use crate::{
     report::{path::Verdict, status::ClusterStatus},
     stack::helm::{IN_JOBS, Release},
     value::shell::{self, FILE, PROGRAM, quoted, rewrite_backquoted_spans, verb_and_flags},
-    world::observed::Supplement,
 };
 
 /// Completes suggested commands for one stack.
@@ -41,7 +40,7 @@ pub struct Commands {
 
 /// A stack's desired and observed state, and the current time. Used to plan a suggested command.
 #[derive(Clone, Copy)]
-pub struct Found<'a>(pub &'a Planned, pub &'a Supplement, pub Timestamp);
+pub struct Found<'a>(pub &'a Planned, pub Timestamp);
 
 impl Commands {
     pub fn of(loaded: &StackFile, global: &Global) -> Self {
@@ -81,10 +80,10 @@ impl Commands {
     }
 
     /// Completes the commands in a plan's warnings and blocking reasons.
-    pub fn complete_in_plan(&self, planned: &mut Planned, supplement: &Supplement, now: Timestamp) {
+    pub fn complete_in_plan(&self, planned: &mut Planned, now: Timestamp) {
         let mut blocked = take(&mut planned.plan.blocked);
         let mut warnings = take(&mut planned.plan.warnings);
-        let found = Some(Found(planned, supplement, now));
+        let found = Some(Found(planned, now));
         let helps = blocked.iter_mut().filter_map(|blocked| blocked.help.as_mut());
         for text in helps.chain(warnings.iter_mut().map(|warning| &mut warning.message)) {
             *text = self.suggest_file_for_changed_values(self.complete_in_text(text, found), planned);
@@ -235,9 +234,9 @@ struct Completed {
 
 impl Completed {
     /// Plans the command and appends any missing `--allow` flags. Adds nothing if that plan is blocked.
-    fn add_allowances(&mut self, intents: &Intents, Found(planned, supplement, now): Found<'_>) {
+    fn add_allowances(&mut self, intents: &Intents, Found(planned, now): Found<'_>) {
         let intent = intents.unresolved_intent();
-        let plan = plan::plan_with_supplement(&planned.desired, &planned.observed, supplement, &intent, now);
+        let plan = plan::plan(&planned.desired, &planned.observed, &intent, now);
         if !plan.is_applicable() {
             return;
         }
@@ -293,8 +292,7 @@ mod tests {
         let against = Against { file, applied_at };
         let planned = loaded.plan_offline(recording.observed(), &Intent::default(), now, against);
         let commands = Commands::of(&loaded, &global);
-        let complete =
-            |text: &str| commands.complete_in_text(text, Some(Found(&planned, Supplement::unknown(), now)));
+        let complete = |text: &str| commands.complete_in_text(text, Some(Found(&planned, now)));
         let apply = "etcdctl-stack apply 'my stack.toml' --context eu";
         let replace =
             format!("`{apply} --replace quickstart-1 --allow-data-loss data-quickstart-1` rebuilds it");

@@ -98,16 +98,6 @@ impl Reader {
         target: Target,
         pods: impl Future<Output = Result<Lookup<Vec<Pod>>, Error>>,
     ) -> Result<Live, Error> {
-        Ok(self.live_with_provisioners(desired, target, pods).await?.0)
-    }
-
-    /// Like [`Reader::live`], but also returns the provisioners of the namespace's PVCs, by the PVC's name.
-    pub(crate) async fn live_with_provisioners(
-        &self,
-        desired: &Desired,
-        target: Target,
-        pods: impl Future<Output = Result<Lookup<Vec<Pod>>, Error>>,
-    ) -> Result<(Live, BTreeMap<String, String>), Error> {
         let names = &desired.names;
         let keys: Vec<ObjectKey> = desired.objects().into_iter().map(|object| object.key.clone()).collect();
         let objects = self.get_all(keys.clone());
@@ -142,7 +132,7 @@ impl Reader {
         let Pvcs { claims, stacks, provisioners } = claims?;
         let pods = pods?;
         let in_pods = |pods: Vec<Pod>| pods.iter().map(Claim::of_pod).collect();
-        let live = Live {
+        Ok(Live {
             target,
             objects,
             secrets,
@@ -154,9 +144,9 @@ impl Reader {
             pause,
             failed_backup_test,
             neighbours: Neighbours { stacks, ..Neighbours::default() },
+            provisioners,
             ..Live::unread()
-        };
-        Ok((live, provisioners))
+        })
     }
 
     /// Describes a certificate Secret that is managed outside the stack. Returns `None` if it does not exist.

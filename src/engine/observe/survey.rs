@@ -37,7 +37,7 @@ use crate::{
     },
     desired::{Desired, ORDINALS, holder, relay_pod_keys, restorer, snapshot_pod_key, volume_reader_key},
     plan::{
-        Intent, Plan, Restore, adoptions, in_its_folder, plan_with_supplement, questions,
+        Intent, Plan, Restore, adoptions, in_its_folder, plan, questions,
         reads::{self, Milestone, Read, Reads},
         recovering_pod, settle, snapshot_objects_to_dry_run, to_compare,
     },
@@ -45,7 +45,7 @@ use crate::{
         object::{Kind, ObjectKey},
         vitals::Vitals,
     },
-    world::observed::{Former, Live, Lookup, Members, Observed, Supplement},
+    world::observed::{Former, Live, Lookup, Members, Observed},
 };
 
 /// The state of a single observation of a stack.
@@ -64,15 +64,13 @@ pub struct Survey<'a> {
     pub is_preview: bool,
     /// What has been read.
     pub done: Reads,
-    /// The results that `Observed` has no field for.
-    pub supplement: Supplement,
 }
 
 /// Selects further reads once the Kubernetes objects are known, while the members are still being queried.
 pub type SelectReads = fn(&Desired, &mut Observed, &Intent) -> Reads;
 
 /// A closure that stores the result of a read.
-type Update = Box<dyn FnOnce(&mut Observed, &mut Supplement) + Send>;
+type Update = Box<dyn FnOnce(&mut Observed) + Send>;
 
 impl<'a> Survey<'a> {
     pub fn new(reader: &'a Reader, intent: &'a Intent) -> Self {
@@ -85,7 +83,6 @@ impl<'a> Survey<'a> {
             clients: Clients::new(),
             is_preview: false,
             done: Reads::new(),
-            supplement: Supplement::default(),
         }
     }
 
@@ -127,13 +124,11 @@ impl<'a> Survey<'a> {
                 handshakes: BTreeMap::new(),
             };
             let first = reads::reads_due_at(set, Milestone::File, wanted, &observed, intent);
-            let live = reader.live_with_provisioners(wanted, observed.live.target.clone(), pods.clone());
-            let ((live, provisioners), updates) =
-                try_join(live, self.fetch_all(first, wanted, &observed)).await?;
-            self.supplement.provisioners = provisioners;
+            let live = reader.live(wanted, observed.live.target.clone(), pods.clone());
+            let (live, updates) = try_join(live, self.fetch_all(first, wanted, &observed)).await?;
             observed.live = in_its_folder(wanted, live);
             drop(journal_sender.send(observed.live.journal.found().cloned()));
-            updates.into_iter().for_each(|update| update(&mut observed, &mut self.supplement));
+            updates.into_iter().for_each(|update| update(&mut observed));
             self.read(
                 reads::reads_due_at(set, Milestone::Objects, wanted, &observed, intent),
                 wanted,
@@ -173,7 +168,7 @@ impl<'a> Survey<'a> {
         now: Timestamp,
     ) -> Result<Plan, Error> {
         loop {
-            let made = plan_with_supplement(desired, observed, &self.supplement, self.intent, now);
+            let made = plan(desired, observed, self.intent, now);
             let mut lacking = reads::missing_reads(&made, self.intent, desired, observed, &self.done);
             if self.is_preview {
                 lacking.remove(&Read::SavedSnapshotThoroughly);
@@ -185,7 +180,7 @@ impl<'a> Survey<'a> {
         }
     }
 
-    /// Performs the reads concurrently and stores their results in `observed` and in the supplement.
+    /// Performs the reads concurrently and stores their results in `observed`.
     pub async fn read(
         &mut self,
         reads: Reads,
@@ -193,7 +188,7 @@ impl<'a> Survey<'a> {
         observed: &mut Observed,
     ) -> Result<(), Error> {
         for update in self.fetch_all(reads, desired, observed).await? {
-            update(observed, &mut self.supplement);
+            update(observed);
         }
         Ok(())
     }
@@ -255,14 +250,14 @@ impl<'a> Survey<'a> {
             }
             Read::Jobs => {
                 let (jobs, trouble) = reader.scheduled_jobs(names).await;
-                Box::new(move |observed: &mut Observed, supplement: &mut Supplement| {
+                Box::new(move |observed: &mut Observed| {
                     observed.live.backup_trouble = trouble;
-                    supplement.jobs = jobs;
+                    observed.live.jobs = jobs;
                 })
             }
             Read::LogGaps => {
-                supplement_update(super::streamer::fetch_gaps(reader, desired).await, |to, value| {
-                    to.log_gaps = value
+                deferred_update(super::streamer::fetch_gaps(reader, desired).await, |to, value| {
+                    to.live.log_gaps = value
                 })
             }
             Read::Prometheuses => deferred_update(reader.list_prometheus_instances().await, |to, value| {
@@ -311,9 +306,9 @@ impl<'a> Survey<'a> {
                 // `destroy` is about to delete the only other copy, so its last attempt must find the snapshot.
                 let needs_proof = effort == Effort::Thorough && intent.end.is_some();
                 let has_snapshot = if needs_proof { found.found().is_some() } else { !found.is_absent() };
-                Box::new(move |observed: &mut Observed, supplement: &mut Supplement| {
+                Box::new(move |observed: &mut Observed| {
                     observed.live.has_snapshot = has_snapshot;
-                    supplement.saved_snapshot = Some(found);
+                    observed.live.saved_snapshot = Some(found);
                 })
             }
             Read::Snapshots => deferred_update(store::list_all_backups(stack, folder).await, |to, value| {
@@ -344,9 +339,9 @@ impl<'a> Survey<'a> {
                 let Some(name) = stack.backup_pvc_name() else { return Ok(no_update()) };
                 let pvc = ObjectKey::new(Kind::PersistentVolumeClaim, &names.namespace, name);
                 let found = (reader.volume_of_pvc(&pvc).await?, reader.host_path_volumes().await?);
-                supplement_update(found, |to, (volume, host_paths)| {
-                    to.backup_volume = Some(volume);
-                    to.host_path_volumes = host_paths;
+                deferred_update(found, |to, (volume, host_paths)| {
+                    to.live.backup_volume = Some(volume);
+                    to.live.host_path_volumes = host_paths;
                 })
             }
             Read::FreeSpace => {
@@ -440,9 +435,9 @@ impl<'a> Survey<'a> {
                     Lookup::Found(_) => reader.host_path_volumes().await?,
                     Lookup::Absent | Lookup::Failed(_) => BTreeSet::new(),
                 };
-                Box::new(move |observed: &mut Observed, supplement: &mut Supplement| {
+                Box::new(move |observed: &mut Observed| {
                     observed.live.volumes = volumes;
-                    supplement.host_path_volumes.extend(host_paths);
+                    observed.live.host_path_volumes.extend(host_paths);
                 })
             }
             Read::Peers => {
@@ -473,13 +468,9 @@ fn store_vitals(observed: &mut Observed, vitals: BTreeMap<String, Result<Vitals,
 }
 
 fn deferred_update<T: Send + 'static>(found: T, apply: fn(&mut Observed, T)) -> Update {
-    Box::new(move |observed, _| apply(observed, found))
-}
-
-fn supplement_update<T: Send + 'static>(found: T, apply: fn(&mut Supplement, T)) -> Update {
-    Box::new(move |_, supplement| apply(supplement, found))
+    Box::new(move |observed| apply(observed, found))
 }
 
 fn no_update() -> Update {
-    Box::new(|_, _| {})
+    Box::new(|_| {})
 }

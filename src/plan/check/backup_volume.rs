@@ -11,7 +11,7 @@ use crate::{
     desired::Desired,
     plan::{Check, Intent, Outcome, Plan, Step, Warning, WarningCode, model::blocked::NOBODY_ASKED},
     world::{
-        observed::{Live, Lookup, Node, Supplement, Volume},
+        observed::{Live, Lookup, Node, Volume},
         rules::placement::selects_node,
     },
 };
@@ -25,12 +25,12 @@ pub fn applies_to(plan: &Plan, desired: &Desired, intent: &Intent) -> bool {
 
 /// Warns if no node that accepts the stack's pods can mount the backup PVC. If that is unknown, adds a check that says
 /// why.
-pub fn check(plan: &mut Plan, desired: &Desired, live: &Live, supplement: &Supplement, intent: &Intent) {
+pub fn check(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(pvc) = desired.stack.backup_pvc_name() else { return };
     if !applies_to(plan, desired, intent) {
         return;
     }
-    let mounting = match &supplement.backup_volume {
+    let mounting = match &live.backup_volume {
         Some(Lookup::Found(volume)) => mounting(desired, live, volume),
         // An unbound PVC gets its volume where its first pod runs. `data::backup_claim` reports a missing PVC.
         Some(Lookup::Absent) => Mounting::Possible,

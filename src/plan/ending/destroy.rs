@@ -29,7 +29,7 @@ use crate::{
         object::{Kind, Named, ObjectKey},
     },
     world::{
-        observed::{Claim, Intended, Journal, Live, Lookup, Members, Observed, Supplement, journal::Ending},
+        observed::{Claim, Intended, Journal, Live, Lookup, Members, Observed, journal::Ending},
         roster::Roster,
     },
 };
@@ -43,13 +43,7 @@ mod snapshot;
 pub use keeping::takes_claims_along;
 
 /// Adds the steps and warnings for destroying the stack to `plan`, or the reasons that block it.
-pub fn destroy(
-    plan: &mut Plan,
-    desired: &Desired,
-    observed: &Observed,
-    supplement: &Supplement,
-    intent: &Intent,
-) {
+pub fn destroy(plan: &mut Plan, desired: &Desired, observed: &Observed, intent: &Intent) {
     let without_claims;
     let observed = if desired.names.data_in_pods {
         let claims = Lookup::Found(Vec::new());
@@ -85,7 +79,7 @@ pub fn destroy(
     deletions.data_in_pods =
         desired.names.data_in_pods && plan.recorded.is_some() && !deletions.pods.is_empty();
     deletions.stay = keeping::check_kept_pvcs(plan, desired, live, &deletions);
-    deletions.snapshot = snapshot::snapshot(plan, desired, observed, supplement, roster, intent, &deletions);
+    deletions.snapshot = snapshot::snapshot(plan, desired, observed, roster, intent, &deletions);
     plan.saved = snapshot::complete_destroy_snapshot(desired, live).cloned();
     block_cascading_deletes(plan, live);
     // Disconnecting the clients restarts the members, which would delete data that is stored in their pods.

@@ -19,7 +19,7 @@ use crate::{
     value::{object::Kind, shell::sanitize_untrusted},
     world::{
         observed::{
-            Observed, Supplement, Unread,
+            Observed, Unread,
             journal::{Ending, Run},
         },
         roster::Roster,
@@ -31,7 +31,6 @@ use crate::{
 pub fn plan_destroy_or_release(
     desired: &Desired,
     observed: &Observed,
-    supplement: &Supplement,
     intent: &Intent,
     now: Timestamp,
 ) -> Option<Plan> {
@@ -45,7 +44,7 @@ pub fn plan_destroy_or_release(
             plan.blocked.push(unfinished_run_reason(&plan, run, begun));
             plan.intended = run.intended.clone();
         }
-        (_, Some(Ending::Destroy)) => destroy::destroy(&mut plan, desired, observed, supplement, intent),
+        (_, Some(Ending::Destroy)) => destroy::destroy(&mut plan, desired, observed, intent),
         (_, Some(Ending::Release)) => release::release(&mut plan, desired, observed),
         (_, None) => {}
     }

@@ -16,7 +16,7 @@ use crate::{
     plan::{Action, Check, Cost, Intent, Outcome, Plan, Step, Wait, Warning, WarningCode},
     value::quantity::count,
     world::{
-        observed::{Live, Lookup, Supplement},
+        observed::{Live, Lookup},
         rules::{
             locality::Locality,
             placement::{self, is_managed_by_karpenter},
@@ -36,15 +36,9 @@ struct KeptPvc<'a> {
 }
 
 /// Adds checks, warnings and costs to a plan that stops all members on autoscaled nodes.
-pub fn add_autoscaler_risk(
-    plan: &mut Plan,
-    desired: &Desired,
-    live: &Live,
-    supplement: &Supplement,
-    intent: &Intent,
-) {
+pub fn add_autoscaler_risk(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) {
     let Some(index) = plan.steps.iter().position(Step::stops_all_members) else { return };
-    let mut kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live, supplement);
+    let mut kept = pvcs_on_emptied_nodes(plan, &plan.steps[index], desired, live);
     if !desired.stack.placement.autoscaler {
         // Unreadable nodes do not imply an autoscaler. Otherwise every Helm release would need an allowance.
         if let Lookup::Failed(reason) = &live.nodes
@@ -79,7 +73,7 @@ pub fn add_autoscaler_risk(
     if local.is_empty() && unknown.is_empty() {
         return;
     }
-    let in_bucket = is_snapshot_safe(plan, desired, live, supplement, intent);
+    let in_bucket = is_snapshot_safe(plan, desired, live, intent);
     let at_risk = kept.iter().filter(|pvc| pvc.locality != Locality::Portable);
     plan.steps[index]
         .costs
@@ -93,7 +87,6 @@ fn pvcs_on_emptied_nodes<'a>(
     step: &Step,
     desired: &Desired,
     live: &'a Live,
-    supplement: &Supplement,
 ) -> Vec<KeptPvc<'a>> {
     let names = &desired.names;
     let deleted = plan.needs().data_loss;
@@ -103,7 +96,7 @@ fn pvcs_on_emptied_nodes<'a>(
         let key = names.claim(ordinal);
         let claim = live.claim(&key.name)?.name.clone();
         let volume = live.volumes.found().and_then(|volumes| placement::volume_bound_to(volumes, &key));
-        let locality = Locality::of(&claim, volume, supplement);
+        let locality = Locality::of(&claim, volume, live);
         let is_gone = deleted.contains(&claim) || placement::volume_on_deleted_node(live, &key).is_some();
         (!is_gone).then_some(KeptPvc { claim, node, locality })
     };
@@ -114,17 +107,11 @@ fn pvcs_on_emptied_nodes<'a>(
 /// resumes a run whose snapshot was found there. Tells the user about a snapshot that cannot be relied on.
 ///
 /// A snapshot read from the members' volumes does not count, because it is only saved to the local directory.
-fn is_snapshot_safe(
-    plan: &mut Plan,
-    desired: &Desired,
-    live: &Live,
-    supplement: &Supplement,
-    intent: &Intent,
-) -> bool {
+fn is_snapshot_safe(plan: &mut Plan, desired: &Desired, live: &Live, intent: &Intent) -> bool {
     let Some(store) = desired.stack.bucket_for_pods() else { return false };
     if let Some(pvc) = store.pvc_name() {
-        let volume = supplement.backup_volume.as_ref().and_then(Lookup::found);
-        if Locality::of(pvc, volume, supplement) != Locality::Portable {
+        let volume = live.backup_volume.as_ref().and_then(Lookup::found);
+        if Locality::of(pvc, volume, live) != Locality::Portable {
             plan.warnings.push(Warning::new(
                 WarningCode::AutoscalerMayDeleteBackups,
                 format!(
@@ -147,7 +134,7 @@ fn is_snapshot_safe(
     if intent.skip_snapshot || !live.has_snapshot || !earlier.path.starts_with(&prefix) {
         return false;
     }
-    let Some(why) = supplement.why_snapshot_is_unconfirmed() else { return true };
+    let Some(why) = live.why_snapshot_is_unconfirmed() else { return true };
     plan.checks.push(Check::unconfirmed_snapshot(&earlier.path, why));
     false
 }

@@ -25,7 +25,7 @@ use crate::{
     },
     value::{member::Id, object::ObjectKey},
     world::{
-        observed::{Intended, Observed, Supplement, Unread, journal::Restored},
+        observed::{Intended, Observed, Unread, journal::Restored},
         roster::Roster,
     },
 };
@@ -35,7 +35,6 @@ use crate::{
 pub struct Request<'a> {
     pub desired: &'a Desired,
     pub observed: &'a Observed,
-    pub supplement: &'a Supplement,
     pub intent: &'a Intent,
     pub roster: Roster<'a>,
     pub intended: Intended,
@@ -60,49 +59,20 @@ pub struct Cluster<'a> {
 
 impl<'a> Request<'a> {
     /// Resolves the names in `intent` to IDs and UIDs, and decides which foreign fields to remove.
-    pub fn resolve(
-        desired: &'a Desired,
-        observed: &'a Observed,
-        supplement: &'a Supplement,
-        intent: &'a Intent,
-        now: Timestamp,
-    ) -> Self {
+    pub fn resolve(desired: &'a Desired, observed: &'a Observed, intent: &'a Intent, now: Timestamp) -> Self {
         let roster = Roster::of(&desired.names, observed);
         let foreign = foreign::find_foreign_fields(desired, &observed.live);
         let Resolved { intended, unresolved, warning } =
             resolve::resolve(desired, observed, &roster, intent, &foreign, now);
         let (removals, foreign) = foreign::partition_removals(foreign, &intended.take);
-        Request {
-            desired,
-            observed,
-            supplement,
-            intent,
-            roster,
-            intended,
-            unresolved,
-            warning,
-            removals,
-            foreign,
-            now,
-        }
+        Request { desired, observed, intent, roster, intended, unresolved, warning, removals, foreign, now }
     }
 
     /// Returns the inputs for planning changes to `cluster`.
     pub fn given<'b>(&'b self, cluster: Cluster<'b>) -> Given<'b> {
         let Cluster { bootstrapped, recorded, restore } = cluster;
-        let Request { desired, observed, supplement, roster, intended, removals, now, .. } = self;
-        Given {
-            desired,
-            observed,
-            supplement,
-            roster,
-            intended,
-            removals,
-            bootstrapped,
-            recorded,
-            restore,
-            now: *now,
-        }
+        let Request { desired, observed, roster, intended, removals, now, .. } = self;
+        Given { desired, observed, roster, intended, removals, bootstrapped, recorded, restore, now: *now }
     }
 
     /// Compares the desired objects with the live objects. Also reports problems with resolving `intent`,

@@ -30,7 +30,7 @@ use crate::{
     value::{limit, member::Role, object::ObjectKey},
     world::{
         observed::{
-            Intended, Journal, Lookup, Members, Observed, Supplement,
+            Intended, Journal, Lookup, Members, Observed,
             journal::{Restored, Source},
         },
         roster::{Known, Roster},
@@ -53,7 +53,6 @@ pub enum Recovery {
 pub fn requested_recovery(
     desired: &Desired,
     observed: &Observed,
-    supplement: &Supplement,
     intent: &Intent,
     now: Timestamp,
 ) -> Option<Recovery> {
@@ -64,14 +63,7 @@ pub fn requested_recovery(
     let roster = Roster::of(&desired.names, observed);
     let is_lost = || {
         !roster.has_quorum()
-            && may_discard_cluster(Given::new(
-                desired,
-                observed,
-                supplement,
-                &roster,
-                &Intended::default(),
-                now,
-            ))
+            && may_discard_cluster(Given::new(desired, observed, &roster, &Intended::default(), now))
     };
     match intent.restore.clone() {
         None => return Some(Recovery::Due(run?.restore.clone()?.source)),
@@ -96,14 +88,7 @@ pub fn requested_recovery(
 }
 
 /// Plans a new stack with the keys from `source`, and prepends the steps that save and remove the old cluster.
-pub fn plan(
-    desired: &Desired,
-    observed: &Observed,
-    supplement: &Supplement,
-    intent: &Intent,
-    source: Source,
-    now: Timestamp,
-) -> Plan {
+pub fn plan(desired: &Desired, observed: &Observed, intent: &Intent, source: Source, now: Timestamp) -> Plan {
     let live = &observed.live;
     let roster = &Roster::of(&desired.names, observed);
     let emptied = state_without_old_cluster(desired, observed);
@@ -112,14 +97,12 @@ pub fn plan(
         _ => Restore::unread_snapshot("the saved snapshot".to_owned()),
     });
     let new_stack_intent = Intent { restore, ..intent.clone() };
-    let mut plan = changing::plan(
-        Request::resolve(desired, &emptied, supplement, &new_stack_intent, now),
-        Snapshot::Skipped,
-    );
+    let mut plan =
+        changing::plan(Request::resolve(desired, &emptied, &new_stack_intent, now), Snapshot::Skipped);
     plan.intended.restore = Some(Restored { source, instead_of: None, old_version: None });
     let run = intent.unfinished_run(live).filter(|run| run.intended.restore.is_some() && live.has_snapshot);
     plan.saved = run.and_then(|run| run.snapshot.clone());
-    let given = Given::new(desired, observed, supplement, roster, &plan.intended, now);
+    let given = Given::new(desired, observed, roster, &plan.intended, now);
     let saved = plan.saved.as_ref().map(|saved| saved.revision);
     let refusal = block_unsafe_recovery(given).or_else(|| block_if_survivors_unsuitable(given, saved));
     let teardown = teardown_steps(given, saved);

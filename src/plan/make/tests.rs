@@ -1,15 +1,15 @@
-//! Plans that depend on the supplement, which the tests in `tests/plans` cannot fill.
+//! Plans that depend on where snapshots and volumes are, and the reads that such plans ask for.
 
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::plan_with_supplement;
+use super::plan;
 use crate::{
     desired::{Desired, desired},
     plan::{Check, Ending, Intent, Outcome, Plan, action_hashes, predict, reads, settle},
     stack::parse_and_check,
     world::{
-        observed::{Lookup, Members, Observed, Supplement, Volume, journal::Snapshot},
+        observed::{Lookup, Members, Observed, Volume, journal::Snapshot},
         recording::Recording,
     },
 };
@@ -20,7 +20,6 @@ const ON_PVC: &str = "[backup]\nclaim = 'backups'\nimage = 'tool:1'\n";
 struct Scene {
     desired: Desired,
     observed: Observed,
-    supplement: Supplement,
     intent: Intent,
 }
 
@@ -32,7 +31,7 @@ impl Scene {
             Recording::read(include_str!("../../../state/quickstart.json")).unwrap().observed();
         let desired = settle(&desired(&parse_and_check("stack.toml", &text).unwrap().stack), &observed.live);
         observed.proposals = predict(&desired, &observed.live, &Intent::default());
-        Scene { desired, observed, supplement: Supplement::default(), intent: Intent::default() }
+        Scene { desired, observed, intent: Intent::default() }
     }
 
     /// A `destroy` that deletes the PVCs, after an earlier one has stopped the members and saved a snapshot.
@@ -66,13 +65,7 @@ impl Scene {
     }
 
     fn plan(&self) -> Plan {
-        plan_with_supplement(
-            &self.desired,
-            &self.observed,
-            &self.supplement,
-            &self.intent,
-            Timestamp::UNIX_EPOCH,
-        )
+        plan(&self.desired, &self.observed, &self.intent, Timestamp::UNIX_EPOCH)
     }
 
     fn needs(&self, read: reads::Read) -> bool {
@@ -90,14 +83,14 @@ fn unchecked<'a>(plan: &'a Plan, name: &str) -> Option<&'a str> {
 fn destroy_only_vouches_for_a_final_snapshot_that_was_found() {
     let vouches = |plan: &Plan| plan.warnings.iter().any(|warning| warning.message.contains("was saved to"));
     let mut scene = Scene::second_destroy();
-    scene.supplement.saved_snapshot = Some(Lookup::Found(()));
+    scene.observed.live.saved_snapshot = Some(Lookup::Found(()));
     assert!(scene.plan().is_applicable() && vouches(&scene.plan()), "{:?}", scene.plan().blocked);
     assert!(!scene.needs(reads::Read::SavedSnapshotThoroughly));
 
     for (found, reason) in
         [(None, "its store was not read"), (Some(Lookup::Failed("refused".into())), "refused")]
     {
-        scene.supplement.saved_snapshot = found;
+        scene.observed.live.saved_snapshot = found;
         let plan = scene.plan();
         let detail = format!("whether `pvc://backups/final.db` still exists: {reason}");
         assert_eq!(unchecked(&plan, Check::SNAPSHOT), Some(detail.as_str()));
@@ -112,7 +105,7 @@ fn destroy_is_blocked_if_the_final_snapshot_is_gone_or_cannot_be_read() {
     {
         let mut scene = Scene::second_destroy();
         scene.observed.live.has_snapshot = false;
-        scene.supplement.saved_snapshot = Some(found);
+        scene.observed.live.saved_snapshot = Some(found);
         let help = scene.plan().blocked.pop().unwrap().help.unwrap();
         assert!(help.contains(reason) && help.ends_with("`--skip-snapshot`"), "{help}");
         scene.intent.skip_snapshot = true;
@@ -127,7 +120,7 @@ fn unreadable_volume_counts_as_local_unless_its_pvc_names_a_cloud_disk() {
     {
         let mut scene = Scene::hibernation("");
         let pvcs = (0..3).map(|ordinal| scene.desired.names.claim(ordinal).name);
-        scene.supplement.provisioners = pvcs.map(|pvc| (pvc, provisioner.to_owned())).collect();
+        scene.observed.live.provisioners = pvcs.map(|pvc| (pvc, provisioner.to_owned())).collect();
         assert_eq!(scene.needs_consent(), needs_consent, "{provisioner}");
         assert_eq!(
             scene.plan().warnings.iter().any(|warning| warning.message.contains("autoscaler")),
@@ -155,9 +148,13 @@ fn backup_pvc_only_waives_consent_if_it_is_known_to_outlive_its_node() {
         (None, None, true),
     ] {
         let mut scene = Scene::hibernation(ON_PVC);
-        scene.supplement.backup_volume = volume;
-        scene.supplement.provisioners.extend(provisioner.map(|name| ("backups".to_owned(), name.to_owned())));
-        assert_eq!(scene.needs_consent(), needs_consent, "{:?}", scene.supplement);
+        scene.observed.live.backup_volume = volume;
+        scene
+            .observed
+            .live
+            .provisioners
+            .extend(provisioner.map(|name| ("backups".to_owned(), name.to_owned())));
+        assert_eq!(scene.needs_consent(), needs_consent, "{:?}", scene.observed.live.backup_volume);
     }
 }
 
@@ -173,9 +170,9 @@ fn resumed_run_only_waives_consent_if_its_snapshot_was_found() {
     run.snapshot = Some(Snapshot { path, revision: 2, sha256: "5a".into(), saved_at: Timestamp::UNIX_EPOCH });
     run.finished_at = None;
     run.actions = actions;
-    scene.supplement.saved_snapshot = Some(Lookup::Failed("refused".to_owned()));
+    scene.observed.live.saved_snapshot = Some(Lookup::Failed("refused".to_owned()));
     assert!(scene.needs_consent() && scene.needs(reads::Read::SavedSnapshotThoroughly));
-    scene.supplement.saved_snapshot = Some(Lookup::Found(()));
+    scene.observed.live.saved_snapshot = Some(Lookup::Found(()));
     assert!(!scene.needs_consent());
 }
 
@@ -184,8 +181,8 @@ fn backup_pvc_on_a_host_path_without_node_affinity_waives_no_consent() {
     let body =
         json!({ "name": "a", "free": false, "emptied": true, "access_modes": [], "mode": "", "nodes": null });
     let mut scene = Scene::hibernation(ON_PVC);
-    scene.supplement.backup_volume = Some(Lookup::Found(serde_json::from_value(body).unwrap()));
+    scene.observed.live.backup_volume = Some(Lookup::Found(serde_json::from_value(body).unwrap()));
     assert!(!scene.needs_consent());
-    scene.supplement.host_path_volumes.insert("a".to_owned());
+    scene.observed.live.host_path_volumes.insert("a".to_owned());
     assert!(scene.needs_consent());
 }

@@ -10,7 +10,7 @@ use crate::{
     value::{member::Id, options::port_of},
     world::{
         observed::{
-            Intended, Observed, Supplement,
+            Intended, Observed,
             journal::{Restored, Source},
         },
         roster::{Known, Roster},
@@ -24,8 +24,6 @@ pub struct Given<'a> {
     pub desired: &'a Desired,
     /// The live objects, etcd's status and the dry-run results.
     pub observed: &'a Observed,
-    /// The observed data that `observed` has no field for.
-    pub supplement: &'a Supplement,
     /// The members, with everything known about them.
     pub roster: &'a Roster<'a>,
     /// The requested one-time operations.
@@ -46,7 +44,6 @@ impl<'a> Given<'a> {
     pub fn new(
         desired: &'a Desired,
         observed: &'a Observed,
-        supplement: &'a Supplement,
         roster: &'a Roster<'a>,
         intended: &'a Intended,
         now: Timestamp,
@@ -54,7 +51,6 @@ impl<'a> Given<'a> {
         Given {
             desired,
             observed,
-            supplement,
             roster,
             intended,
             removals: &[],

@@ -6,11 +6,7 @@ use super::{Next, State};
 use crate::{
     desired::Desired,
     plan::{self, Advice, Code, Plan, Remedy, applications::probes, move_in::Unfinished},
-    world::{
-        observed::{Observed, Supplement},
-        roster::Roster,
-        rules::restarts,
-    },
+    world::{observed::Observed, roster::Roster, rules::restarts},
 };
 
 /// The observation and conclusions that the advice is based on.
@@ -20,7 +16,6 @@ pub struct Situation<'a> {
     pub plan: &'a Plan,
     pub desired: &'a Desired,
     pub observed: &'a Observed,
-    pub supplement: &'a Supplement,
     pub state: State,
     pub next: Option<Next>,
     /// The run that holds the lock.
@@ -36,12 +31,12 @@ pub struct Situation<'a> {
 /// 4. Correct an edit that was rolled back, or resume an unfinished run.
 /// 5. A fallback, so that the user always gets advice when the cluster is down.
 pub fn remedy(
-    Situation { plan, desired, observed, supplement, state, next, lock_holder, now }: Situation<'_>,
+    Situation { plan, desired, observed, state, next, lock_holder, now }: Situation<'_>,
 ) -> Option<Advice> {
     let is_down = state == State::Unhealthy || Unfinished::of(desired, observed).is_some();
     let needs_advice = is_down && next != Some(Next::ApplyAgain) && plan.against.is_none();
     let rollback_caveat = plan::rollback_caveat(plan, desired, &observed.live);
-    if let Some(advice) = plan::advice(desired, observed, supplement, plan, now) {
+    if let Some(advice) = plan::advice(desired, observed, plan, now) {
         return Some(advice);
     }
     let restarting = restarts::repeated(&observed.live, now);

@@ -11,23 +11,13 @@ use crate::{
     desired::Desired,
     plan::{self, Code, Plan},
     report::{defragmentations, helm, restarts},
-    world::{
-        observed::{Observed, Supplement},
-        roster::Roster,
-    },
+    world::{observed::Observed, roster::Roster},
 };
 
-pub fn add(
-    status: &mut ClusterStatus,
-    plan: &Plan,
-    desired: &Desired,
-    observed: &Observed,
-    supplement: &Supplement,
-    now: Timestamp,
-) {
+pub fn add(status: &mut ClusterStatus, plan: &Plan, desired: &Desired, observed: &Observed, now: Timestamp) {
     add_data_findings(status, plan, desired, observed);
     add_member_findings(status, desired, observed, now);
-    add_auxiliary_findings(status, desired, observed, supplement, now);
+    add_auxiliary_findings(status, desired, observed, now);
 }
 
 /// Reports data that is lost, being deleted or out of date.
@@ -94,7 +84,6 @@ fn add_auxiliary_findings(
     status: &mut ClusterStatus,
     desired: &Desired,
     observed: &Observed,
-    supplement: &Supplement,
     now: Timestamp,
 ) {
     let live = &observed.live;
@@ -113,7 +102,7 @@ fn add_auxiliary_findings(
     let streamer = streamer::state(desired, live, now);
     status.continuous_backup = streamer.is_ready;
     status.attention.extend(streamer.trouble);
-    status.notes.extend(streamer::gap_note(desired, live, supplement, now));
+    status.notes.extend(streamer::gap_note(desired, live, now));
     status.attention.extend(
         plan::backup_test::unresolved_failure(desired, live, status.last_backup)
             .map(plan::backup_test::describe_recorded),
@@ -124,6 +113,6 @@ fn add_auxiliary_findings(
     guard::add(status, desired, live, &Roster::of(&desired.names, observed).unreached_by_guard(live, now));
     status.notes.extend(monitoring::notes(&desired.names, live));
     if !desired.stack.hibernate {
-        schedule::add(status, desired, live, &supplement.jobs, now);
+        schedule::add(status, desired, live, &live.jobs, now);
     }
 }

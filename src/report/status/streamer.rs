@@ -12,7 +12,7 @@ use crate::{
         quantity::count,
         streamer::BEHIND,
     },
-    world::observed::{Live, Supplement, ancestry::Gap},
+    world::observed::{Live, ancestry::Gap},
 };
 
 /// How long a new streamer may take to save its first snapshot.
@@ -93,13 +93,10 @@ fn is_current_cluster(cluster: Id, live: &Live) -> bool {
 }
 
 /// Returns a note about the latest gap in the cluster's change log, while that gap is within `backup.continuous`.
-pub fn gap_note(desired: &Desired, live: &Live, supplement: &Supplement, now: Timestamp) -> Option<String> {
+pub fn gap_note(desired: &Desired, live: &Live, now: Timestamp) -> Option<String> {
     let window = SignedDuration::from_secs(desired.stack.change_log_retention_seconds()?.try_into().ok()?);
-    let mut gaps = if supplement.log_gaps.is_empty() {
-        live.snapshots.ancestry.gaps()
-    } else {
-        supplement.log_gaps.clone()
-    };
+    let mut gaps =
+        if live.log_gaps.is_empty() { live.snapshots.ancestry.gaps() } else { live.log_gaps.clone() };
     gaps.retain(|gap| is_current_cluster(gap.cluster_id, live) && now.duration_since(gap.to) < window);
     let Gap { from, to, .. } = gaps.pop()?;
     let start = from.map_or("up".to_owned(), |from| format!("from {}", format_utc_seconds(from)));

@@ -23,7 +23,8 @@ pub struct Ancestry {
 
 /// A period in which the streamer missed revisions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Gap {
+pub struct Gap {
+    /// The etcd cluster whose revisions were missed.
     pub cluster_id: Id,
     /// When the timeline before the gap ended. `None` if that timeline has been pruned.
     pub from: Option<Timestamp>,

@@ -1,6 +1,6 @@
 //! Decides whether a volume would be lost with its node.
 
-use crate::world::observed::{Supplement, Volume};
+use crate::world::observed::{Live, Volume};
 
 /// The provisioners that only create cloud disks or network file systems, which outlive any node.
 const NETWORK_PROVISIONERS: &[&str] = &[
@@ -43,11 +43,10 @@ pub enum Locality {
 impl Locality {
     /// Classifies a PVC's volume by its type and node affinity. If those are unread or inconclusive, falls back to the
     /// provisioner that the PVC names, which needs no permission outside the namespace.
-    pub(crate) fn of(pvc: &str, volume: Option<&Volume>, supplement: &Supplement) -> Self {
-        let provisioner = supplement.provisioners.get(pvc).map(String::as_str);
-        let is_local = |volume: &Volume| {
-            volume.pinned_node().is_some() || supplement.host_path_volumes.contains(&volume.name)
-        };
+    pub(crate) fn of(pvc: &str, volume: Option<&Volume>, live: &Live) -> Self {
+        let provisioner = live.provisioners.get(pvc).map(String::as_str);
+        let is_local =
+            |volume: &Volume| volume.pinned_node().is_some() || live.host_path_volumes.contains(&volume.name);
         if volume.is_some_and(is_local) {
             Locality::Local
         } else if volume.is_some_and(Volume::is_mountable_on_new_nodes)

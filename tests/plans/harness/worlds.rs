@@ -284,28 +284,8 @@ pub fn empty(desired: &Desired) -> Observed {
         provisioner: None,
     };
     let live = Live {
-        pause: None,
-        failed_backup_test: None,
-        backup_trouble: None,
-        install_id: None,
-        mixups: [].into(),
-        source: None,
-        snapshot_auth: None,
-        lacks_backup_claim: false,
-        bound: [].into(),
-        keys: None,
-        free_bytes: [].into(),
-        guard_view: Default::default(),
-        network: Default::default(),
-        prometheuses: Lookup::Absent,
-        limit_ranges: Lookup::Absent,
-        guard_obstacles: Lookup::Absent,
-        evidence: Default::default(),
         target: Target { context: "test".into(), cluster_uid: Lookup::Found("u".into()) },
-        kubernetes: None,
         objects,
-        secrets: BTreeMap::new(),
-        passwords: BTreeMap::new(),
         pods: Lookup::Found(Vec::new()),
         revisions: Lookup::Found(Vec::new()),
         claims: Lookup::Found(Vec::new()),
@@ -315,12 +295,8 @@ pub fn empty(desired: &Desired) -> Observed {
         quotas: Lookup::Found(Vec::new()),
         rights: vec![right],
         lease: Lookup::Absent,
-        has_snapshot: false,
-        former: Lookup::Absent,
-        unknown_kinds: Default::default(),
-        snapshots: Default::default(),
-        neighbours: Default::default(),
         journal: Lookup::Absent,
+        ..Live::unread()
     };
     Observed { live, proposals: BTreeMap::new(), members: Members::NotRunning, handshakes: BTreeMap::new() }
 }

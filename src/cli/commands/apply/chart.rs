@@ -20,11 +20,7 @@ use crate::{
         },
     },
     clients::input,
-    engine::{
-        handle::Handle,
-        observe::{Planned, Surveyed},
-        stack_file::StackFile,
-    },
+    engine::{handle::Handle, observe::Planned, stack_file::StackFile},
     output::render::when,
     plan::Intent,
     report::{helm, unfinished, unread},
@@ -127,8 +123,8 @@ async fn explain_failure(
     cluster: &Handle,
     global: &Global,
 ) -> String {
-    let Surveyed { mut planned, supplement } = match cluster.preview(loaded, &Intent::default()).await {
-        Ok(surveyed) => surveyed,
+    let mut planned = match cluster.preview(loaded, &Intent::default()).await {
+        Ok(planned) => planned,
         Err(error) => return error.to_string(),
     };
     if required_digest::is_missing(loaded, arguments, planned.observed.live.journal.found()) {
@@ -137,10 +133,10 @@ async fn explain_failure(
     let commands = Commands::of(loaded, global);
     if planned.plan.is_applicable() && planned.plan.needs().rollback {
         let reason = helm::describe_refused_rollback(&planned.desired, &planned.observed);
-        return commands.complete_in_text(&reason, Some(Found(&planned, &supplement, cluster.now())));
+        return commands.complete_in_text(&reason, Some(Found(&planned, cluster.now())));
     }
     full_pvc::block_if_full(&mut planned, full_pvc::Database::Largest);
-    commands.complete_in_plan(&mut planned, &supplement, cluster.now());
+    commands.complete_in_plan(&mut planned, cluster.now());
     let Planned { plan, observed, desired } = planned;
     let given = arguments.intents.allowances();
     let live = &observed.live;

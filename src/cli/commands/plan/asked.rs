@@ -26,7 +26,7 @@ use crate::{
         },
     },
     clients::kubernetes,
-    engine::{observe::Surveyed, stack_file::StackFile},
+    engine::stack_file::StackFile,
     output::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
@@ -180,11 +180,11 @@ impl<'a> PlanOptions<'a> {
             snapshots::report_backup_not_found(&error, output);
             PlanError::File(vec![no_plan_diagnostic(&error.to_string())])
         })?;
-        let (Surveyed { mut planned, supplement }, now) = match self.against {
+        let (mut planned, now) = match self.against {
             Some(path) => {
                 let planned = recording::plan(loaded, &entry.found.below, path, &intent, output);
                 let planned = planned.map_err(|reason| PlanError::File(vec![no_plan_diagnostic(&reason)]))?;
-                (Surveyed::offline(planned), output.now())
+                (planned, output.now())
             }
             None => {
                 let cluster = look.cluster_for(loaded).await.map_err(PlanError::Cluster)?;
@@ -207,10 +207,9 @@ impl<'a> PlanOptions<'a> {
             snapshots::Flags::default(),
         );
         let commands = Commands::of(loaded, self.global);
-        commands.complete_in_plan(&mut planned, &supplement, now);
-        let advice =
-            if self.format == Format::Text { planned.advice(&supplement, &intent, now) } else { None };
-        let found = commands::Found(&planned, &supplement, now);
+        commands.complete_in_plan(&mut planned, now);
+        let advice = if self.format == Format::Text { planned.advice(&intent, now) } else { None };
+        let found = commands::Found(&planned, now);
         let live = &planned.observed.live;
         let mut made = PlanOfFile {
             loaded,

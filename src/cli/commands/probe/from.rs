@@ -43,14 +43,13 @@ pub async fn probe_from_namespace(
     output: &Output,
 ) -> Result<Exit, Exit> {
     let cluster = global.cluster_for(loaded).await.map_err(|error| output.report_cluster_error(&error))?;
-    let surveyed = status::plan_for_status(loaded, &cluster)
+    let planned = &status::plan_for_status(loaded, &cluster)
         .await
         .map_err(|error| output.report_cluster_error(&error))?;
     let first_read_at = Instant::now();
-    let planned = &surveyed.planned;
     let desired = &planned.desired;
     let observed = &planned.observed;
-    let status = &status::status_of(loaded, &surveyed, global, output.now());
+    let status = &status::status_of(loaded, planned, global, output.now());
     let user = Sender::choose_user(desired, namespace, arguments.user.as_deref())
         .map_err(|why| report_not_checked(&(why + &suggest_other_probe(desired)), output))?;
     let sender = &Sender { namespace, user, labels: arguments.label.iter().cloned().collect() };
@@ -93,11 +92,10 @@ pub async fn probe_from_namespace(
     };
     let attempts: Vec<Attempt> = targets.into_iter().map(attempt).collect();
     // The pod may have run for half a minute. Read the status again, so that the advice is up to date.
-    let surveyed = status::plan_for_status(loaded, &cluster)
+    let planned = &status::plan_for_status(loaded, &cluster)
         .await
         .map_err(|error| output.report_cluster_error(&error))?;
-    let status = &status::status_of(loaded, &surveyed, global, output.now());
-    let planned = &surveyed.planned;
+    let status = &status::status_of(loaded, planned, global, output.now());
     let pods = planned.observed.live.pods.found().map(Vec::as_slice).unwrap_or_default();
     let logged = cluster.reader().logged_request_errors(&desired.names, pods, first_read_at.elapsed()).await;
     let refusals = notes::refused_requests_note(observed, &planned.observed, &logged);

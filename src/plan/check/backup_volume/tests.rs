@@ -6,7 +6,7 @@ use serde_json::json;
 use super::*;
 use crate::{
     desired::desired,
-    plan::{plan_with_supplement, predict, reads, settle},
+    plan::{plan, predict, reads, settle},
     stack::parse_and_check,
     world::{
         observed::{Observed, Traits},
@@ -44,9 +44,9 @@ fn volume_on(key: &str, value: &str) -> Option<Lookup<Volume>> {
 }
 
 fn plan_for((desired, observed): &(Desired, Observed), backup_volume: Option<Lookup<Volume>>) -> Plan {
-    let mut supplement = Supplement::unknown().clone();
-    supplement.backup_volume = backup_volume;
-    plan_with_supplement(desired, observed, &supplement, &Intent::default(), Timestamp::UNIX_EPOCH)
+    let mut observed = observed.clone();
+    observed.live.backup_volume = backup_volume;
+    plan(desired, &observed, &Intent::default(), Timestamp::UNIX_EPOCH)
 }
 
 fn result(plan: &Plan) -> Option<(Outcome, &str)> {

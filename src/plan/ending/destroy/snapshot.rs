@@ -13,7 +13,7 @@ use crate::{
     },
     world::{
         observed::{
-            EtcdReading, Lookup, Supplement, Unread,
+            EtcdReading, Lookup, Unread,
             journal::{Run, Snapshot},
         },
         roster::Roster,
@@ -34,7 +34,6 @@ pub fn snapshot(
     plan: &mut Plan,
     desired: &Desired,
     observed: &Observed,
-    supplement: &Supplement,
     roster: &Roster<'_>,
     intent: &Intent,
     deletions: &Deletions,
@@ -61,8 +60,8 @@ pub fn snapshot(
         Members::NotRunning => Obstacle { reason: "no member is running".to_owned(), first_step: None },
         Members::Failed(reason) => Obstacle { reason: Unread::members(reason).to_string(), first_step: None },
     };
-    let saved = earlier_snapshot_path(desired, &observed.live, supplement);
-    block_or_warn_without_snapshot(plan, saved, supplement, deletions, obstacle);
+    let saved = earlier_snapshot_path(desired, &observed.live);
+    block_or_warn_without_snapshot(plan, saved, &observed.live, deletions, obstacle);
     false
 }
 
@@ -142,14 +141,14 @@ fn stuck_pod_warning(roster: &Roster<'_>) -> Option<Warning> {
 fn block_or_warn_without_snapshot(
     plan: &mut Plan,
     saved: Result<String, String>,
-    supplement: &Supplement,
+    live: &Live,
     deletions: &Deletions,
     obstacle: Obstacle,
 ) {
     let Obstacle { reason, first_step } = obstacle;
     match (saved, deletions.deletes_data()) {
         (Ok(path), true)
-            if let Some(why) = supplement.why_snapshot_is_unconfirmed()
+            if let Some(why) = live.why_snapshot_is_unconfirmed()
                 && is_in_store(&path) =>
         {
             plan.checks.push(Check::unconfirmed_snapshot(&path, why));
@@ -213,7 +212,7 @@ fn last_destroy_snapshot(live: &Live) -> Option<(&Run, &Snapshot)> {
 
 /// Returns the path of an earlier run's snapshot. If that snapshot is incomplete or unavailable, the error has advice
 /// for the user.
-fn earlier_snapshot_path(desired: &Desired, live: &Live, supplement: &Supplement) -> Result<String, String> {
+fn earlier_snapshot_path(desired: &Desired, live: &Live) -> Result<String, String> {
     let restart_advice = match live.journal.found().and_then(Journal::unfinished) {
         _ if desired.stack.hibernate => {
             format!("remove `cluster.hibernate` and wake the members with {}", Command::abandon())
@@ -241,7 +240,7 @@ fn earlier_snapshot_path(desired: &Desired, live: &Live, supplement: &Supplement
     let who = sanitize_untrusted(run.who.split('/').next().unwrap_or_default());
     if live.has_snapshot {
         Ok(path.clone())
-    } else if let Some(Lookup::Failed(reason)) = &supplement.saved_snapshot {
+    } else if let Some(Lookup::Failed(reason)) = &live.saved_snapshot {
         Err(format!(
             "{who} saved a snapshot to {shown}, but it cannot be confirmed that the snapshot still exists: {}. Fix \
              that, {restart_advice} first, or delete the data without checking that snapshot: `--skip-snapshot`",

@@ -69,7 +69,7 @@ fn stopped_streamer_only_gets_a_date_that_is_known_to_be_when_it_stopped() {
 #[test]
 fn gap_is_noted_while_it_is_inside_the_window() {
     let (desired, mut live) = streamed_stack();
-    let note = |live: &Live, now: &str| gap_note(&desired, live, Supplement::unknown(), at(now));
+    let note = |live: &Live, now: &str| gap_note(&desired, live, at(now));
     add_timeline(&mut live, Origin::First, (1, "11:02:00"), (23, "11:15:52"));
     assert_eq!(note(&live, "11:16:00"), None);
     add_timeline(&mut live, Origin::Gap("11:02:00".to_owned()), (78, "11:16:44"), (90, "12:00:00"));
