@@ -24,6 +24,7 @@
 //! stops         checks that members can be stopped safely
 //! failed_start  recognizes members that are down because of a new pod template
 //! rollback      decides when and how a run rolls back a new pod template
+//! helm          approval tokens, blockers and warnings for stacks that a Helm release manages
 //! reads         decides which additional data to fetch
 //! make          builds the plan from the observed state
 //! offline       builds the plan from a recording
@@ -55,6 +56,7 @@ mod empty;
 mod ending;
 pub(crate) mod failed_start;
 pub mod guard;
+pub(crate) mod helm;
 mod make;
 mod members;
 mod model;
@@ -96,6 +98,7 @@ pub use ending::destroy::takes_claims_along;
 pub use ending::end_of_stack::deletes;
 pub use make::plan;
 pub(crate) use members::{healthy, old_class};
+pub use model::allowances::{Allowances, Which};
 pub use model::blocked::{Blocked, Check, Contested, DATA_GONE, Fact, MISSING_RIGHTS, NO_QUORUM, Outcome};
 pub use model::change::{broken_at, differences, keys, stable};
 pub(crate) use model::code::Code;

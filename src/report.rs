@@ -10,10 +10,8 @@ use crate::{
 
 mod action;
 mod changed;
-mod consent;
 mod defragmentations;
 pub mod guard;
-pub(crate) mod helm;
 mod history;
 pub mod metrics;
 mod mismatch;
@@ -29,7 +27,6 @@ pub mod waves;
 
 pub use crate::plan::{Consent, needed};
 pub use action::describe;
-pub use consent::{Allowances, Which};
 pub(crate) use history::describe_recent_repairs;
 pub use history::{Ended, Entry, History, history};
 pub use mismatch::{Approved, Differing};

@@ -82,7 +82,7 @@ const MAY_IMPORT: &[(&str, &[&str])] = &[
     ("step", &["observed"]),
     ("rules", &["step", "observed"]),
     ("roster", &["rules", "desired", "observed"]),
-    ("plan", &["roster", "rules", "step", "desired", "observed"]),
+    ("plan", &["roster", "rules", "step", "desired", "observed", "stack"]),
     // `status` is computed from the same inputs as a plan.
     ("report", &["plan", "roster", "rules", "desired", "observed", "stack"]),
     ("kubernetes", &["observed", "desired", "pki", "input", "new_pod"]),
@@ -362,6 +362,7 @@ const WITHIN_PLAN: &[&str] = &[
     "stops",
     "failed_start",
     "rollback",
+    "helm",
     "reads",
     "make",
     "offline",

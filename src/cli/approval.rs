@@ -13,8 +13,8 @@ use super::{
 use crate::{
     engine::{observe::Planned, stack_file::StackFile},
     output::{plan_file::Made, render},
-    plan::{Approval, NotApproved, Plan, SavedApproval},
-    report::{Allowances, Approved, command, describe_recent_repairs, short_name},
+    plan::{Allowances, Approval, NotApproved, Plan, SavedApproval},
+    report::{Approved, command, describe_recent_repairs, short_name},
     value::canonical::sha256,
 };
 

@@ -22,12 +22,12 @@ use crate::{
         rollback,
     },
     plan::{
-        Action, Intent, Plan,
+        Action, Allowances, Intent, Plan,
         after_restore::{client_restart_warning, only_sets_users},
         backup_test,
         way_back::steps_until_restored_data_is_served,
     },
-    report::{Allowances, Event, Outcome, Report, reasons, unfinished},
+    report::{Event, Outcome, Report, reasons, unfinished},
 };
 
 mod compare;

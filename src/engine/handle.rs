@@ -26,12 +26,16 @@ use super::{
     stack_file::StackFile,
 };
 use crate::{
-    backup::route::{FolderFrom, Risk, Route, Saver},
-    backup::snapshot,
+    backup::{
+        route::{FolderFrom, Risk, Route, Saver},
+        snapshot,
+    },
     clients::kubernetes::{Answers, Clock, Cluster, Connect, Error, Reader, Writer},
-    plan::move_in::{Stage, Unfinished},
-    plan::{Action, Approval, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode},
-    report::{Allowances, Event, Report},
+    plan::{
+        Action, Allowances, Approval, Intent, NotApproved, Plan, SnapshotFile, Warning, WarningCode,
+        move_in::{Stage, Unfinished},
+    },
+    report::{Event, Report},
     stack::{Cloud, Stack},
     world::observed::Journal,
 };

@@ -8,8 +8,7 @@ use super::observe::{Planned, from_recording};
 use crate::{
     clients::input,
     desired::Names,
-    plan::{Against, Fact, Intent, Plan, adopted_neighbour_warning, renamed},
-    report::helm,
+    plan::{Against, Fact, Intent, Plan, adopted_neighbour_warning, helm, renamed},
     stack::{Checked, Extended, Findings, is_shared, parse_extended},
     value::{
         limit,

@@ -1,6 +1,7 @@
 //! The types that describe a plan and its inputs.
 
 pub mod admission_help;
+pub mod allowances;
 pub mod blocked;
 pub mod change;
 pub mod code;

@@ -9,7 +9,8 @@ use std::process::Command;
 
 use etcdctl_stack::{
     output::render::{self, About, Style},
-    report::{Allowances, status},
+    plan::Allowances,
+    report::status,
     value::access::{Auth, User},
     world::observed::{
         Conflict, Former, HelmRelease, Lookup, PartOfRelease, Proposal, Rejection, journal::Run,

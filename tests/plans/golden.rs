@@ -7,8 +7,8 @@ use std::{fs, path::Path};
 use etcdctl_stack::{
     engine::{observe::Planned, rollback, stack_file::StackFile},
     output::render::{self, About, Hint, Style},
-    plan::{self, Against, Intent, guard::Task},
-    report::{self, Allowances, status},
+    plan::{self, Against, Allowances, Intent, guard::Task},
+    report::{self, status},
     world::recording::Recording,
 };
 use serde_json::{Value, json};

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use etcdctl_stack::{
     output::render::{self, About, Style, View},
-    plan::{Cost, Plan, action_hashes},
-    report::{Allowances, Unfinished, Which, unfinished},
+    plan::{Allowances, Cost, Plan, Which, action_hashes},
+    report::{Unfinished, unfinished},
     world::observed::{
         Intended, Journal, LeaseHolder, Live, Lookup,
         journal::{Replaced, Restored, Run, Source, StepCount},

@@ -4,8 +4,7 @@ use std::{collections::BTreeSet, path::Path};
 
 use etcdctl_stack::{
     output::render::{self, About, Detail, Hint, Style, View},
-    plan::Plan,
-    report::{Allowances, Which},
+    plan::{Allowances, Plan, Which},
     value::object::Kind,
 };
 

@@ -9,8 +9,7 @@ use clap::{
 
 use crate::{
     backup::asked::Asked,
-    plan::{Intent, OPERATIONS, Restore},
-    report::{Allowances, Which},
+    plan::{Allowances, Intent, OPERATIONS, Restore, Which},
     value::{certificate::Side, field::Owned, key::Key, member::Id, object::Named},
     world::observed::journal::Ending,
 };

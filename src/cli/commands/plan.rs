@@ -18,8 +18,8 @@ use crate::{
     },
     engine::stack_file::StackFile,
     output::render,
-    plan::Plan,
-    report::{Allowances, Unfinished},
+    plan::{Allowances, Plan},
+    report::Unfinished,
 };
 
 mod asked;

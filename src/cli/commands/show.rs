@@ -14,7 +14,7 @@ use crate::{
         plan_file::{Content, Saved},
         render::{self, About, Detail, Hint, View},
     },
-    report::Allowances,
+    plan::Allowances,
     stack::parse_stored,
 };
 

@@ -7,8 +7,8 @@ use crate::{
     cli::exit::Exit,
     clients::input,
     desired::{Names, ORDINALS},
-    plan::{Consent, Needs, Plan},
-    report::{Allowances, Unfinished, Which, needed},
+    plan::{Allowances, Consent, Needs, Plan, Which},
+    report::{Unfinished, needed},
     value::{limit, object::Named},
     world::observed::journal::Ending,
 };

@@ -5,8 +5,8 @@ use super::{
     style::{Style, count, padded},
 };
 use crate::{
-    plan::Plan,
-    report::{Allowances, in_numbers, reasons},
+    plan::{Allowances, Plan},
+    report::{in_numbers, reasons},
 };
 
 /// Renders one line per stack file, followed by the totals. `Err` holds the reason why a file could not be planned.

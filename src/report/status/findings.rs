@@ -9,8 +9,8 @@ use super::{
 };
 use crate::{
     desired::Desired,
-    plan::{self, Code, Plan},
-    report::{defragmentations, helm, restarts},
+    plan::{self, Code, Plan, helm},
+    report::{defragmentations, restarts},
     world::{observed::Observed, roster::Roster},
 };
 

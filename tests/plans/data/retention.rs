@@ -5,8 +5,7 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Limit, Links, Style, Told},
     },
-    plan::{Action, Confidence, Fill, Intent, Plan, action_hashes, settle, unknown},
-    report::Allowances,
+    plan::{Action, Allowances, Confidence, Fill, Intent, Plan, action_hashes, settle, unknown},
     world::observed::{Intended, journal::Run},
 };
 use serde_json::json;

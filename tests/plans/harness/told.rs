@@ -8,8 +8,7 @@ use etcdctl_stack::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Limit, Links, Style, Told, View},
     },
-    plan::{self, Intent, Plan},
-    report::Allowances,
+    plan::{self, Allowances, Intent, Plan},
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};

@@ -2,8 +2,7 @@
 
 use etcdctl_stack::{
     output::render::{self, About, Detail, Style, View},
-    plan::Plan,
-    report::Allowances,
+    plan::{Allowances, Plan},
     value::{
         certificate::Side,
         member::{Alarm, Id, Role},

@@ -3,8 +3,8 @@
 
 use etcdctl_stack::{
     output::render::{self, About, Hint},
-    plan::{Change, Confidence, Digest, Plan, Verb},
-    report::{Allowances, in_numbers},
+    plan::{Allowances, Change, Confidence, Digest, Plan, Verb},
+    report::in_numbers,
     value::vitals::Vitals,
     world::observed::Permission,
 };

@@ -9,8 +9,8 @@ use etcdctl_stack::{
         handle::{Handle, NotReady, Settings},
         stack_file::StackFile,
     },
-    plan::{Approval, Intent},
-    report::{Allowances, Event, Outcome},
+    plan::{Allowances, Approval, Intent},
+    report::{Event, Outcome},
     stack::parse_and_check,
 };
 use jiff::Timestamp;

@@ -22,8 +22,8 @@ use crate::{
     clients::input,
     engine::{handle::Handle, observe::Planned, stack_file::StackFile},
     output::render::when,
-    plan::Intent,
-    report::{helm, unfinished, unread},
+    plan::{Intent, helm},
+    report::{unfinished, unread},
     stack::helm::{IN_JOBS, Release},
     value::{
         limit,

@@ -14,8 +14,7 @@ use std::{
 use crate::{
     cli::{commands::plan, exit::Exit},
     output::{plan_file::Saved, render::Limit},
-    plan::{Counts, Plan},
-    report::Allowances,
+    plan::{Allowances, Counts, Plan},
 };
 
 /// Appends to the step summary. `text` renders the content to fit the remaining space.

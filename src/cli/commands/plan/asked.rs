@@ -31,8 +31,8 @@ use crate::{
         plan_file::{Content, Made, Saved},
         render::{self, About, Detail, Hint, Style, View},
     },
-    plan::{Advice, Intent, Plan, Warning, WarningCode},
-    report::{Allowances, Unfinished, helm, unfinished},
+    plan::{Advice, Allowances, Intent, Plan, Warning, WarningCode, helm},
+    report::{Unfinished, unfinished},
     stack::helm::Release,
     value::url::without_logins,
 };

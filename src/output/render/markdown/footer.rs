@@ -15,8 +15,8 @@ use crate::{
             volatile::{ON_BASE, SEPARATOR},
         },
     },
-    plan::{Against, Confidence, Plan},
-    report::{helm, needed},
+    plan::{Against, Confidence, Plan, helm},
+    report::needed,
 };
 
 /// The length of an abbreviated commit ID.

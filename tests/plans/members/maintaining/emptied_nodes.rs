@@ -2,8 +2,7 @@
 //! data with them.
 
 use etcdctl_stack::{
-    plan::{Ending, Outcome, Plan, needed},
-    report::{Allowances, Which},
+    plan::{Allowances, Ending, Outcome, Plan, Which, needed},
     world::observed::{Lookup, Volume},
 };
 use serde_json::json;
